@@ -1,4 +1,4 @@
-"""Hands on a cluster by kubectl and helm, and a client of what it serves."""
+"""Wrappers for kubectl and helm, polling helpers, and an HTTP client for the gateway."""
 
 import contextlib
 import json
@@ -19,11 +19,11 @@ PASSWORD = "correct-horse-7!"
 
 
 class Cluster:
-    """One namespace of one cluster.
+    """A namespace of the cluster under test.
 
     Args:
-        context: named in KUBECONFIG, and handed to every command.
-        namespace: where the product is.
+        context: The kubeconfig context that is passed to every command.
+        namespace: The namespace of the installation.
     """
 
     def __init__(self, context: str, namespace: str) -> None:
@@ -34,30 +34,30 @@ class Cluster:
         """Return another namespace of the same cluster."""
         return type(self)(self.context, namespace)
 
-    def _kubectl(self, *words: str) -> list[str]:
-        return ["kubectl", "--context", self.context, "--namespace", self.namespace, *words]
+    def _kubectl(self, *args: str) -> list[str]:
+        return ["kubectl", "--context", self.context, "--namespace", self.namespace, *args]
 
-    def kubectl(self, *words: str, stdin: str | None = None, seconds: float = 0) -> str:
-        """Run kubectl and return what it prints; it has to succeed."""
-        return _run(self._kubectl(*words), stdin, seconds)
+    def kubectl(self, *args: str, stdin: str | None = None, seconds: float = 0) -> str:
+        """Run kubectl, assert that it succeeds, and return its stdout."""
+        return _run(self._kubectl(*args), stdin, seconds)
 
-    def refused(self, *words: str, stdin: str | None = None) -> str:
-        """Run kubectl and return what it complains of; it has to fail."""
-        done = _done(self._kubectl(*words), stdin, COMMAND_SECONDS)
-        assert done.returncode == 1, done.stdout
-        return done.stderr
+    def kubectl_error(self, *args: str, stdin: str | None = None) -> str:
+        """Run kubectl, assert that it fails, and return its stderr."""
+        result = _execute(self._kubectl(*args), stdin, COMMAND_SECONDS)
+        assert result.returncode == 1, result.stdout
+        return result.stderr
 
-    def helm(self, *words: str, seconds: float = 0) -> str:
-        """Run helm and return what it prints; it has to succeed."""
-        place = ["--kube-context", self.context, "--namespace", self.namespace]
-        return _run(["helm", *place, *words], None, seconds)
+    def helm(self, *args: str, seconds: float = 0) -> str:
+        """Run helm, assert that it succeeds, and return its stdout."""
+        options = ["--kube-context", self.context, "--namespace", self.namespace]
+        return _run(["helm", *options, *args], None, seconds)
 
     def on_node(self, node: str, script: str) -> None:
-        """Run a shell script as root of a node of kind; it has to succeed."""
+        """Run a shell script as root on a kind node and assert that it succeeds."""
         _run(["docker", "exec", node, "sh", "-ec", script], None, 180)
 
     def kill(self, name: str) -> None:
-        """Delete a pod by force; on kind its process gets no chance to hand anything over."""
+        """Force-delete a pod. On kind, freeze it first to prevent a graceful shutdown."""
         if self.context.startswith("kind-"):
             # Even without a grace period the kubelet sends SIGTERM first, and waits a moment.
             pod = self.get("pod", name)
@@ -67,21 +67,21 @@ class Cluster:
         self.kubectl("delete", "pod", name, "--grace-period=0", "--force")
 
     def contexts(self) -> list[str]:
-        """Return the names of the contexts there are."""
+        """Return the names of all kubeconfig contexts."""
         return _run(["kubectl", "config", "get-contexts", "--output", "name"]).split()
 
-    def get(self, *words: str) -> Object:
-        """Return an object or a list of some."""
-        found: Object = json.loads(self.kubectl("get", *words, "--output", "json"))
-        return found
+    def get(self, *args: str) -> Object:
+        """Return the parsed JSON output of ``kubectl get``."""
+        result: Object = json.loads(self.kubectl("get", *args, "--output", "json"))
+        return result
 
-    def items(self, *words: str) -> list[Object]:
+    def items(self, *args: str) -> list[Object]:
         """Return the objects of a kind."""
-        found: list[Object] = self.get(*words)["items"]
-        return found
+        result: list[Object] = self.get(*args)["items"]
+        return result
 
     def find(self, kind: str, name: str) -> Object | None:
-        """Return an object if it is there."""
+        """Return a Kubernetes object, or None if it does not exist."""
         text = self.kubectl("get", kind, name, "--ignore-not-found", "--output", "json")
         return dict(json.loads(text)) if text else None
 
@@ -96,78 +96,80 @@ class Cluster:
         return dict(line.split(" ", 1) for line in text.splitlines())
 
     def apply(self, *objects: Object) -> str:
-        """Apply objects and return what kubectl says of each."""
+        """Run ``kubectl apply`` on the objects and return its output."""
         document = json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
         return self.kubectl("apply", "--filename", "-", stdin=document)
 
     def pods(self, name: str) -> list[Object]:
-        """Return the pods of a part that are not on their way out."""
-        found = self.items("pods", "--selector", f"app.kubernetes.io/name={name}")
-        return [one for one in found if "deletionTimestamp" not in one["metadata"]]
+        """Return a component's pods, excluding terminating ones."""
+        pods = self.items("pods", "--selector", f"app.kubernetes.io/name={name}")
+        return [pod for pod in pods if "deletionTimestamp" not in pod["metadata"]]
 
-    def at_rest(self) -> None:
-        """Wait until no pod is on its way out."""
+    def wait_for_terminations(self) -> None:
+        """Wait until no pod is terminating."""
 
         def check() -> bool:
-            return not any("deletionTimestamp" in one["metadata"] for one in self.items("pods"))
+            return not any("deletionTimestamp" in pod["metadata"] for pod in self.items("pods"))
 
-        waited(check, seconds=180)
+        wait_until(check, seconds=180)
 
     def uids(self, *names: str) -> set[str]:
-        """Return what tells the pods of some parts from later ones."""
+        """Return the UIDs of the pods of the named components."""
         return {pod["metadata"]["uid"] for name in names for pod in self.pods(name)}
 
     @contextlib.contextmanager
     def forward(self, target: str, port: int) -> Iterator[str]:
-        """Yield an address on this machine that leads to a port inside, host:port."""
-        words = self._kubectl("port-forward", "--address", "127.0.0.1", target, f":{port}")
-        with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as process:
+        """Run ``kubectl port-forward`` and yield the local ``host:port``."""
+        args = self._kubectl("port-forward", "--address", "127.0.0.1", target, f":{port}")
+        with subprocess.Popen(args, stdout=subprocess.PIPE, text=True) as process:
             try:
                 assert process.stdout is not None
-                told = process.stdout.readline()
-                assert told, f"{target} cannot be reached"
-                yield told.split(" -> ", maxsplit=1)[0].rpartition(" ")[2]
+                line = process.stdout.readline()
+                assert line, f"{target} cannot be reached"
+                yield line.split(" -> ", maxsplit=1)[0].rpartition(" ")[2]
             finally:
                 process.terminate()
 
 
-def _done(words: list[str], stdin: str | None, seconds: float) -> subprocess.CompletedProcess[str]:
+def _execute(
+    args: list[str], stdin: str | None, seconds: float
+) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        words, input=stdin, capture_output=True, text=True, timeout=seconds, check=False
+        args, input=stdin, capture_output=True, text=True, timeout=seconds, check=False
     )
 
 
-def _run(words: list[str], stdin: str | None = None, seconds: float = 0) -> str:
-    done = _done(words, stdin, seconds or COMMAND_SECONDS)
-    assert done.returncode == 0, f"{' '.join(words)}: {done.stderr.strip()}"
-    return done.stdout
+def _run(args: list[str], stdin: str | None = None, seconds: float = 0) -> str:
+    result = _execute(args, stdin, seconds or COMMAND_SECONDS)
+    assert result.returncode == 0, f"{' '.join(args)}: {result.stderr.strip()}"
+    return result.stdout
 
 
-def waited(check: Callable[[], Any], *, seconds: float, every: float = 0.5) -> Any:
-    """Return the first true answer of a check; fail after a deadline, later on a slow machine."""
+def wait_until(check: Callable[[], Any], *, seconds: float, every: float = 0.5) -> Any:
+    """Poll ``check`` and return its first truthy result. The timeout scales with machine speed."""
     deadline = Deadline(seconds)
     while True:
-        found = check()
-        if found:
-            return found
+        result = check()
+        if result:
+            return result
         assert not deadline.is_over(), f"not true within {seconds:g} s: {check}"
         time.sleep(every)
 
 
-def lasting(check: Callable[[], Any], *, seconds: float, every: float = 2.0) -> None:
-    """Fail as soon as something is no longer so, until some time is over."""
+def assert_stays_true(check: Callable[[], Any], *, seconds: float, every: float = 2.0) -> None:
+    """Assert repeatedly that ``check`` stays truthy for ``seconds``."""
     deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:
-        assert check(), f"not so {seconds - deadline + time.monotonic():.0f} s later: {check}"
+        assert check(), f"became false {seconds - deadline + time.monotonic():.0f} s later: {check}"
         time.sleep(every)
 
 
-class Public:
-    """The product as the world sees it: hosts behind one address.
+class GatewayClient:
+    """An HTTP client that reaches the services through the gateway's ingress port.
 
     Args:
-        client: connected to the gateway.
-        host: the main host, with its port.
+        client: A client whose base URL is the gateway.
+        host: The main host name, with its port.
     """
 
     def __init__(self, client: httpx.AsyncClient, host: str) -> None:
@@ -177,24 +179,24 @@ class Public:
     async def __call__(
         self, method: str, path: str, *, service: str = "", **options: Any
     ) -> httpx.Response:
-        """Call a service by its host, or the main host."""
-        place = self.at(service) if service else {"Host": self.host}
-        headers = place | options.pop("headers", {})
+        """Send a request to a service's subdomain, or by default to the main host."""
+        host_header = self.at(service) if service else {"Host": self.host}
+        headers = host_header | options.pop("headers", {})
         return await self._client.request(method, path, headers=headers, **options)
 
     @property
     def address(self) -> str:
-        """The gateway's address."""
+        """The gateway's base URL."""
         return str(self._client.base_url)
 
     def at(self, service: str) -> dict[str, str]:
-        """Return the header that leads to a service."""
+        """Return the Host header that routes a request to a service."""
         return {"Host": f"{service}.{self.host}"}
 
     async def register(self, role: str = "member") -> Object:
-        """Return a new account: id, accessToken and the rest."""
+        """Register a new user and return the response body plus the username."""
         name = f"e2e-{uuid.uuid4().hex[:10]}"
         body = {"username": name, "email": f"{name}@example.com", "password": PASSWORD}
-        answer = await self("POST", "/register", service="users", json={**body, "role": role})
-        assert answer.status_code == 201, answer.text
-        return {"username": name, **answer.json()}
+        response = await self("POST", "/register", service="users", json={**body, "role": role})
+        assert response.status_code == 201, response.text
+        return {"username": name, **response.json()}

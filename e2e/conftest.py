@@ -1,7 +1,7 @@
-"""A cluster that runs the product, named by the person who starts the tests, and its public side.
+"""Fixtures for end-to-end tests against a running Kubernetes cluster.
 
-The tests change and break what they find, so nothing is taken for granted: KUBECONFIG is what it
-always is, but the context has to be named by ``--context`` or ``E2E_CONTEXT``.
+The tests are destructive, so they never use the current kubeconfig context. Name the context with
+``--context`` or ``E2E_CONTEXT``.
 """
 
 import os
@@ -10,7 +10,7 @@ from collections.abc import AsyncIterator, Iterator
 import httpx
 import pytest
 
-from e2e.cluster import Cluster, Public
+from e2e.cluster import Cluster, GatewayClient
 from e2e.installation import Installation
 from e2e.measurements import Measurements
 from e2e.second_installation import SecondInstallation
@@ -25,18 +25,18 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """End at once unless the cluster was named, and is there."""
+    """Exit unless an existing kubeconfig context was specified."""
     if session.config.option.collectonly:
         return
-    named = chosen(session.config)
-    if not named.context:
+    cluster = selected_cluster(session.config)
+    if not cluster.context:
         pytest.exit("name the cluster to test on: --context or E2E_CONTEXT", returncode=4)
-    known = named.contexts()
-    if named.context not in known:
-        words = (
-            f"no context {named.context!r} in KUBECONFIG; there are: {', '.join(known) or 'none'}"
+    known = cluster.contexts()
+    if cluster.context not in known:
+        message = (
+            f"no context {cluster.context!r} in KUBECONFIG; there are: {', '.join(known) or 'none'}"
         )
-        pytest.exit(words, returncode=4)
+        pytest.exit(message, returncode=4)
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -50,27 +50,27 @@ def pytest_terminal_summary(
         terminalreporter.write_line(line)
 
 
-def chosen(config: pytest.Config) -> Cluster:
+def selected_cluster(config: pytest.Config) -> Cluster:
     return Cluster(str(config.getoption("--context")), str(config.getoption("--namespace")))
 
 
 @pytest.fixture(scope="session")
 def cluster(request: pytest.FixtureRequest) -> Cluster:
-    return chosen(request.config)
+    return selected_cluster(request.config)
 
 
 @pytest.fixture
-async def public(cluster: Cluster, request: pytest.FixtureRequest) -> AsyncIterator[Public]:
-    """What the world sees: the gateway, by its ingress port."""
+async def public(cluster: Cluster, request: pytest.FixtureRequest) -> AsyncIterator[GatewayClient]:
+    """A client that reaches the services through the gateway."""
     gateway = str(request.config.getoption("--gateway"))
     host = cluster.field("etn", "", "{.items[0].spec.gateway.host}")
     async with httpx.AsyncClient(base_url=gateway, timeout=30) as client:
-        yield Public(client, host)
+        yield GatewayClient(client, host)
 
 
 @pytest.fixture
-def outside(cluster: Cluster, request: pytest.FixtureRequest) -> Iterator[httpx.Client]:
-    """The main host as the world sees it, for what is called while something else goes on."""
+def main_host(cluster: Cluster, request: pytest.FixtureRequest) -> Iterator[httpx.Client]:
+    """A synchronous client for the main host, usable from background threads."""
     gateway = str(request.config.getoption("--gateway"))
     host = cluster.field("etn", "", "{.items[0].spec.gateway.host}")
     with httpx.Client(base_url=gateway, headers={"Host": host}, timeout=30) as client:
@@ -85,17 +85,17 @@ def measurements(request: pytest.FixtureRequest) -> Measurements:
 
 @pytest.fixture
 def etn(cluster: Cluster) -> Iterator[Installation]:
-    """The installation, Ready; what a test changes in its resource is brought back."""
-    one = Installation(cluster, cluster.field("etn", "", "{.items[0].metadata.name}"))
-    one.holds("Ready")
-    cluster.at_rest()
-    manifest = one.manifest()
-    yield one
-    one.restore(manifest)
+    """The installation in Ready state. Its spec is restored after the test."""
+    installation = Installation(cluster, cluster.field("etn", "", "{.items[0].metadata.name}"))
+    installation.wait_for_condition("Ready")
+    cluster.wait_for_terminations()
+    manifest = installation.manifest()
+    yield installation
+    installation.restore(manifest)
 
 
 @pytest.fixture
 def second(etn: Installation) -> Iterator[SecondInstallation]:
-    """A namespace with an operator of its own and the broker and realms of the first."""
-    with SecondInstallation(etn) as one:
-        yield one
+    """A second namespace with its own operator that shares the first installation's servers."""
+    with SecondInstallation(etn) as installation:
+        yield installation

@@ -1,4 +1,4 @@
-"""One EvenToNight resource on a cluster, the operator that keeps it, and what is around it."""
+"""Access to an EvenToNight resource, its operator and its backend servers on a cluster."""
 
 import contextlib
 import json
@@ -10,7 +10,7 @@ from urllib.parse import quote
 import httpx
 from pymongo import MongoClient
 
-from e2e.cluster import Cluster, Object, waited
+from e2e.cluster import Cluster, Object, wait_until
 
 READY_SECONDS = 300.0
 KIND = "eventonights.eventonight.io"
@@ -19,16 +19,16 @@ MONGODB = "mongodb/replicaSets/0/members"
 WRITES = "eventonight_operator_external_writes_total"
 ATTEMPTS = "eventonight_operator_reconcile_total"
 CORRECTIONS = "eventonight_operator_drift_corrections_total"
-OF_SERVER = ("uid", "resourceVersion", "generation", "creationTimestamp", "managedFields")
+SERVER_FIELDS = ("uid", "resourceVersion", "generation", "creationTimestamp", "managedFields")
 
 
 class Installation:
-    """A resource and its surroundings.
+    """An EvenToNight resource on the cluster under test.
 
     Args:
-        cluster: the namespace it is in.
-        name: the resource's.
-        backends: the namespace that broker and realm are in, if another one.
+        cluster: The namespace of the resource.
+        name: The name of the resource.
+        backends: The namespace of MongoDB, RabbitMQ and Keycloak. Defaults to ``cluster``.
     """
 
     def __init__(self, cluster: Cluster, name: str, backends: Cluster | None = None) -> None:
@@ -41,97 +41,104 @@ class Installation:
         return self.cluster.get(KIND, self.name)
 
     def manifest(self) -> Object:
-        """Return the resource as somebody could have written it."""
-        found = self.get()
-        metadata = {k: v for k, v in found["metadata"].items() if k not in OF_SERVER}
+        """Return the resource without its status and server-generated metadata."""
+        resource = self.get()
+        metadata = {k: v for k, v in resource["metadata"].items() if k not in SERVER_FIELDS}
         metadata.pop("finalizers", None)
-        return {key: found[key] for key in ("apiVersion", "kind", "spec")} | {"metadata": metadata}
+        return {key: resource[key] for key in ("apiVersion", "kind", "spec")} | {
+            "metadata": metadata
+        }
 
     def change(self, path: str, value: Any, kind: str = "replace") -> None:
-        """Change one place of the specification, e.g. ``services/0/replicas``."""
+        """Apply a JSON Patch operation to a spec path such as ``services/0/replicas``."""
         patch = [{"op": kind, "path": f"/spec/{path}".rstrip("/"), "value": value}]
         self.cluster.kubectl("patch", KIND, self.name, "--type=json", "-p", json.dumps(patch))
 
-    def annotate(self, *words: str) -> None:
-        self.cluster.kubectl("annotate", KIND, self.name, "--overwrite", *words)
+    def annotate(self, *args: str) -> None:
+        self.cluster.kubectl("annotate", KIND, self.name, "--overwrite", *args)
 
     def condition(self, kind: str) -> tuple[str, str, str]:
-        """Return status, reason and message, if it speaks of the present generation."""
-        found = self.get()
-        for one in (found.get("status") or {}).get("conditions") or []:
-            if one["type"] == kind:
-                late = one["observedGeneration"] < found["metadata"]["generation"]
-                return ("", "", "") if late else (one["status"], one["reason"], one["message"])
+        """Return a condition's status, reason and message, all empty if it is missing or stale."""
+        resource = self.get()
+        for condition in (resource.get("status") or {}).get("conditions") or []:
+            if condition["type"] == kind:
+                is_stale = condition["observedGeneration"] < resource["metadata"]["generation"]
+                return (
+                    ("", "", "")
+                    if is_stale
+                    else (condition["status"], condition["reason"], condition["message"])
+                )
         return "", "", ""
 
-    def holds(
+    def wait_for_condition(
         self, kind: str, status: str = "True", reason: str = "", seconds: float = READY_SECONDS
     ) -> float:
-        """Wait until a condition has a status, and a reason; return how long that took."""
+        """Wait for a condition's status and optional reason. Return the elapsed seconds."""
         started = time.monotonic()
 
         def check() -> bool:
-            found = self.condition(kind)
-            return found[0] == status and reason in {"", found[1]}
+            condition = self.condition(kind)
+            return condition[0] == status and reason in {"", condition[1]}
 
         try:
-            waited(check, seconds=seconds)
+            wait_until(check, seconds=seconds)
         except AssertionError as error:
-            said = self.cluster.kubectl("describe", KIND, self.name)
-            raise AssertionError(f"{kind} is not {status} {reason}\n{said}") from error
+            description = self.cluster.kubectl("describe", KIND, self.name)
+            raise AssertionError(f"{kind} is not {status} {reason}\n{description}") from error
         return time.monotonic() - started
 
     def is_gone(self) -> bool:
         return self.cluster.find(KIND, self.name) is None
 
     def restore(self, manifest: Object) -> None:
-        """Bring back what was changed, and wait until it is so."""
-        found = self.cluster.find(KIND, self.name)
-        if found is None:
+        """Restore the resource from a manifest, unpause it and wait until it is Ready."""
+        resource = self.cluster.find(KIND, self.name)
+        if resource is None:
             self.cluster.apply(manifest)
         else:
-            if found["spec"] != manifest["spec"]:
+            if resource["spec"] != manifest["spec"]:
                 self.change("", manifest["spec"])
             self.annotate("eventonight.io/paused-")
-        self.holds("Ready")
+        self.wait_for_condition("Ready")
 
-    def notes(self, reason: str) -> list[str]:
-        """Return the texts of the events with a reason."""
-        found = self.cluster.items("events", "--field-selector", f"reason={reason}")
-        return [one["message"] for one in found]
+    def event_messages(self, reason: str) -> list[str]:
+        """Return the messages of the Kubernetes events with the given reason."""
+        events = self.cluster.items("events", "--field-selector", f"reason={reason}")
+        return [event["message"] for event in events]
 
-    def forget_notes(self, reason: str) -> None:
-        """Delete the events with a reason, so that those of earlier tests prove nothing."""
+    def delete_events(self, reason: str) -> None:
+        """Delete the Kubernetes events with the given reason, which earlier tests may have left."""
         self.cluster.kubectl("delete", "events", "--field-selector", f"reason={reason}")
 
-    def measure(self, name: str, **labels: str) -> float:
-        """Return the sum of a measure over the operator's pods."""
+    def metric(self, name: str, **labels: str) -> float:
+        """Return the sum of a metric over the operator's pods."""
         total = 0.0
         for pod in self.cluster.pods(OPERATOR):
-            place = f"/api/v1/namespaces/{self.cluster.namespace}/pods/{pod['metadata']['name']}"
-            text = self.cluster.kubectl("get", "--raw", f"{place}:8080/proxy/metrics")
-            wanted = [f'{key}="{value}"' for key, value in labels.items()]
+            pod_path = f"/api/v1/namespaces/{self.cluster.namespace}/pods/{pod['metadata']['name']}"
+            text = self.cluster.kubectl("get", "--raw", f"{pod_path}:8080/proxy/metrics")
+            matchers = [f'{key}="{value}"' for key, value in labels.items()]
             total += sum(
                 float(row.rpartition(" ")[2])
                 for row in text.splitlines()
-                if row.startswith((f"{name}{{", f"{name} ")) and all(one in row for one in wanted)
+                if row.startswith((f"{name}{{", f"{name} "))
+                and all(matcher in row for matcher in matchers)
             )
         return total
 
     def restarts(self) -> int:
-        """Return how often containers of the operator were started again."""
-        found = [one["status"]["containerStatuses"][0] for one in self.cluster.pods(OPERATOR)]
-        return sum(one["restartCount"] for one in found)
+        """Return the total restart count of the operator's containers."""
+        statuses = [pod["status"]["containerStatuses"][0] for pod in self.cluster.pods(OPERATOR)]
+        return sum(status["restartCount"] for status in statuses)
 
     @contextlib.contextmanager
     def broker(self) -> Iterator[httpx.Client]:
-        """Yield an administrator's client of the broker's management API."""
-        keys = self.backends.secret("rabbitmq-admin")
+        """Yield an admin client for the RabbitMQ management API."""
+        credentials = self.backends.secret("rabbitmq-admin")
         with (
-            self.backends.forward("service/rabbitmq", 15672) as place,
+            self.backends.forward("service/rabbitmq", 15672) as address,
             httpx.Client(
-                base_url=f"http://{place}/api/",
-                auth=(keys["username"], keys["password"]),
+                base_url=f"http://{address}/api/",
+                auth=(credentials["username"], credentials["password"]),
                 timeout=30,
             ) as client,
         ):
@@ -139,61 +146,61 @@ class Installation:
 
     @contextlib.contextmanager
     def amqp_url(self) -> Iterator[str]:
-        """Yield an administrator's address of the virtual host."""
-        keys = self.backends.secret("rabbitmq-admin")
+        """Yield the virtual host's AMQP URL with admin credentials."""
+        credentials = self.backends.secret("rabbitmq-admin")
         vhost = quote(self.get()["spec"]["messaging"]["vhost"], safe="")
-        with self.backends.forward("service/rabbitmq", 5672) as place:
-            yield f"amqp://{keys['username']}:{keys['password']}@{place}/{vhost}"
+        with self.backends.forward("service/rabbitmq", 5672) as address:
+            yield f"amqp://{credentials['username']}:{credentials['password']}@{address}/{vhost}"
 
     @contextlib.contextmanager
     def mongodb(self) -> Iterator[MongoClient[Object]]:
-        """Yield an administrator's client of the first member."""
-        keys = self.backends.secret("mongodb-admin")
+        """Yield an admin client connected directly to the first MongoDB member."""
+        credentials = self.backends.secret("mongodb-admin")
         with (
-            self.backends.forward("pod/mongodb-0", 27017) as place,
+            self.backends.forward("pod/mongodb-0", 27017) as address,
             MongoClient[Object](
-                f"mongodb://{place}/?directConnection=true&timeoutMS=30000",
-                username=keys["username"],
-                password=keys["password"],
+                f"mongodb://{address}/?directConnection=true&timeoutMS=30000",
+                username=credentials["username"],
+                password=credentials["password"],
             ) as client,
         ):
             yield client
 
     @contextlib.contextmanager
     def realms(self) -> Iterator[httpx.Client]:
-        """Yield an administrator's client of Keycloak."""
+        """Yield an admin client for Keycloak."""
         with (
-            self.backends.forward("service/keycloak", 8080) as place,
+            self.backends.forward("service/keycloak", 8080) as address,
             httpx.Client(
-                base_url=f"http://{place}/",
-                auth=_Administrator(place, self.backends.secret("keycloak-admin")),
+                base_url=f"http://{address}/",
+                auth=_KeycloakAdminAuth(address, self.backends.secret("keycloak-admin")),
                 timeout=30,
             ) as client,
         ):
             yield client
 
 
-class _Administrator(httpx.Auth):
-    """Asks for a token where it is missing or too old."""
+class _KeycloakAdminAuth(httpx.Auth):
+    """Fetches a Keycloak admin token and retries when a request returns 401."""
 
     requires_response_body = True
 
-    def __init__(self, place: str, keys: dict[str, str]) -> None:
-        self._url = f"http://{place}/realms/master/protocol/openid-connect/token"
-        self._form = {"grant_type": "password", "client_id": "admin-cli", **keys}
+    def __init__(self, address: str, credentials: dict[str, str]) -> None:
+        self._url = f"http://{address}/realms/master/protocol/openid-connect/token"
+        self._form = {"grant_type": "password", "client_id": "admin-cli", **credentials}
         self._token = "none-yet"
 
     def auth_flow(self, request: httpx.Request) -> Generator[httpx.Request, httpx.Response, None]:
         request.headers["Authorization"] = f"Bearer {self._token}"
-        answer = yield request
-        if answer.status_code == httpx.codes.UNAUTHORIZED:
-            told = yield httpx.Request("POST", self._url, data=self._form)
-            self._token = told.raise_for_status().json()["access_token"]
+        response = yield request
+        if response.status_code == httpx.codes.UNAUTHORIZED:
+            token_response = yield httpx.Request("POST", self._url, data=self._form)
+            self._token = token_response.raise_for_status().json()["access_token"]
             request.headers["Authorization"] = f"Bearer {self._token}"
             yield request
 
 
 def persistent_message(routing_key: str, payload: str) -> Object:
-    """Return the body by which the broker's management API publishes a text."""
+    """Return the request body that publishes a persistent message through the management API."""
     message: Object = {"properties": {"delivery_mode": 2}, "routing_key": routing_key}
     return message | {"payload": payload, "payload_encoding": "string"}

@@ -1,6 +1,6 @@
-"""Figures that are printed at the end of a run.
+"""Measurements that are printed at the end of a test run.
 
-They depend on the machine, so they fail no test. The timeouts of the waits do that.
+They depend on the machine, so a missed target does not fail a test. Only timeouts do.
 """
 
 

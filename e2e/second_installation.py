@@ -1,4 +1,4 @@
-"""An installation that may be taken to pieces: own namespace and operator, the first's servers."""
+"""A disposable installation that shares the main installation's backend servers."""
 
 import copy
 import uuid
@@ -6,41 +6,41 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any, Self
 
-from e2e.cluster import Object, waited
+from e2e.cluster import Object, wait_until
 from e2e.installation import KIND, OPERATOR, Installation
 
 CHART = Path(__file__).parents[1] / "charts" / "eventonight-operator"
-GIVEN = ("mongodb-admin", "rabbitmq-admin", "keycloak-admin", "object-store", "payments")
-# Doors to the first installation's servers, which can be taken away.
-DOORS = ("rabbitmq", "keycloak")
+PROVIDED_SECRETS = ("mongodb-admin", "rabbitmq-admin", "keycloak-admin", "object-store", "payments")
+# ExternalName Services for the shared servers. Tests delete them to simulate an outage.
+EXTERNAL_SERVICES = ("rabbitmq", "keycloak")
 
 
 class SecondInstallation(Installation):
-    """A resource with names of its own on the first installation's servers.
+    """An installation with its own namespace, operator, vhost, realm and databases.
 
     Args:
-        first: the installation whose servers are used.
+        first: The installation whose backend servers are shared.
     """
 
     def __init__(self, first: Installation) -> None:
-        self.mark = f"e2e-{uuid.uuid4().hex[:8]}"
-        super().__init__(first.cluster.other(self.mark), "second", first.backends)
+        self.unique_name = f"e2e-{uuid.uuid4().hex[:8]}"
+        super().__init__(first.cluster.other(self.unique_name), "second", first.backends)
         self.first = first
         self.release = "etn-operator"
         self.document = self._document(first.manifest()["spec"])
 
     def __enter__(self) -> Self:
         backends = self.backends
-        self.cluster.kubectl("create", "namespace", self.mark)
-        backends.apply(self._opening())
-        secrets = [self._copied(backends.get("secret", name)) for name in GIVEN]
-        self.cluster.apply(*secrets, *(self._door(name) for name in DOORS))
-        words = (self.release, str(CHART), *self.values(), "--wait")
-        self.cluster.helm("install", *words, seconds=180)
+        self.cluster.kubectl("create", "namespace", self.unique_name)
+        backends.apply(self._network_policy())
+        secrets = [self._copy_secret(backends.get("secret", name)) for name in PROVIDED_SECRETS]
+        self.cluster.apply(*secrets, *(self._external_service(name) for name in EXTERNAL_SERVICES))
+        args = (self.release, str(CHART), *self.values(), "--wait")
+        self.cluster.helm("install", *args, seconds=180)
         return self
 
     def values(self) -> list[str]:
-        """Return Helm's options for an operator of its own."""
+        """Return the Helm options for this namespace's operator."""
         template = "{.spec.template.spec.containers[0].image}"
         image = self.backends.field("deployment", OPERATOR, template).rsplit(":", 1)
         values = {
@@ -52,7 +52,7 @@ class SecondInstallation(Installation):
         return [f"--set={key}={value}" for key, value in values.items()]
 
     def get_definition(self) -> Object:
-        """Return the definition of the resource."""
+        """Return the EvenToNight CRD."""
         return self.cluster.get("customresourcedefinition", KIND)
 
     def __exit__(
@@ -61,22 +61,24 @@ class SecondInstallation(Installation):
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        if self.cluster.find("namespace", self.mark) is not None:
-            self.cluster.kubectl("delete", "namespace", self.mark, "--wait=true", seconds=240)
-        self.backends.kubectl("delete", "networkpolicy", self.mark)
-        # These belong to no namespace, so they do not go with it.
-        name = f"{OPERATOR}:{self.mark}:{self.release}"
+        if self.cluster.find("namespace", self.unique_name) is not None:
+            self.cluster.kubectl(
+                "delete", "namespace", self.unique_name, "--wait=true", seconds=240
+            )
+        self.backends.kubectl("delete", "networkpolicy", self.unique_name)
+        # Deleting the namespace does not delete cluster-scoped objects.
+        name = f"{OPERATOR}:{self.unique_name}:{self.release}"
         kinds = "clusterrole,clusterrolebinding"
         self.backends.kubectl("delete", kinds, name, "--ignore-not-found")
         self.clean()
 
     def clean(self) -> None:
-        """Remove what may be left on the servers."""
+        """Delete this installation's vhost, RabbitMQ users and realm."""
         with self.broker() as broker, self.realms() as realms:
-            broker.delete(f"vhosts/{self.mark}")
+            broker.delete(f"vhosts/{self.unique_name}")
             for user in self.document["spec"]["messaging"]["users"]:
                 broker.delete(f"users/{user['name']}")
-            realms.delete(f"admin/realms/{self.mark}")
+            realms.delete(f"admin/realms/{self.unique_name}")
 
     def create(self, **spec: Any) -> None:
         """Apply the resource with some parts of its specification replaced."""
@@ -84,50 +86,51 @@ class SecondInstallation(Installation):
         self.cluster.apply(self.document)
 
     def delete(self) -> None:
-        """Ask for the resource to go, and do not wait for it."""
+        """Request deletion of the resource without waiting."""
         self.cluster.kubectl("delete", KIND, self.name, "--wait=false")
 
-    def gone(self, seconds: float) -> None:
-        waited(self.is_gone, seconds=seconds)
+    def wait_until_deleted(self, seconds: float) -> None:
+        wait_until(self.is_gone, seconds=seconds)
 
     def vhosts(self) -> list[str]:
         with self.broker() as broker:
-            return [one["name"] for one in broker.get("vhosts").json()]
+            return [vhost["name"] for vhost in broker.get("vhosts").json()]
 
     def realm(self) -> Object | None:
         with self.realms() as realms:
-            answer = realms.get(f"admin/realms/{self.mark}")
-            return None if answer.status_code == 404 else dict(answer.raise_for_status().json())
+            response = realms.get(f"admin/realms/{self.unique_name}")
+            return None if response.status_code == 404 else dict(response.raise_for_status().json())
 
-    def left(self) -> list[str]:
-        """Return what of the services is still there."""
+    def remaining_objects(self) -> list[str]:
+        """Return the installation's Deployments, Services and PodDisruptionBudgets by name."""
         kinds = "deployments,services,poddisruptionbudgets"
         label = f"app.kubernetes.io/instance={self.name}"
-        found = self.cluster.items(kinds, "--selector", label)
-        return [f"{one['kind']}/{one['metadata']['name']}" for one in found]
+        objects = self.cluster.items(kinds, "--selector", label)
+        return [f"{manifest['kind']}/{manifest['metadata']['name']}" for manifest in objects]
 
     def _document(self, spec: Object) -> Object:
         spec = copy.deepcopy(spec)
-        outside = f"{self.backends.namespace}.svc"
+        domain = f"{self.backends.namespace}.svc"
         spec["deletionPolicy"] = "Delete"
         spec["defaults"] |= {"replicas": 1, "resources": {"requests": {"cpu": "1m"}}}
         spec["services"] = [
-            {k: one[k] for k in ("name", "port", "needs") if k in one} for one in spec["services"]
+            {k: service[k] for k in ("name", "port", "needs") if k in service}
+            for service in spec["services"]
         ]
-        spec["messaging"]["vhost"] = spec["identity"]["realm"]["name"] = self.mark
+        spec["messaging"]["vhost"] = spec["identity"]["realm"]["name"] = self.unique_name
         for user in spec["messaging"]["users"]:
             user["service"] = user["name"]
-            user["name"] = f"{self.mark}-{user['name']}"
+            user["name"] = f"{self.unique_name}-{user['name']}"
         (replica_set,) = spec["mongodb"]["replicaSets"]
         for key in ("statefulSet", "keyfileSecretRef"):
             replica_set.pop(key, None)
         members = range(replica_set["members"])
-        replica_set["hosts"] = [f"mongodb-{n}.mongodb.{outside}:27017" for n in members]
+        replica_set["hosts"] = [f"mongodb-{n}.mongodb.{domain}:27017" for n in members]
         for database in replica_set["databases"]:
-            database["name"] = f"{self.mark}_{database['name']}"
-        spec["objectStore"]["endpoint"] = f"http://s3.{outside}:8333"
-        spec["payments"]["url"] = f"http://payments.{outside}:8090"
-        spec["identity"]["realm"]["mail"]["host"] = f"portal.{outside}"
+            database["name"] = f"{self.unique_name}_{database['name']}"
+        spec["objectStore"]["endpoint"] = f"http://s3.{domain}:8333"
+        spec["payments"]["url"] = f"http://payments.{domain}:8090"
+        spec["identity"]["realm"]["mail"]["host"] = f"portal.{domain}"
         return {
             "apiVersion": "eventonight.io/v1alpha1",
             "kind": "EvenToNight",
@@ -135,13 +138,13 @@ class SecondInstallation(Installation):
             "spec": spec,
         }
 
-    def _opening(self) -> Object:
-        """Let the namespace's pods in to the first installation's."""
-        label = {"matchLabels": {"kubernetes.io/metadata.name": self.mark}}
+    def _network_policy(self) -> Object:
+        """Return a NetworkPolicy that allows traffic from this namespace to the shared servers."""
+        label = {"matchLabels": {"kubernetes.io/metadata.name": self.unique_name}}
         return {
             "apiVersion": "networking.k8s.io/v1",
             "kind": "NetworkPolicy",
-            "metadata": {"name": self.mark},
+            "metadata": {"name": self.unique_name},
             "spec": {
                 "podSelector": {},
                 "policyTypes": ["Ingress"],
@@ -149,7 +152,7 @@ class SecondInstallation(Installation):
             },
         }
 
-    def _door(self, name: str) -> Object:
+    def _external_service(self, name: str) -> Object:
         target = f"{name}.{self.backends.namespace}.svc.cluster.local"
         return {
             "apiVersion": "v1",
@@ -158,7 +161,7 @@ class SecondInstallation(Installation):
             "spec": {"type": "ExternalName", "externalName": target},
         }
 
-    def _copied(self, secret: Object) -> Object:
+    def _copy_secret(self, secret: Object) -> Object:
         return {
             "apiVersion": "v1",
             "kind": "Secret",

@@ -1,6 +1,7 @@
-"""Something is broken on purpose: a mail says in time what it is, and little else is alerted.
+"""Inject faults and check that the right alert emails arrive in time, with few other alerts.
 
-Alerts that wait for minutes are caused together, which also shows that none hides another.
+Alerts with long pending periods are triggered together, which also shows that none inhibits
+another.
 """
 
 import asyncio
@@ -14,39 +15,41 @@ from typing import Any, NamedTuple
 import httpx
 import pytest
 
-from e2e.cluster import Cluster, Object, Public, lasting, waited
+from deploy_config.service_levels import LEVELS
+from e2e.cluster import Cluster, GatewayClient, Object, assert_stays_true, wait_until
 from e2e.faults import QUEUE, Faults
 from e2e.installation import OPERATOR, Installation
 from e2e.measurements import Measurements
 from e2e.test_resource import plugin
-from local.monitoring.service_levels import LEVELS
 from services.catalogue import SERVICES
 
 pytestmark = pytest.mark.long
 
-LEVEL_MINUTES = 6
-# They end half an hour after their cause.
+SLO_MINUTES = 6
+# These alerts keep firing for 30 minutes after the fault is repaired.
 LINGERING = {"EvenToNightServiceRestarting", *(level.alert for level in LEVELS)}
-WATCHERS = ("prometheus", "alertmanager")
+MONITORING_COMPONENTS = ("prometheus", "alertmanager")
 
 
 class Alert(NamedTuple):
-    """An alert's name without the product's, words of its mail, and how soon that has to come."""
+    """An expected alert: its unprefixed name, a text in its email, and its target delay."""
 
     name: str
-    words: str
+    text: str
     minutes: int = 2
 
     @property
     def rule(self) -> str:
-        """Its whole name."""
+        """The full name of the alerting rule."""
         return f"EvenToNight{self.name}"
 
 
 class OnCall:
-    """Reads Prometheus and the caught mail through the API server, as the gateway may be away."""
+    """Reads alerts and emails through the API server proxy, because the gateway may be down."""
 
-    def __init__(self, etn: Installation, public: Public, measurements: Measurements) -> None:
+    def __init__(
+        self, etn: Installation, public: GatewayClient, measurements: Measurements
+    ) -> None:
         self._etn = etn
         self._cluster = etn.cluster
         self._public = public
@@ -54,55 +57,61 @@ class OnCall:
 
     def query(self, expression: str) -> list[Object]:
         """Return the labels of each series that a query finds."""
-        found = self._get("prometheus", f"/api/v1/query?{httpx.QueryParams(query=expression)}")
-        return [series["metric"] for series in found["data"]["result"]]
+        result = self._get("prometheus", f"/api/v1/query?{httpx.QueryParams(query=expression)}")
+        return [series["metric"] for series in result["data"]["result"]]
 
-    def sees_every_part(self) -> None:
-        """Wait until Prometheus does."""
-        parts = {*SERVICES, "gateway", "rabbitmq", "keycloak", "s3", "alertmanager", OPERATOR}
-        waited(lambda: {up["job"] for up in self.query("up == 1")} == parts, seconds=120, every=3)
+    def wait_for_targets(self) -> None:
+        """Wait until Prometheus scrapes every component successfully."""
+        components = {*SERVICES, "gateway", "rabbitmq", "keycloak", "s3", "alertmanager", OPERATOR}
+        wait_until(
+            lambda: {up["job"] for up in self.query("up == 1")} == components, seconds=120, every=3
+        )
 
     @contextlib.asynccontextmanager
-    async def is_told(self, *alerts: Alert) -> AsyncIterator[Faults]:
-        """Expect a mail of each alert for what the block breaks, and their end after the repair."""
+    async def expect_alerts(self, *alerts: Alert) -> AsyncIterator[Faults]:
+        """Expect an email for each alert, then revert the faults and wait for resolution."""
         rules = {alert.rule for alert in alerts}
         if rules & LINGERING & self._active():
-            self._forget()
-        waited(lambda: not rules & self._active(), seconds=180, every=3)
+            self._reset_history()
+        wait_until(lambda: not rules & self._active(), seconds=180, every=3)
         earlier = set(self._mails())
         since = datetime.now(UTC)
         async with Faults(self._etn, self._public) as faults:
             yield faults
-            await self._mailed(set(alerts), earlier, faults)
+            await self._wait_for_emails(set(alerts), earlier, faults)
             firing = self._firing(since)
             assert len(firing) <= len(alerts) + 1, firing
-        waited(lambda: not (rules - LINGERING) & self._active(), seconds=300, every=3)
+        wait_until(lambda: not (rules - LINGERING) & self._active(), seconds=300, every=3)
 
-    async def _mailed(self, missing: set[Alert], earlier: set[str], faults: Faults) -> None:
-        broken = time.monotonic()
+    async def _wait_for_emails(
+        self, missing: set[Alert], earlier: set[str], faults: Faults
+    ) -> None:
+        started = time.monotonic()
         while missing:
-            await asyncio.gather(asyncio.sleep(3), *(one() for one in faults.traffic))
+            await asyncio.gather(
+                asyncio.sleep(3), *(send_request() for send_request in faults.traffic)
+            )
             texts = [text for key, text in self._mails().items() if key not in earlier]
-            took = time.monotonic() - broken
+            elapsed = time.monotonic() - started
             for alert in sorted(missing):
-                wanted = ("firing", alert.words, f".md#{alert.rule.lower()}")
-                if any(all(word in text for word in wanted) for text in texts):
+                fragments = ("firing", alert.text, f".md#{alert.rule.lower()}")
+                if any(all(word in text for word in fragments) for text in texts):
                     missing.remove(alert)
-                    what = f"mail of {alert.name}, {alert.words}"
-                    self._measurements.record(what, took, alert.minutes * 60)
-            late = [alert for alert in missing if took > (alert.minutes + 2) * 60]
+                    label = f"mail of {alert.name}, {alert.text}"
+                    self._measurements.record(label, elapsed, alert.minutes * 60)
+            late = [alert for alert in missing if elapsed > (alert.minutes + 2) * 60]
             assert not late, self._active()
 
-    def _forget(self) -> None:
-        """Begin without history, in which earlier tests have used up a service level."""
-        for name in WATCHERS:
+    def _reset_history(self) -> None:
+        """Delete the monitoring history, in which earlier tests have used up error budgets."""
+        for name in MONITORING_COMPONENTS:
             self._cluster.kubectl("scale", f"statefulset/{name}", "--replicas=0")
             self._cluster.kubectl("delete", "persistentvolumeclaim", f"data-{name}-0")
-        for name in WATCHERS:
+        for name in MONITORING_COMPONENTS:
             self._cluster.kubectl("scale", f"statefulset/{name}", "--replicas=1")
-        for name in WATCHERS:
+        for name in MONITORING_COMPONENTS:
             self._cluster.kubectl("rollout", "status", f"statefulset/{name}", seconds=180)
-        self.sees_every_part()
+        self.wait_for_targets()
 
     def _get(self, service: str, path: str) -> Any:
         base = f"/api/v1/namespaces/{self._cluster.namespace}/services/{service}:http/proxy"
@@ -124,19 +133,19 @@ class OnCall:
 
 
 @pytest.fixture
-def on_call(etn: Installation, public: Public, measurements: Measurements) -> OnCall:
-    """Who gets the alerts, once Prometheus sees every part."""
+def on_call(etn: Installation, public: GatewayClient, measurements: Measurements) -> OnCall:
+    """An alert observer, returned once Prometheus scrapes every component."""
     if etn.cluster.find("statefulset", "prometheus") is None:
         pytest.fail("the cluster has no Prometheus: run make kind-up monitoring=1")
-    person = OnCall(etn, public, measurements)
-    person.sees_every_part()
-    return person
+    observer = OnCall(etn, public, measurements)
+    observer.wait_for_targets()
+    return observer
 
 
 @pytest.mark.usefixtures("on_call")
-def test_tonight_is_judged_by_the_installations_own_prometheus(cluster: Cluster) -> None:
-    _, said = plugin(cluster, "status", "--tonight")
-    assert said.startswith(("● green", "● amber", "● red")), said
+def test_status_tonight_uses_bundled_prometheus(cluster: Cluster) -> None:
+    _, output = plugin(cluster, "status", "--tonight")
+    assert output.startswith(("● green", "● amber", "● red")), output
 
 
 @pytest.mark.parametrize(
@@ -145,7 +154,7 @@ def test_tonight_is_judged_by_the_installations_own_prometheus(cluster: Cluster)
         pytest.param(*row, id=row[0])
         for row in (
             [
-                ("deployment/chat", Alert("ServiceGone", "chat was there")),
+                ("deployment/chat", Alert("ServiceGone", "chat is down")),
                 ("deployment/gateway", Alert("GatewayGone", "the gateway")),
                 (f"deployment/{OPERATOR}", Alert("OperatorAbsent", "no operator")),
                 ("deployment/keycloak", Alert("DependencyDown", "keycloak is not")),
@@ -155,34 +164,36 @@ def test_tonight_is_judged_by_the_installations_own_prometheus(cluster: Cluster)
         )
     ],
 )
-async def test_a_part_that_is_gone_is_named(on_call: OnCall, workload: str, alert: Alert) -> None:
-    async with on_call.is_told(alert) as faults:
+async def test_stopped_component_triggers_alert(
+    on_call: OnCall, workload: str, alert: Alert
+) -> None:
+    async with on_call.expect_alerts(alert) as faults:
         faults.pause_operator()
         faults.stop(workload)
 
 
-async def test_an_outbox_that_is_stuck_is_named(on_call: OnCall) -> None:
-    async with on_call.is_told(Alert("MessagesNotPublished", "users has")) as faults:
+async def test_blocked_outbox_triggers_alert(on_call: OnCall) -> None:
+    async with on_call.expect_alerts(Alert("MessagesNotPublished", "users has")) as faults:
         faults.pause_operator()
         await faults.block_outbox()
 
 
-async def test_a_poisoned_queue_is_named(on_call: OnCall) -> None:
-    async with on_call.is_told(Alert("DeadLetters", "chat_queue")) as faults:
+async def test_malformed_message_triggers_dead_letter_alert(on_call: OnCall) -> None:
+    async with on_call.expect_alerts(Alert("DeadLetters", "chat_queue")) as faults:
         faults.poison("chat_queue")
 
 
-async def test_a_broker_without_disk_is_named(on_call: OnCall) -> None:
-    async with on_call.is_told(Alert("BrokerDiskShort", "want of disk")) as faults:
+async def test_low_broker_disk_space_triggers_alert(on_call: OnCall) -> None:
+    async with on_call.expect_alerts(Alert("BrokerDiskShort", "low on disk space")) as faults:
         faults.fill_broker_disk()
 
 
-async def test_disks_that_fill_are_named(cluster: Cluster, on_call: OnCall) -> None:
+async def test_nearly_full_volumes_trigger_alerts(cluster: Cluster, on_call: OnCall) -> None:
     if not cluster.context.startswith("kind-"):
         pytest.fail("this test replaces disks, which needs a kind cluster")
     if on_call.query("eventonight_database_disk_free_ratio < 0.16"):
-        pytest.fail("the machine's own disk is nearly full: these alerts would not end")
-    async with on_call.is_told(
+        pytest.fail("the host disk is nearly full, so these alerts would never resolve")
+    async with on_call.expect_alerts(
         Alert("VolumeFilling", "data-s3-0"), Alert("DatabaseDiskFilling", "database")
     ) as faults:
         faults.pause_operator()
@@ -190,31 +201,31 @@ async def test_disks_that_fill_are_named(cluster: Cluster, on_call: OnCall) -> N
             fill()
 
 
-async def test_who_cannot_sign_in_or_has_to_wait_is_told_of(on_call: OnCall) -> None:
-    async with on_call.is_told(
+async def test_failing_sign_ins_and_slow_requests_trigger_alerts(on_call: OnCall) -> None:
+    async with on_call.expect_alerts(
         Alert("DependencyDown", "keycloak is not"),
-        Alert("SignInFailing", "cannot sign in", LEVEL_MINUTES),
-        Alert("ServiceSlow", "notifications takes", LEVEL_MINUTES),
+        Alert("SignInFailing", "cannot sign in", SLO_MINUTES),
+        Alert("ServiceSlow", "notifications takes", SLO_MINUTES),
     ) as faults:
         await faults.keep_signing_in()
         await faults.stall_database()
         faults.stop("deployment/keycloak")
 
 
-async def test_pictures_that_cannot_be_had_are_told_of(on_call: OnCall) -> None:
-    async with on_call.is_told(
-        Alert("DependencyDown", "is not usable"),
-        Alert("ServiceFailing", "media fails", LEVEL_MINUTES),
+async def test_object_store_outage_triggers_alerts(on_call: OnCall) -> None:
+    async with on_call.expect_alerts(
+        Alert("DependencyDown", "is not available"),
+        Alert("ServiceFailing", "media has a high rate", SLO_MINUTES),
     ) as faults:
         faults.stop("statefulset/s3")
         faults.keep_reading("media", "/events/e2e/poster.jpg")
 
 
-async def test_requests_and_mails_that_miss_a_service_are_told_of(on_call: OnCall) -> None:
-    async with on_call.is_told(
-        Alert("ServiceGone", "users was there"),
-        Alert("GatewayFailing", "from outside", LEVEL_MINUTES),
-        Alert("NewsNotSent", "by mail", LEVEL_MINUTES),
+async def test_users_service_outage_triggers_gateway_and_email_alerts(on_call: OnCall) -> None:
+    async with on_call.expect_alerts(
+        Alert("ServiceGone", "users is down"),
+        Alert("GatewayFailing", "gateway has a high rate", SLO_MINUTES),
+        Alert("NewsNotSent", "by mail", SLO_MINUTES),
     ) as faults:
         await faults.keep_mail_due()
         faults.pause_operator()
@@ -223,15 +234,15 @@ async def test_requests_and_mails_that_miss_a_service_are_told_of(on_call: OnCal
             faults.keep_reading("users", f"/{number}")
 
 
-async def test_all_that_ails_a_sale_is_named_while_the_operator_is_stuck(on_call: OnCall) -> None:
-    async with on_call.is_told(
+async def test_sale_failures_and_stuck_operator_trigger_alerts(on_call: OnCall) -> None:
+    async with on_call.expect_alerts(
         Alert("CertificateEnds", "wallet", 7),
         Alert("OperatorStuck", "not finished", 9),
         Alert("PlacesDoNotAddUp", "capacity", 4),
-        Alert("MoneyDoesNotAddUp", "was paid", 4),
+        Alert("MoneyDoesNotAddUp", "payments do not match", 4),
         Alert("DependencyDown", "payments is not"),
-        Alert("SaleFailing", "cannot buy", LEVEL_MINUTES),
-        Alert("HoldsOverdue", "holds are over", 7),
+        Alert("SaleFailing", "cannot buy", SLO_MINUTES),
+        Alert("HoldsOverdue", "expired ticket holds", 7),
     ) as faults:
         faults.age_certificate()
         faults.forbid_operator()
@@ -239,51 +250,55 @@ async def test_all_that_ails_a_sale_is_named_while_the_operator_is_stuck(on_call
         await faults.lose_provider()
 
 
-async def test_what_fails_in_silence_is_named_and_then_what_came_late(on_call: OnCall) -> None:
+async def test_background_failures_and_delayed_delivery_trigger_alerts(on_call: OnCall) -> None:
     async with (
-        on_call.is_told(
-            Alert("DeliverySlow", "interactions learns", LEVEL_MINUTES),
-            Alert("ServiceRestarting", "chat ends"),
+        on_call.expect_alerts(
+            Alert("DeliverySlow", "interactions receives", SLO_MINUTES),
+            Alert("ServiceRestarting", "chat is restarting"),
         ),
-        on_call.is_told(
+        on_call.expect_alerts(
             Alert("ConsumerBehind", QUEUE, 12),
             Alert("ConsumerStuck", QUEUE, 17),
-            Alert("ReadyUnknown", "nobody knows", 12),
+            Alert("ReadyUnknown", "readiness is unknown", 12),
             Alert("ScrapeFailing", "rabbitmq at", 7),
-            Alert("SaleUnchecked", "nobody counts", 12),
+            Alert("SaleUnchecked", "consistency check", 12),
         ) as faults,
     ):
         await faults.block_consumer()
         faults.pause_operator()
         faults.stop_broker_metrics()
         faults.corrupt_ledger()
-        for _ in range(4):  # one may fall between two scrapes
+        for _ in range(4):  # Prometheus may miss a restart between two scrapes.
             faults.crash("chat")
 
 
-async def test_a_primary_that_stays_away_is_named(etn: Installation, on_call: OnCall) -> None:
-    async with on_call.is_told(
+async def test_unschedulable_mongodb_primary_triggers_alerts(
+    etn: Installation, on_call: OnCall
+) -> None:
+    async with on_call.expect_alerts(
         Alert("MemberMissing", "mongodb"),
-        Alert("QuorumCritical", "mongodb stops", 7),
+        Alert("QuorumCritical", "mongodb has lost quorum", 7),
         Alert("NotReady", "is not ready", 12),
     ) as faults:
         faults.lose_primary()
-        etn.change("services/0/replicas", 2, "add")  # for which there is no node either
+        etn.change("services/0/replicas", 2, "add")  # The new pod is unschedulable too.
 
 
-async def test_parts_that_run_and_are_not_reached_are_named(on_call: OnCall) -> None:
-    async with on_call.is_told(
-        Alert("GatewayGone", "the way to it"), Alert("DependencyDown", "keycloak is not")
+async def test_running_but_unreachable_components_trigger_alerts(on_call: OnCall) -> None:
+    async with on_call.expect_alerts(
+        Alert("GatewayGone", "unreachable"), Alert("DependencyDown", "keycloak is not")
     ) as faults:
         faults.misroute("gateway")
         faults.misroute("keycloak")
 
 
-def test_half_an_hour_of_rest_begins_no_alert(on_call: OnCall) -> None:
-    """What earlier tests did to service levels may last; on a fresh cluster there is nothing."""
+def test_idle_cluster_raises_no_new_alert_for_thirty_minutes(on_call: OnCall) -> None:
+    """Alerts that are already active are ignored, because earlier tests may have caused them."""
     earlier = on_call.query("group without (alertstate) (ALERTS)")
 
     def is_silent() -> bool:
-        return all(one in earlier for one in on_call.query("group without (alertstate) (ALERTS)"))
+        return all(
+            alert in earlier for alert in on_call.query("group without (alertstate) (ALERTS)")
+        )
 
-    lasting(is_silent, seconds=1_800, every=15)
+    assert_stays_true(is_silent, seconds=1_800, every=15)

@@ -1,4 +1,4 @@
-"""What people do, through the ingress port, and what a second installation changes: nothing."""
+"""User journeys through the gateway, and idempotence of ``helm upgrade``."""
 
 import re
 import uuid
@@ -7,10 +7,10 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from client import eventually, picture
-from e2e.cluster import Cluster, Object, Public
-from e2e.journey import follow, published, purchase
-from phone import phone
+from client import eventually, picture, same_picture
+from e2e.cluster import Cluster, GatewayClient, Object
+from e2e.journey import follow, prepare_purchase, publish_event
+from realtime_client import connected_client
 from services.catalogue import CONTEXTS
 
 CHARTS = Path(__file__).parents[1] / "charts"
@@ -21,47 +21,47 @@ KINDS = (
 
 
 @pytest.mark.smoke
-async def test_a_night_is_published_found_and_its_poster_seen(public: Public) -> None:
+async def test_published_event_is_searchable_and_serves_its_poster(public: GatewayClient) -> None:
     organizer = await public.register("organization")
     member = await public.register()
     title = f"Notte {uuid.uuid4().hex[:8]}"
     poster = picture(size=(120, 160))
-    event_id = await published(public, organizer, title, poster)
+    event_id = await publish_event(public, organizer, title, poster)
 
-    async def found() -> list[Object]:
-        answer = await public("GET", "/api/events/search", params={"query": title})
-        assert answer.status_code == 200, answer.text
-        return [one for one in answer.json()["items"] if one["eventId"] == event_id]
+    async def search() -> list[Object]:
+        response = await public("GET", "/api/events/search", params={"query": title})
+        assert response.status_code == 200, response.text
+        return [item for item in response.json()["items"] if item["eventId"] == event_id]
 
-    (night,) = await eventually(found)
-    assert night["title"] == title
-    place, _, path = str(night["poster"]).removeprefix("http://").partition("/")
-    assert place == f"media.{public.host}"
-    seen = await public("GET", f"/{path}", service="media")
-    assert seen.status_code == 200
-    assert seen.headers["content-type"] == "image/jpeg"
-    assert seen.content == poster
-    again = await public(
+    (event,) = await eventually(search)
+    assert event["title"] == title
+    host, _, path = str(event["poster"]).removeprefix("http://").partition("/")
+    assert host == f"media.{public.host}"
+    download = await public("GET", f"/{path}", service="media")
+    assert download.status_code == 200
+    assert download.headers["content-type"] == "image/jpeg"
+    assert same_picture(download.content, poster)
+    login = await public(
         "POST", "/login", service="users", json={"username": member["username"], "password": "no"}
     )
-    assert again.status_code == 401
+    assert login.status_code == 401
 
 
-async def test_who_follows_is_shown_the_next_night_and_why(public: Public) -> None:
+async def test_feed_shows_event_of_followed_organization_with_reason(public: GatewayClient) -> None:
     organizer = await public.register("organization")
     member = await public.register()
     auth = {"Authorization": f"Bearer {member['accessToken']}"}
     await follow(public, member, organizer)
-    event_id = await published(public, organizer, "Notte", picture())
+    event_id = await publish_event(public, organizer, "Notte", picture())
 
     async def reasons() -> list[Object]:
-        answer = await public("GET", "/feed", service="events", headers=auth)
-        assert answer.status_code == 200, answer.text
+        response = await public("GET", "/feed", service="events", headers=auth)
+        assert response.status_code == 200, response.text
         return [
             reason
-            for one in answer.json()["items"]
-            if one["eventId"] == event_id
-            for reason in one["reasons"]
+            for item in response.json()["items"]
+            if item["eventId"] == event_id
+            for reason in item["reasons"]
             if reason["code"] == "FOLLOWED_ORGANIZATION"
         ]
 
@@ -69,37 +69,41 @@ async def test_who_follows_is_shown_the_next_night_and_why(public: Public) -> No
     assert [user["userId"] for user in reason["users"]] == [organizer["id"]]
 
 
-async def test_a_member_asks_and_is_answered(public: Public) -> None:
+async def test_member_receives_organizer_chat_reply(public: GatewayClient) -> None:
     organizer = await public.register("organization")
     member = await public.register()
     path = f"/users/{member['id']}/conversations"
-    words = "Ci sono ancora tavoli?"
+    question = "Ci sono ancora tavoli?"
     auth = {"Authorization": f"Bearer {member['accessToken']}"}
-    body = {"recipientId": organizer["id"], "content": words}
+    body = {"recipientId": organizer["id"], "content": question}
 
-    async def asked() -> Object | None:
-        answer = await public("POST", path, service="chat", json=body, headers=auth)
-        # Until chat has heard of both accounts.
-        assert answer.status_code in {201, 400}, answer.text
-        return answer.json() if answer.status_code == 201 else None
+    async def start_conversation() -> Object | None:
+        response = await public("POST", path, service="chat", json=body, headers=auth)
+        # The response is 400 until both users have been replicated to the chat service.
+        assert response.status_code in {201, 400}, response.text
+        return response.json() if response.status_code == 201 else None
 
-    chat = (await eventually(asked))["conversationId"]
-    theirs = {"Authorization": f"Bearer {organizer['accessToken']}"}
+    chat = (await eventually(start_conversation))["conversationId"]
+    organizer_auth = {"Authorization": f"Bearer {organizer['accessToken']}"}
     path = f"/users/{organizer['id']}/conversations"
-    listed = (await public("GET", path, service="chat", headers=theirs)).json()["items"]
-    assert [(one["id"], one["lastMessage"]["content"]) for one in listed] == [(chat, words)]
+    listed = (await public("GET", path, service="chat", headers=organizer_auth)).json()["items"]
+    assert [
+        (conversation["id"], conversation["lastMessage"]["content"]) for conversation in listed
+    ] == [(chat, question)]
     path = f"{path}/{chat}/messages"
-    async with phone(
+    async with connected_client(
         public.address, public.at("notifications"), token=member["accessToken"]
-    ) as one:
-        answer = await public("POST", path, service="chat", json={"content": "Due"}, headers=theirs)
-        assert answer.status_code == 201, answer.text
+    ) as device:
+        response = await public(
+            "POST", path, service="chat", json={"content": "Due"}, headers=organizer_auth
+        )
+        assert response.status_code == 201, response.text
 
-        # Who writes hears it, too, on their other devices: the question may come only now.
-        async def answered() -> bool:
-            return "Due" in {told["metadata"]["message"] for told in one.events("message")}
+        # Senders also receive their own messages, so the question may arrive before the reply.
+        async def has_reply() -> bool:
+            return "Due" in {event["metadata"]["message"] for event in device.events("message")}
 
-        await eventually(answered)
+        await eventually(has_reply)
     unread = await public(
         "GET", f"/users/{member['id']}/unread/count", service="chat", headers=auth
     )
@@ -107,17 +111,17 @@ async def test_a_member_asks_and_is_answered(public: Public) -> None:
 
 
 @pytest.mark.smoke
-async def test_a_ticket_is_bought_on_the_payment_page_and_lets_one_in(public: Public) -> None:
+async def test_purchased_ticket_can_be_checked_in_once(public: GatewayClient) -> None:
     organizer = await public.register("organization")
     member = await public.register()
-    event_id = await published(public, organizer, "Notte", picture())
-    theirs = {"Authorization": f"Bearer {organizer['accessToken']}"}
-    mine = {"Authorization": f"Bearer {member['accessToken']}"}
-    body = await purchase(public, organizer, member, event_id, quantity=1)
+    event_id = await publish_event(public, organizer, "Notte", picture())
+    organizer_auth = {"Authorization": f"Bearer {organizer['accessToken']}"}
+    member_auth = {"Authorization": f"Bearer {member['accessToken']}"}
+    body = await prepare_purchase(public, organizer, member, event_id, quantity=1)
     path = "/checkout-sessions"
-    begun = await public("POST", path, service="ticketing", json=body, headers=mine)
-    assert begun.status_code == 201, begun.text
-    page = urlsplit(begun.json()["redirectUrl"])
+    checkout = await public("POST", path, service="ticketing", json=body, headers=member_auth)
+    assert checkout.status_code == 201, checkout.text
+    page = urlsplit(checkout.json()["redirectUrl"])
     assert page.netloc == f"payments.{public.host}"
     assert (await public("GET", page.path, service="payments")).status_code == 200
     paid = await public("POST", page.path, service="payments", data={"do": "pay"})
@@ -125,17 +129,23 @@ async def test_a_ticket_is_bought_on_the_payment_page_and_lets_one_in(public: Pu
 
     async def ticket() -> str:
         path = f"/users/{member['id']}/tickets"
-        found = (await public("GET", path, service="ticketing", headers=mine)).json()["items"]
-        return next((one["id"] for one in found if one["status"]["value"] == "ACTIVE"), "")
+        tickets = (await public("GET", path, service="ticketing", headers=member_auth)).json()[
+            "items"
+        ]
+        return next(
+            (ticket["id"] for ticket in tickets if ticket["status"]["value"] == "ACTIVE"), ""
+        )
 
     path = f"/tickets/{await eventually(ticket)}/verify"
-    let_in = [await public("PUT", path, service="ticketing", headers=theirs) for _ in range(2)]
-    assert [one.json() for one in let_in] == [True, False]
+    check_ins = [
+        await public("PUT", path, service="ticketing", headers=organizer_auth) for _ in range(2)
+    ]
+    assert [response.json() for response in check_ins] == [True, False]
     assert (await public("GET", "/v1/refunds", service="payments")).status_code == 404
 
 
 @pytest.mark.smoke
-async def test_what_is_private_stays_inside(public: Public) -> None:
+async def test_gateway_hides_metrics_and_internal_paths(public: GatewayClient) -> None:
     for service in CONTEXTS:
         for path in ("/metrics", "/internal/x", "/Metrics"):
             by_host = await public("GET", path, service=service)
@@ -143,21 +153,21 @@ async def test_what_is_private_stays_inside(public: Public) -> None:
             assert by_host.status_code == by_path.status_code == 404, (service, path)
 
 
-async def test_accounts_have_keycloaks_own_pages(public: Public) -> None:
+async def test_auth_host_serves_keycloak_discovery_document(public: GatewayClient) -> None:
     path = "/realms/eventonight/.well-known/openid-configuration"
-    answer = await public("GET", path, service="auth")
-    assert answer.json()["issuer"] == f"http://auth.{public.host}/realms/eventonight"
+    response = await public("GET", path, service="auth")
+    assert response.json()["issuer"] == f"http://auth.{public.host}/realms/eventonight"
 
 
 @pytest.mark.smoke
-async def test_the_web_app_is_on_the_host_itself(public: Public) -> None:
+async def test_main_host_serves_web_app(public: GatewayClient) -> None:
     page = (await public("GET", "/it/explore")).text
     assert '<html lang="it"' in page
     scripts = re.findall(r'"(/assets/[^"]+\.js)"', page)
     assert scripts
     for script in scripts:
         assert (await public("GET", script)).status_code == 200, script
-    # The page about one machine is on one machine only.
+    # Only the local launcher serves the /dev page.
     assert (await public("GET", "/dev")).status_code == 404
     for name in CONTEXTS:
         assert (await public("GET", f"/api/{name}/docs")).status_code == 200
@@ -165,19 +175,21 @@ async def test_the_web_app_is_on_the_host_itself(public: Public) -> None:
 
 def versions(cluster: Cluster) -> dict[str, str]:
     return {
-        f"{one['kind']}/{one['metadata']['name']}": one["metadata"]["resourceVersion"]
-        for one in cluster.items(KINDS)
-        if not one["metadata"]["name"].startswith("sh.helm.release")
+        f"{manifest['kind']}/{manifest['metadata']['name']}": manifest["metadata"][
+            "resourceVersion"
+        ]
+        for manifest in cluster.items(KINDS)
+        if not manifest["metadata"]["name"].startswith("sh.helm.release")
     }
 
 
 @pytest.mark.smoke
-def test_installing_twice_changes_nothing(cluster: Cluster) -> None:
-    cluster.at_rest()
+def test_helm_upgrade_with_same_values_changes_nothing(cluster: Cluster) -> None:
+    cluster.wait_for_terminations()
     before = versions(cluster)
     assert len(before) > 40
-    pods = {one["metadata"]["uid"] for one in cluster.items("pods")}
+    pods = {pod["metadata"]["uid"] for pod in cluster.items("pods")}
     for chart, release in (("eventonight-operator", "etn-operator"), ("eventonight", "etn")):
         cluster.helm("upgrade", release, str(CHARTS / chart), "--reuse-values", seconds=120)
     assert versions(cluster) == before
-    assert {one["metadata"]["uid"] for one in cluster.items("pods")} == pods
+    assert {pod["metadata"]["uid"] for pod in cluster.items("pods")} == pods

@@ -1,4 +1,4 @@
-"""People go on signing in and writing while members come and go and while passwords change."""
+"""MongoDB scaling and credential rotation under continuous user traffic."""
 
 import json
 import threading
@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from client import local_date
-from e2e.cluster import PASSWORD, waited
+from e2e.cluster import PASSWORD, wait_until
 from e2e.installation import CORRECTIONS, MONGODB, Installation
 from e2e.measurements import Measurements
 from e2e.test_resource import plugin
@@ -22,142 +22,152 @@ PAUSE_SECONDS = 0.1
 
 
 class Writer(threading.Thread):
-    """An organizer who signs in and writes a draft, again and again, in the background.
+    """A background thread that repeatedly signs in as an organizer and creates a draft event.
 
     Args:
-        outside: the main host.
+        main_host: A client for the main host.
     """
 
-    def __init__(self, outside: httpx.Client) -> None:
+    def __init__(self, main_host: httpx.Client) -> None:
         super().__init__(daemon=True)
-        self._outside = outside
+        self._main_host = main_host
         name = f"e2e-{uuid.uuid4().hex[:10]}"
         self._login = {"username": name, "password": PASSWORD}
         body = {**self._login, "email": f"{name}@example.com", "role": "organization"}
-        answer = outside.post("/api/users/register", json=body)
-        self._account = answer.raise_for_status().json()
+        response = main_host.post("/api/users/register", json=body)
+        self._account = response.raise_for_status().json()
         self._headers = {"Authorization": f"Bearer {self._account['accessToken']}"}
-        self._over = threading.Event()
+        self._stopping = threading.Event()
         self.written: list[str] = []
         self.failed: list[str] = []
         self.gaps: list[float] = []
 
     def __enter__(self) -> Self:
         self.start()
-        waited(lambda: self.written, seconds=30)
+        wait_until(lambda: self.written, seconds=30)
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._over.set()
+        self._stopping.set()
         self.join(timeout=60)
 
     def run(self) -> None:
         last = time.monotonic()
-        while not self._over.wait(PAUSE_SECONDS):
+        while not self._stopping.wait(PAUSE_SECONDS):
             if self._sign_in() and self._write():
                 now = time.monotonic()
                 self.gaps.append(now - last)
                 last = now
 
     def _sign_in(self) -> bool:
-        answer = self._post("/api/users/login", httpx.codes.OK, json=self._login)
-        if answer is None:
+        response = self._post("/api/users/login", httpx.codes.OK, json=self._login)
+        if response is None:
             return False
-        self._headers = {"Authorization": f"Bearer {answer.json()['accessToken']}"}
+        self._headers = {"Authorization": f"Bearer {response.json()['accessToken']}"}
         return True
 
     def _write(self) -> bool:
         event = {"creatorId": self._account["id"], "status": "DRAFT", "date": local_date(days=9)}
         event["title"] = f"draft {len(self.written)}"
         files = {"event": (None, json.dumps(event))}
-        answer = self._post("/api/events/", httpx.codes.CREATED, files=files, headers=self._headers)
-        if answer is None:
+        response = self._post(
+            "/api/events/", httpx.codes.CREATED, files=files, headers=self._headers
+        )
+        if response is None:
             return False
-        self.written.append(answer.json()["eventId"])
+        self.written.append(response.json()["eventId"])
         return True
 
     def _post(self, path: str, expected: int, **content: Any) -> httpx.Response | None:
-        """Return the response, ``None`` where it is not the expected one, which is noted."""
+        """Send a POST request. Record a failure and return ``None`` on an unexpected result."""
         try:
-            answer = self._outside.post(path, **content)
+            response = self._main_host.post(path, **content)
         except httpx.HTTPError as error:
             self.failed.append(f"{path} {error!r}")
             return None
-        if answer.status_code != expected:
-            self.failed.append(f"{path} {answer.status_code} {answer.text[:100]}")
+        if response.status_code != expected:
+            self.failed.append(f"{path} {response.status_code} {response.text[:100]}")
             return None
-        return answer
+        return response
 
     def lost(self) -> list[str]:
-        """Return what was acknowledged and is not there."""
-        found = [f"{self._status(one)} {one}" for one in self.written]
-        return [one for one in found if not one.startswith("200 ")]
+        """Return the events whose creation was acknowledged but that cannot be read."""
+        lines = [f"{self._status(event_id)} {event_id}" for event_id in self.written]
+        return [line for line in lines if not line.startswith("200 ")]
 
     def _status(self, event_id: str) -> int:
-        """Return an event's status, more slowly where the gateway asks for that."""
+        """Return the HTTP status of reading an event, retrying while rate limited."""
 
-        def answer() -> int:
-            found = self._outside.get(f"/api/events/{event_id}", headers=self._headers)
-            return 0 if found.status_code == httpx.codes.TOO_MANY_REQUESTS else found.status_code
+        def read_status() -> int:
+            response = self._main_host.get(f"/api/events/{event_id}", headers=self._headers)
+            return (
+                0 if response.status_code == httpx.codes.TOO_MANY_REQUESTS else response.status_code
+            )
 
-        return int(waited(answer, seconds=30))
+        return int(wait_until(read_status, seconds=30))
 
 
 @pytest.fixture
-def writer(outside: httpx.Client) -> Iterator[Writer]:
-    with Writer(outside) as one:
-        yield one
+def writer(main_host: httpx.Client) -> Iterator[Writer]:
+    with Writer(main_host) as thread:
+        yield thread
 
 
 def members(etn: Installation) -> list[str]:
     """Return the names of MongoDB's pods."""
-    return [one["metadata"]["name"] for one in etn.cluster.pods("mongodb")]
+    return [pod["metadata"]["name"] for pod in etn.cluster.pods("mongodb")]
 
 
 def member_states(etn: Installation) -> list[str]:
     """Return the states of MongoDB's members as the first one sees them, sorted."""
     with etn.mongodb() as first:
-        return sorted(one["stateStr"] for one in first.admin.command("replSetGetStatus")["members"])
+        return sorted(
+            member["stateStr"] for member in first.admin.command("replSetGetStatus")["members"]
+        )
 
 
-def test_members_come_and_go_and_no_write_is_lost(
+def test_scaling_mongodb_loses_no_acknowledged_write(
     etn: Installation, writer: Writer, measurements: Measurements
 ) -> None:
     etn.change(MONGODB, 3)
-    measurements.record("from one member to three", etn.holds("Ready", seconds=400), 300)
+    measurements.record(
+        "from one member to three", etn.wait_for_condition("Ready", seconds=400), 300
+    )
     assert etn.get()["status"]["summary"]["mongo"] == "3/3"
     assert sorted(members(etn)) == ["mongodb-0", "mongodb-1", "mongodb-2"]
     etn.cluster.kill("mongodb-0")
-    # The status is as before until the operator looks again.
-    waited(lambda: etn.cluster.find("pod", "mongodb-0"), seconds=60)
+    # The resource status is stale until the next reconcile pass, so check the pod directly.
+    wait_until(lambda: etn.cluster.find("pod", "mongodb-0"), seconds=60)
     etn.cluster.kubectl("wait", "pod/mongodb-0", "--for=condition=Ready", "--timeout=150s")
-    waited(lambda: member_states(etn) == ["PRIMARY", "SECONDARY", "SECONDARY"], seconds=120)
-    etn.holds("Ready", seconds=200)
+    wait_until(lambda: member_states(etn) == ["PRIMARY", "SECONDARY", "SECONDARY"], seconds=120)
+    etn.wait_for_condition("Ready", seconds=200)
     etn.change(MONGODB, 1)
-    measurements.record("from three members to one", etn.holds("Ready", seconds=400), 300)
+    measurements.record(
+        "from three members to one", etn.wait_for_condition("Ready", seconds=400), 300
+    )
     assert members(etn) == ["mongodb-0"]
-    volumes = {one["metadata"]["name"] for one in etn.cluster.items("persistentvolumeclaims")}
+    volumes = {claim["metadata"]["name"] for claim in etn.cluster.items("persistentvolumeclaims")}
     assert {"data-mongodb-0", "data-mongodb-1", "data-mongodb-2"} <= volumes
     count = len(writer.written)
-    waited(lambda: len(writer.written) > count + 5, seconds=30)
-    measurements.lines += [f"failed meanwhile: {one}" for one in writer.failed[:5]]
+    wait_until(lambda: len(writer.written) > count + 5, seconds=30)
+    measurements.lines += [f"failed request: {failure}" for failure in writer.failed[:5]]
     measurements.record(f"longest time without a write, of {count}", max(writer.gaps), 20)
     assert writer.lost() == []
 
 
-def test_passwords_change_and_no_request_fails(
+def test_credential_rotation_fails_no_request(
     etn: Installation, writer: Writer, measurements: Measurements
 ) -> None:
     before = etn.cluster.secret("events-mongodb"), etn.cluster.secret("events-rabbitmq")
     pods = etn.cluster.uids(*CONTEXTS)
-    repairs = etn.measure(CORRECTIONS)
+    repairs = etn.metric(CORRECTIONS)
     started = time.monotonic()
-    code, said = plugin(etn.cluster, "rotate", "all")
-    assert code == 0, said
-    waited(lambda: not etn.cluster.uids(*CONTEXTS) & pods, seconds=180)
-    etn.holds("Ready")
-    measurements.record("all passwords changed and in force", time.monotonic() - started, 180)
-    assert etn.measure(CORRECTIONS) == repairs
+    code, output = plugin(etn.cluster, "rotate", "all")
+    assert code == 0, output
+    wait_until(lambda: not etn.cluster.uids(*CONTEXTS) & pods, seconds=180)
+    etn.wait_for_condition("Ready")
+    measurements.record("all credentials rotated", time.monotonic() - started, 180)
+    assert etn.metric(CORRECTIONS) == repairs
     after = etn.cluster.secret("events-mongodb"), etn.cluster.secret("events-rabbitmq")
     assert all(old["password"] != new["password"] for old, new in zip(before, after, strict=True))
     with etn.broker() as broker:
@@ -165,7 +175,7 @@ def test_passwords_change_and_no_request_fails(
         assert broker.get(f"users/{before[1]['username']}").status_code == httpx.codes.NOT_FOUND
     assert password_matches(known, after[1]["password"])
     count = len(writer.written)
-    waited(lambda: len(writer.written) > count + 5, seconds=30)
-    measurements.lines += [f"failed meanwhile: {one}" for one in writer.failed[:5]]
+    wait_until(lambda: len(writer.written) > count + 5, seconds=30)
+    measurements.lines += [f"failed request: {failure}" for failure in writer.failed[:5]]
     assert not writer.failed, f"of {2 * count} requests"
     assert writer.lost() == []

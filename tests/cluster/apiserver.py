@@ -1,4 +1,4 @@
-"""A real API server for a test session; KUBEBUILDER_ASSETS is the folder of its programs."""
+"""A real Kubernetes API server for tests, run from the binaries in KUBEBUILDER_ASSETS."""
 
 import base64
 import json
@@ -16,7 +16,7 @@ import httpx
 import yaml
 
 from local.ports import free_ports
-from stand_ins.authority import Authority
+from stand_ins.authority import CertificateAuthority
 
 ROOT = Path(__file__).parents[2]
 TOKEN = "letmein"
@@ -41,7 +41,7 @@ class ApiServer:
         client, peer, secure, *_ = free_ports().values()
         self.url = f"https://127.0.0.1:{secure}"
         self.kubectl = f"{assets}/kubectl"
-        self.clients = Authority(self.folder / "clients")
+        self.clients = CertificateAuthority(self.folder / "clients")
         self._processes = [
             self._etcd(assets, client, peer),
             self._server(assets, client, secure),
@@ -67,17 +67,17 @@ class ApiServer:
         folder = self.folder
         (folder / "tokens.csv").write_text(f"{TOKEN},admin,admin,system:masters\n")
         (folder / "audit.yaml").write_text(AUDIT)
-        words = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2"]
-        words += ["-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1"]
-        words += ["-keyout", f"{folder}/key", "-out", f"{folder}/certificate"]
-        subprocess.run(words, check=True, capture_output=True, timeout=60)
-        proxy = Authority(folder / "front-proxy")
+        args = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2"]
+        args += ["-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1"]
+        args += ["-keyout", f"{folder}/key", "-out", f"{folder}/certificate"]
+        subprocess.run(args, check=True, capture_output=True, timeout=60)
+        proxy = CertificateAuthority(folder / "front-proxy")
         caller = proxy.certificate(FRONT_PROXY)
         return subprocess.Popen(
             [
                 f"{assets}/kube-apiserver",
                 f"--etcd-servers=http://127.0.0.1:{etcd}",
-                # Nothing deletes what is in a deleted namespace here, so Services add up.
+                # No controller cleans up deleted namespaces, so Services accumulate.
                 "--service-cluster-ip-range=10.96.0.0/16",
                 f"--secure-port={secure}",
                 f"--tls-cert-file={folder}/certificate",
@@ -87,7 +87,7 @@ class ApiServer:
                 f"--service-account-signing-key-file={folder}/key",
                 "--service-account-issuer=https://kubernetes.default.svc",
                 "--authorization-mode=RBAC",
-                # How it shows other servers of its API who it is.
+                # These flags configure authentication for the API aggregation layer.
                 f"--client-ca-file={self.clients.file}",
                 f"--requestheader-client-ca-file={proxy.file}",
                 f"--requestheader-allowed-names={FRONT_PROXY}",
@@ -104,12 +104,12 @@ class ApiServer:
         )
 
     def client(self, token: str) -> httpx.Client:
-        """Return a client that speaks as somebody."""
+        """Return an HTTP client that authenticates with the token."""
         headers = {"Authorization": f"Bearer {token}"}
-        return httpx.Client(base_url=self.url, headers=headers, verify=False, timeout=10)  # noqa: S501 - its own certificate
+        return httpx.Client(base_url=self.url, headers=headers, verify=False, timeout=10)  # noqa: S501 - self-signed certificate
 
     def kubeconfig_of(self, token: str, name: str, namespace: str = "default") -> Path:
-        """Return a kubeconfig file of somebody."""
+        """Write a kubeconfig file for the token and return its path."""
         authority = base64.b64encode((self.folder / "certificate").read_bytes()).decode()
         document = {
             "apiVersion": "v1",
@@ -134,18 +134,18 @@ class ApiServer:
         return path
 
     def install_crd(self) -> None:
-        """Teach the server the resource, or its newest form."""
+        """Create the EvenToNight CRD if it is missing and wait until it is established."""
         crd = yaml.safe_load((ROOT / "manifests/crd.yaml").read_text())
         path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
         name = crd["metadata"]["name"]
-        made = self.http.post(path, json=crd)
-        assert made.status_code in {201, 409}, made.text
+        response = self.http.post(path, json=crd)
+        assert response.status_code in {201, 409}, response.text
         deadline = time.monotonic() + 30
         while not self._established(f"{path}/{name}"):
             assert time.monotonic() < deadline, "the CRD is not established"
 
     def remove_crd(self) -> None:
-        """Have the server forget the resource; it answers before it has."""
+        """Delete the EvenToNight CRD and wait until the deletion completes."""
         path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/eventonights.eventonight.io"
         self.http.delete(path).raise_for_status()
         deadline = time.monotonic() + 30
@@ -153,17 +153,22 @@ class ApiServer:
             assert time.monotonic() < deadline, "the CRD is still there"
 
     def _established(self, path: str) -> bool:
-        found = self.http.get(path).json().get("status", {}).get("conditions") or []
-        assert all(one["type"] != "NonStructuralSchema" for one in found), found
-        return any(one["type"] == "Established" and one["status"] == "True" for one in found)
+        conditions = self.http.get(path).json().get("status", {}).get("conditions") or []
+        assert all(condition["type"] != "NonStructuralSchema" for condition in conditions), (
+            conditions
+        )
+        return any(
+            condition["type"] == "Established" and condition["status"] == "True"
+            for condition in conditions
+        )
 
     def writes(self) -> Iterator[dict[str, Any]]:
-        """Yield each write in the audit log so far, the server's own and dry runs left out."""
+        """Yield the audit log's write requests, excluding dry runs and the API server's own."""
         *lines, _unfinished = (self.folder / "audit.log").read_text().split("\n")
         for line in lines:
             entry = json.loads(line)
-            own = entry["user"]["username"].startswith("system:apiserver")
-            if not own and "dryRun=All" not in entry["requestURI"]:
+            is_internal = entry["user"]["username"].startswith("system:apiserver")
+            if not is_internal and "dryRun=All" not in entry["requestURI"]:
                 yield entry
 
     def _wait_ready(self) -> None:
@@ -178,7 +183,7 @@ class ApiServer:
         raise AssertionError("the API server is not ready")
 
     def stop(self) -> None:
-        """Stop both and forget them."""
+        """Stop kube-apiserver and etcd and delete their data."""
         self.http.close()
         for process in reversed(self._processes):
             process.terminate()

@@ -1,4 +1,4 @@
-"""The operator, killed before a write: ``CRASH_AT`` is the number of that write, from 1."""
+"""Run the operator and kill it just before write number ``CRASH_AT`` (counted from 1)."""
 
 import itertools
 import os

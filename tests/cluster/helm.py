@@ -1,4 +1,4 @@
-"""Charts as Helm renders them, and rendered objects as tests like to look at them."""
+"""Helpers that render the Helm chart and search the rendered objects."""
 
 import json
 import subprocess
@@ -18,68 +18,73 @@ Object = dict[str, Any]
 
 
 def options(profile: str) -> list[str]:
-    """Return Helm's options for a profile; stand-ins go on top of the small machine's."""
+    """Return the Helm options for a values profile. ``standin`` is layered on ``dev``."""
     files: dict[str, list[str]] = {
         "default": [],
         "dev": ["dev"],
         "ha": ["ha"],
         "standin": ["dev", "standin"],
     }
-    return [word for one in files[profile] for word in ("-f", f"{CHART}/values-{one}.yaml")]
+    return [arg for name in files[profile] for arg in ("-f", f"{CHART}/values-{name}.yaml")]
 
 
-def helm(*words: str, seconds: float = 60) -> subprocess.CompletedProcess[str]:
+def helm(*args: str, seconds: float = 60) -> subprocess.CompletedProcess[str]:
     """Run Helm."""
     return subprocess.run(
-        ["helm", *words], capture_output=True, text=True, timeout=seconds, check=False
+        ["helm", *args], capture_output=True, text=True, timeout=seconds, check=False
     )
 
 
 def text(profile: str = "default", /, **values: Any) -> str:
-    """Return what Helm renders; values are named like paths, with ``__`` for dots."""
-    done = refusal(profile, **values)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    """Return the rendered YAML. Keyword names are value paths with ``__`` in place of dots."""
+    result = run_template(profile, **values)
+    assert result.returncode == 0, result.stderr
+    return result.stdout
 
 
-def refusal(profile: str = "default", /, **values: Any) -> subprocess.CompletedProcess[str]:
-    """Return how Helm's rendering went."""
+def run_template(profile: str = "default", /, **values: Any) -> subprocess.CompletedProcess[str]:
+    """Run ``helm template`` and return the result without checking the exit code."""
     sets = [
-        word
+        arg
         for path, value in values.items()
-        for word in ("--set-json", f"{path.replace('__', '.')}={json.dumps(value)}")
+        for arg in ("--set-json", f"{path.replace('__', '.')}={json.dumps(value)}")
     ]
-    words = ["template", "etn", str(CHART), "-n", NAMESPACE, "--kube-version", KUBERNETES]
-    return helm(*words, *options(profile), *sets)
+    args = ["template", "etn", str(CHART), "-n", NAMESPACE, "--kube-version", KUBERNETES]
+    return helm(*args, *options(profile), *sets)
 
 
 def render(profile: str = "default", /, **values: Any) -> list[Object]:
     """Return the rendered objects."""
-    return [one for one in yaml.safe_load_all(text(profile, **values)) if one]
+    return [manifest for manifest in yaml.safe_load_all(text(profile, **values)) if manifest]
 
 
-def of(objects: list[Object], kind: str, name: str | None = None) -> list[Object]:
-    """Return the objects of a kind, or the one of a name."""
+def find_all(objects: list[Object], kind: str, name: str | None = None) -> list[Object]:
+    """Return the objects of a kind, optionally filtered by name."""
     return [
-        one for one in objects if one["kind"] == kind and name in {None, one["metadata"]["name"]}
+        manifest
+        for manifest in objects
+        if manifest["kind"] == kind and name in {None, manifest["metadata"]["name"]}
     ]
 
 
-def one(objects: list[Object], kind: str, name: str) -> Object:
+def get(objects: list[Object], kind: str, name: str) -> Object:
     """Return the object of a kind and name."""
-    (found,) = of(objects, kind, name)
-    return found
+    (match,) = find_all(objects, kind, name)
+    return match
 
 
 def pods(objects: list[Object]) -> Iterator[tuple[str, Object]]:
-    """Return every pod template with the name of what makes it."""
-    for one in objects:
-        template = one.get("spec", {}).get("template")
-        if one["kind"] in {"Deployment", "StatefulSet", "Job"} and template:
-            yield one["metadata"]["name"], template
+    """Yield the name and pod template of each Deployment, StatefulSet and Job."""
+    for manifest in objects:
+        template = manifest.get("spec", {}).get("template")
+        if manifest["kind"] in {"Deployment", "StatefulSet", "Job"} and template:
+            yield manifest["metadata"]["name"], template
 
 
 def containers(pod: Object) -> list[Object]:
-    """Return a pod's containers, those that run before included."""
-    found: list[Object] = [*pod["spec"].get("initContainers", []), *pod["spec"]["containers"]]
-    return found
+    """Return a pod's containers, including init containers."""
+    all_containers: list[Object] = [
+        *pod["spec"].get("initContainers", []),
+        *pod["spec"]["containers"],
+    ]
+    return all_containers

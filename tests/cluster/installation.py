@@ -1,4 +1,4 @@
-"""An installation in a namespace of its own: a resource, its operators, and a stand-in kubelet."""
+"""A test installation in its own namespace, with operator processes and simulated rollouts."""
 
 import asyncio
 import contextlib
@@ -29,12 +29,19 @@ from services.kit.runtime.cancellation import cancel_and_wait
 
 Document = dict[str, Any]
 MERGE = {"Content-Type": "application/merge-patch+json"}
-GIVEN = ("mongodb-admin", "rabbitmq-admin", "keycloak-admin", "object-store", "payments", "redis")
+PROVIDED_SECRETS = (
+    "mongodb-admin",
+    "rabbitmq-admin",
+    "keycloak-admin",
+    "object-store",
+    "payments",
+    "redis",
+)
 NAME = "dev"
 READY_SECONDS = 90.0
 
 
-# What is left of a block that is ours: operators are started by the hundred.
+# Unused ports of the reserved block. Tests start too many operators to reserve a block for each.
 _ports: list[int] = []
 
 
@@ -45,7 +52,7 @@ def _free_port() -> int:
 
 
 class Operator:
-    """One operator process; its log is kept."""
+    """An operator subprocess that logs to a file."""
 
     def __init__(self, kubeconfig: Path, pod: str, log: Path, **environment: str) -> None:
         self.port = _free_port()
@@ -67,14 +74,14 @@ class Operator:
         )
 
     def lines(self) -> list[Document]:
-        found = self.log.read_text().splitlines()
-        return [json.loads(line) for line in found if line.startswith("{")]
+        lines = self.log.read_text().splitlines()
+        return [json.loads(line) for line in lines if line.startswith("{")]
 
-    async def measure(self, name: str) -> float:
-        """Return the sum of a measure over its labels."""
+    async def metric(self, name: str) -> float:
+        """Return the sum of a metric over all label values."""
         async with httpx.AsyncClient(verify=ca_bundles.public()) as http:
             text = (await http.get(f"http://127.0.0.1:{self.port}/metrics")).text
-        rows = [one for one in text.splitlines() if one.startswith((f"{name}{{", f"{name} "))]
+        rows = [line for line in text.splitlines() if line.startswith((f"{name}{{", f"{name} "))]
         return sum(float(row.rpartition(" ")[2]) for row in rows)
 
     def stop(self, number: int = signal.SIGTERM) -> int:
@@ -84,13 +91,13 @@ class Operator:
 
 
 class Installation:
-    """A namespace with a resource whose names on the shared servers are its own."""
+    """A namespace and an EvenToNight resource that uses unique names on the shared servers."""
 
     def __init__(self, api: ApiServer, servers: Servers) -> None:
         self.api = api
         self.servers = servers
-        self.mark = uuid.uuid4().hex[:8]
-        self.namespace = f"t-{self.mark}"
+        self.unique_name = uuid.uuid4().hex[:8]
+        self.namespace = f"t-{self.unique_name}"
         self.http = httpx.AsyncClient(
             base_url=api.url,
             headers={"Authorization": f"Bearer {TOKEN}"},
@@ -104,28 +111,28 @@ class Installation:
     async def __aenter__(self) -> Self:
         body = {"metadata": {"name": self.namespace}}
         (await self.http.post("/api/v1/namespaces", json=body)).raise_for_status()
-        for name in GIVEN:
+        for name in PROVIDED_SECRETS:
             await self.secret(name, self.servers.setup.paths.secrets.read(name) or {})
         self._kubelet = asyncio.create_task(self._roll_out())
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        for one in self.operators:
-            one.stop(signal.SIGKILL)
+        for operator in self.operators:
+            operator.stop(signal.SIGKILL)
         if self._kubelet is not None:
             await cancel_and_wait(self._kubelet)
-        await self.forget()
+        await self.clean_up()
         await self.http.aclose()
 
-    async def forget(self) -> None:
-        """Remove what the installation left on the shared servers."""
+    async def clean_up(self) -> None:
+        """Delete the installation's vhost, RabbitMQ users and realm."""
         async with await self.servers.rabbitmq() as admin:
-            await admin.delete(f"vhosts/{self.mark}")
+            await admin.delete(f"vhosts/{self.unique_name}")
             for user in self.document["spec"]["messaging"]["users"]:
                 for name in logins(user["name"]):
                     await admin.delete(f"users/{name}")
         async with self.keycloak() as realms:
-            await realms.delete(f"/admin/realms/{self.mark}")
+            await realms.delete(f"/admin/realms/{self.unique_name}")
 
     def _document(self) -> Document:
         document = yaml.safe_load(MANIFEST.read_text())
@@ -136,12 +143,12 @@ class Installation:
         spec = document["spec"]
         spec["defaults"] = {"image": "eventonight:test", "replicas": 1}
         spec["reconciliation"] = {"interval": "2s"}
-        spec["messaging"]["vhost"] = spec["identity"]["realm"]["name"] = self.mark
+        spec["messaging"]["vhost"] = spec["identity"]["realm"]["name"] = self.unique_name
         for user in spec["messaging"]["users"]:
             user["service"] = user["name"]
-            user["name"] = f"{self.mark}-{user['name']}"
+            user["name"] = f"{self.unique_name}-{user['name']}"
         for database in spec["mongodb"]["replicaSets"][0]["databases"]:
-            database["name"] = f"{self.mark}_{database['name']}"
+            database["name"] = f"{self.unique_name}_{database['name']}"
         return document
 
     def path(self, plural: str, name: str = "", group: str = "") -> str:
@@ -162,21 +169,21 @@ class Installation:
         (await self.http.post(self.path("secrets"), json=body)).raise_for_status()
 
     async def create(self) -> None:
-        answer = await self.http.post(self.path("eventonights"), json=self.document)
-        assert answer.status_code == 201, answer.text
+        response = await self.http.post(self.path("eventonights"), json=self.document)
+        assert response.status_code == 201, response.text
 
     async def get(self, plural: str, name: str) -> Document | None:
-        answer = await self.http.get(self.path(plural, name))
-        return None if answer.status_code == 404 else dict(answer.raise_for_status().json())
+        response = await self.http.get(self.path(plural, name))
+        return None if response.status_code == 404 else dict(response.raise_for_status().json())
 
     async def items(self, plural: str) -> list[Document]:
-        found: list[Document] = (await self.http.get(self.path(plural))).json()["items"]
-        return found
+        objects: list[Document] = (await self.http.get(self.path(plural))).json()["items"]
+        return objects
 
-    async def patch(self, plural: str, name: str, change: Document, part: str = "") -> None:
-        path = self.path(plural, f"{name}/{part}".rstrip("/"))
-        answer = await self.http.patch(path, json=change, headers=MERGE)
-        assert answer.is_success, answer.text
+    async def patch(self, plural: str, name: str, change: Document, subresource: str = "") -> None:
+        path = self.path(plural, f"{name}/{subresource}".rstrip("/"))
+        response = await self.http.patch(path, json=change, headers=MERGE)
+        assert response.is_success, response.text
 
     async def edit(self, change: Document) -> None:
         await self.patch("eventonights", NAME, {"spec": change})
@@ -193,98 +200,105 @@ class Installation:
         (await self.http.delete(path)).raise_for_status()
 
     async def resource(self) -> Document:
-        found = await self.get("eventonights", NAME)
-        assert found is not None
-        return found
+        resource = await self.get("eventonights", NAME)
+        assert resource is not None
+        return resource
 
     async def condition(self, kind: str) -> tuple[str, str]:
-        """Return status and reason of a condition, if it speaks of the present generation."""
-        found = await self.resource()
-        for one in (found.get("status") or {}).get("conditions") or []:
-            if one["type"] == kind:
-                late = one["observedGeneration"] < found["metadata"]["generation"]
-                return ("Unknown", "late") if late else (one["status"], one["reason"])
+        """Return a condition's status and reason. A missing or stale condition is Unknown."""
+        resource = await self.resource()
+        for condition in (resource.get("status") or {}).get("conditions") or []:
+            if condition["type"] == kind:
+                is_stale = condition["observedGeneration"] < resource["metadata"]["generation"]
+                return (
+                    ("Unknown", "stale") if is_stale else (condition["status"], condition["reason"])
+                )
         return "Unknown", ""
 
-    async def holds(
+    async def wait_for_condition(
         self, kind: str, status: str, reason: str = "", seconds: float = READY_SECONDS
     ) -> None:
-        """Wait until a condition has a status, and a reason."""
+        """Wait until a condition has the given status and, if specified, reason."""
 
         async def check() -> bool:
-            found = await self.condition(kind)
-            return found[0] == status and reason in {"", found[1]}
+            current = await self.condition(kind)
+            return current[0] == status and reason in {"", current[1]}
 
         try:
             await eventually(check, seconds=seconds)
         except AssertionError as error:
-            found = (await self.resource()).get("status") or {}
-            said = "\n".join(str(one) for one in found.get("conditions") or [])
+            current = (await self.resource()).get("status") or {}
+            conditions = "\n".join(str(condition) for condition in current.get("conditions") or [])
             tail = "\n".join(self.operators[-1].log.read_text().splitlines()[-15:])
-            raise AssertionError(f"{kind} is not {status} {reason}:\n{said}\n{tail}") from error
+            raise AssertionError(
+                f"{kind} is not {status} {reason}:\n{conditions}\n{tail}"
+            ) from error
 
     async def publish(self, broker: httpx.AsyncClient) -> None:
-        """Send users a message that nobody takes out of its queue."""
+        """Publish a message to the users service's queue, which has no consumer in these tests."""
         body = {
             "properties": {"delivery_mode": 2},
             "routing_key": "user.erased",
             "payload": "x",
             "payload_encoding": "string",
         }
-        await broker.post(f"exchanges/{self.mark}/eventonight/publish", json=body)
+        await broker.post(f"exchanges/{self.unique_name}/eventonight/publish", json=body)
 
-    async def records(self, reason: str, seconds: float = 40.0) -> None:
-        """Wait until an event has a reason, and its write is in the audit log.
+    async def wait_for_event(self, reason: str, seconds: float = 40.0) -> None:
+        """Wait until a Kubernetes event with the reason exists and appears in the audit log.
 
-        An event follows the change or the status that it tells of, and the log follows the event.
+        Events are written after the change that they report, and the audit log lags behind the
+        events.
         """
 
         async def is_recorded() -> bool:
             events = await self.items("events")
-            names = {one["metadata"]["name"] for one in events if one["reason"] == reason}
-            return bool(names) and names <= {one["objectRef"].get("name") for one in self.writes(0)}
+            names = {event["metadata"]["name"] for event in events if event["reason"] == reason}
+            return bool(names) and names <= {
+                entry["objectRef"].get("name") for entry in self.writes(0)
+            }
 
         await eventually(is_recorded, seconds=seconds)
 
     def operator(self, pod: str = "operator-0", token: str = TOKEN, **environment: str) -> Operator:
         """Start an operator for this namespace."""
-        kubeconfig = self.api.kubeconfig_of(token, f"kubeconfig-{self.mark}", self.namespace)
-        log = self.api.folder / f"{self.mark}-{pod}.log"
-        found = Operator(kubeconfig, pod, log, **environment)
-        self.operators.append(found)
-        return found
+        kubeconfig = self.api.kubeconfig_of(token, f"kubeconfig-{self.unique_name}", self.namespace)
+        log = self.api.folder / f"{self.unique_name}-{pod}.log"
+        operator = Operator(kubeconfig, pod, log, **environment)
+        self.operators.append(operator)
+        return operator
 
     @contextlib.asynccontextmanager
     async def keycloak(self) -> AsyncIterator[httpx.AsyncClient]:
-        """Yield an administrator's client of Keycloak."""
+        """Yield an admin client for Keycloak."""
         base = f"http://127.0.0.1:{self.servers.setup.paths.ports['keycloak']}"
         keys = self.servers.setup.paths.secrets.read("keycloak-admin") or {}
         form = {"grant_type": "password", "client_id": "admin-cli", **keys}
         trusted = ca_bundles.public()
         async with httpx.AsyncClient(base_url=base, timeout=20, verify=trusted) as http:
-            answer = await http.post("/realms/master/protocol/openid-connect/token", data=form)
-            http.headers["Authorization"] = f"Bearer {answer.json()['access_token']}"
+            response = await http.post("/realms/master/protocol/openid-connect/token", data=form)
+            http.headers["Authorization"] = f"Bearer {response.json()['access_token']}"
             yield http
 
     def writes(self, since: int, *, leases: bool = False) -> list[Document]:
-        """Return the writes in this namespace after the first so many of the audit log."""
+        """Return the operator's writes in this namespace from audit log position ``since``."""
         return [
-            one
-            for one in list(self.api.writes())[since:]
-            if one["objectRef"].get("namespace") == self.namespace
-            and (leases or one["objectRef"]["resource"] != "leases")
-            and one["userAgent"].startswith("eventonight-operator")
+            entry
+            for entry in list(self.api.writes())[since:]
+            if entry["objectRef"].get("namespace") == self.namespace
+            and (leases or entry["objectRef"]["resource"] != "leases")
+            and entry["userAgent"].startswith("eventonight-operator")
         ]
 
     async def _roll_out(self) -> None:
-        """Report every Deployment as rolled out, as no kubelet and no controller is there to."""
+        """Mark every Deployment as rolled out, because no controller or kubelet is running."""
         while True:
-            for one in await self.items("deployments"):
-                wished = _rolled_out(one)
-                if {k: (one.get("status") or {}).get(k) for k in wished} != wished:
+            for deployment in await self.items("deployments"):
+                status = _rolled_out(deployment)
+                if {k: (deployment.get("status") or {}).get(k) for k in status} != status:
                     with contextlib.suppress(AssertionError):
-                        name = one["metadata"]["name"]
-                        await self.patch("deployments", name, {"status": wished}, "status")
+                        name = deployment["metadata"]["name"]
+                        await self.patch("deployments", name, {"status": status}, "status")
             await asyncio.sleep(0.2)
 
 
@@ -295,13 +309,13 @@ def _rolled_out(deployment: Document) -> Document:
     return {"observedGeneration": deployment["metadata"]["generation"], **status}
 
 
-class Door:
-    """A way to a server that can be shut and opened again."""
+class TcpProxy:
+    """A TCP proxy that can simulate an outage of the server behind it."""
 
     def __init__(self, port: int) -> None:
         self._target = port
         self.port = 0
-        self.knocks = 0
+        self.rejected_connections = 0
         self._server: asyncio.Server | None = None
         self._open: set[asyncio.StreamWriter] = set()
 
@@ -309,13 +323,13 @@ class Door:
         self._server = await asyncio.start_server(self._serve, "127.0.0.1", self.port)
         self.port = self._server.sockets[0].getsockname()[1]
 
-    async def shut(self) -> None:
-        """Let nobody in, and those inside out; who comes is counted."""
+    async def block(self) -> None:
+        """Close all connections, then drop and count new ones."""
         assert self._server is not None
         self._server.close()
         for writer in list(self._open):
             writer.close()
-        self._server = await asyncio.start_server(self._refuse, "127.0.0.1", self.port)
+        self._server = await asyncio.start_server(self._reject, "127.0.0.1", self.port)
 
     async def close(self) -> None:
         if self._server is not None:
@@ -325,8 +339,8 @@ class Door:
         await self.close()
         await self.open()
 
-    async def _refuse(self, _: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        self.knocks += 1
+    async def _reject(self, _: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        self.rejected_connections += 1
         writer.close()
 
     async def _serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:

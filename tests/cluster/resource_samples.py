@@ -1,4 +1,4 @@
-"""Resources to begin with, and one edit of them."""
+"""A sample EvenToNight resource, with lists of valid and invalid edits."""
 
 import copy
 from pathlib import Path
@@ -11,18 +11,18 @@ DOCUMENT = yaml.safe_load((ROOT / "manifests/local.yaml").read_text())
 
 
 def changed(path: str, value: Any) -> dict[str, Any]:
-    """Return the local resource with one value replaced; the path's steps are parted by ``/``."""
+    """Return a copy of the sample resource with the value at a slash-separated path replaced."""
     document: dict[str, Any] = copy.deepcopy(DOCUMENT)
-    *steps, last = [int(one) if one.isdecimal() else one for one in path.split("/")]
-    place: Any = document
+    *steps, last = [int(segment) if segment.isdecimal() else segment for segment in path.split("/")]
+    node: Any = document
     for step in steps:
-        place = place[step]
-    place[last] = value
+        node = node[step]
+    node[last] = value
     return document
 
 
 def scaled(*metrics: dict[str, Any]) -> dict[str, Any]:
-    """Return the first service as one that is scaled by metrics, too."""
+    """Return a spec for the users service that autoscales on the given metrics."""
     autoscaling = {"minReplicas": 1, "maxReplicas": 4, "metrics": list(metrics)}
     return {"name": "users", "port": 9000, "autoscaling": autoscaling}
 
@@ -41,7 +41,7 @@ TWO_SETS = [
 
 MAIL = {"host": "smtp.example", "port": 587, "encryption": "StartTLS", "sender": "a@b.example"}
 
-WRONG: list[tuple[str, Any, str]] = [
+INVALID_EDITS: list[tuple[str, Any, str]] = [
     ("spec/services/0/replicas", -1, "replicas"),
     ("spec/services/0/port", 70_000, "port"),
     ("spec/messaging/queues/0/name", "", "name"),
@@ -82,8 +82,10 @@ WRONG: list[tuple[str, Any, str]] = [
     (
         "spec/messaging/connection/managementURL",
         "http://u:p@a",
-        "managementURL must not contain a username or password: "
-        "put the credentials in the Secret of adminSecretRef",
+        (
+            "managementURL must not contain a username or password: "
+            "put the credentials in the Secret of adminSecretRef"
+        ),
     ),
     ("spec/mongodb/replicaSets/0/caSecretRef", {"name": "ca"}, "caSecretRef needs tls"),
     ("spec/mongodb/replicaSets/0/caSecretRef", {"name": "users-mongodb"}, "databases: an account"),
@@ -94,8 +96,8 @@ WRONG: list[tuple[str, Any, str]] = [
         "minReplicas",
     ),
     *[
-        ("spec/services/0", scaled(one), words)
-        for one, words in (
+        ("spec/services/0", scaled(metric), message)
+        for metric, message in (
             ({"name": "queueDepth"}, "queueDepth: expected a queue with partitions"),
             ({"name": "sockets"}, "sockets: expected sockets in needs"),
             ({"name": "holdsPerSecond"}, "holdsPerSecond: expected payments in needs"),
@@ -164,7 +166,7 @@ WRONG: list[tuple[str, Any, str]] = [
     (
         "spec/payments",
         {"provider": "stripe", "secretRef": {"name": "stripe"}, "url": "http://payments:8090"},
-        "simulation",
+        "url is required for provider simulated",
     ),
     (
         "spec/payments",
@@ -176,7 +178,7 @@ WRONG: list[tuple[str, Any, str]] = [
         "url must not contain",
     ),
     ("metadata/name", "n" * 64, "metadata.name"),
-    # What Kubernetes takes for names of Services, containers and labels.
+    # Kubernetes rejects these as names of Services, containers or labels.
     *[
         ("spec/services/0/name", name, "services[0].name")
         for name in ("9x", "a.b", "n" * 64, "Users", "-a", "a-", "a_b", "")
@@ -235,8 +237,8 @@ WRONG: list[tuple[str, Any, str]] = [
         for host in ("a..b", "a:0", "a:65536", "-a", "a b", "http://a", "")
     ],
     *[
-        (place, url, place.rpartition("/")[2])
-        for place in ("spec/identity/keycloak/url", "spec/objectStore/endpoint")
+        (field_path, url, field_path.rpartition("/")[2])
+        for field_path in ("spec/identity/keycloak/url", "spec/objectStore/endpoint")
         for url in ("http://a b", "http://a:99999", "http://u:p@a", "http://a?x=1", "ftp://a", "a")
     ],
     ("spec/messaging/connection/url", "amqp://a:0", "url"),
@@ -284,8 +286,8 @@ WRONG: list[tuple[str, Any, str]] = [
     ],
 ]
 
-# What looks odd and is right.
-RIGHT: list[tuple[str, Any]] = [
+# Unusual values that validation must accept.
+VALID_EDITS: list[tuple[str, Any]] = [
     *[
         ("spec/services/0/image", image)
         for image in (

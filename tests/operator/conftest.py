@@ -9,7 +9,7 @@ from servers import Servers
 
 @pytest.fixture(scope="session")
 def api() -> Iterator[ApiServer]:
-    """A real API server that knows the resource."""
+    """A real API server with the EvenToNight CRD installed."""
     server = ApiServer()
     server.install_crd()
     yield server
@@ -18,8 +18,8 @@ def api() -> Iterator[ApiServer]:
 
 @pytest.fixture
 async def installation(api: ApiServer, servers: Servers) -> AsyncIterator[Installation]:
-    """A namespace of the test's own, as yet without resource and operator."""
+    """A new namespace. The test creates the resource and starts the operator."""
     await servers.need("mongod", "rabbitmq", "keycloak")
     await servers.provision("mongodb")
-    async with Installation(api, servers) as made:
-        yield made
+    async with Installation(api, servers) as installation:
+        yield installation

@@ -1,4 +1,4 @@
-"""What an attempt makes of credentials that change while it is under way, and when it is logged."""
+"""Tests for reconcile passes: credential changes, logging, backoff and data loss reporting."""
 
 import asyncio
 from types import SimpleNamespace
@@ -20,7 +20,7 @@ from eventonight_operator.status.status_store import StatusStore
 
 
 class Idle:
-    """A system that is as it should be."""
+    """A fake system that is already in the desired state."""
 
     name = "x"
     uses_markers = True
@@ -49,13 +49,13 @@ class Idle:
         return SystemHealth()
 
 
-def installation(*marks: str) -> Any:
-    """Return an installation whose credentials are read as these, one after the other."""
+def installation(*hashes: str) -> Any:
+    """Return a fake installation that returns the given credential hashes in order."""
     policies = SimpleNamespace(adoption_policy="Always")
     return SimpleNamespace(
         resource=SimpleNamespace(spec=SimpleNamespace(reconciliation=policies)),
         credentials=SimpleNamespace(forget=noop),
-        credentials_mark=AsyncMock(side_effect=marks),
+        credentials_hash=AsyncMock(side_effect=hashes),
         ownership=Ownership("default/test"),
         others=lambda _: [],
         servers=frozenset(),
@@ -63,18 +63,18 @@ def installation(*marks: str) -> Any:
     )
 
 
-async def test_credentials_that_change_amid_an_attempt_are_no_drift_either() -> None:
-    # As read before and after each of four runs: they change within the second.
-    now = installation("old", "old", "old", "new", "new", "new", "new", "new")
+async def test_credential_change_during_pass_is_flagged_for_that_pass_and_next() -> None:
+    # The hash is read before and after each of four passes. It changes during the second pass.
+    current = installation("old", "old", "old", "new", "new", "new", "new", "new")
     system: Any = Idle()
     store = StatusStore(AsyncMock(), "test", {})
     runs = SystemRuns(lambda: 0.0, AsyncMock())
-    fresh = [(await runs._run_once(system, now, store, reporting=False))[1] for _ in range(4)]
+    fresh = [(await runs._run_once(system, current, store, reporting=False))[1] for _ in range(4)]
     assert fresh == [False, True, True, False]
 
 
 class Slow(Idle):
-    """Its first step is taken, its second one never ends."""
+    """A fake system whose first action succeeds and whose second action hangs."""
 
     def plan(self, *_: object) -> list[Action]:
         return [Action("x", "create", "queue", "a"), Action("x", "create", "queue", "b")]
@@ -84,7 +84,7 @@ class Slow(Idle):
             await asyncio.Event().wait()
 
 
-async def test_a_step_is_logged_when_it_is_taken_and_not_after_the_whole_attempt(
+async def test_action_is_logged_before_pass_finishes(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     system: Any = Slow()
@@ -103,8 +103,8 @@ async def test_a_step_is_logged_when_it_is_taken_and_not_after_the_whole_attempt
     running.cancel()
 
 
-class Stubborn(Idle):
-    """It takes a setting, and has another."""
+class NeverConverging(Idle):
+    """A fake system that accepts an update but never changes."""
 
     step = Action("x", "update", "policy", "a", ("limit: 1 -> 2",))
 
@@ -114,43 +114,43 @@ class Stubborn(Idle):
     async def apply(self, _: Action) -> None: ...
 
 
-async def test_no_step_follows_a_look_during_which_a_later_generation_was_read() -> None:
-    now = installation("same", "same")
+async def test_pass_superseded_by_newer_generation_applies_no_action() -> None:
+    current = installation("same", "same")
 
-    class Overtaken(Stubborn):
+    class Superseded(NeverConverging):
         async def observe(self) -> Objects:
-            now.is_superseded = True
+            current.is_superseded = True
             return {}
 
     runs = SystemRuns(lambda: 0.0, AsyncMock())
     store = StatusStore(AsyncMock(), "test", {})
-    outcome, _ = await runs._run_once(cast("Any", Overtaken()), now, store, reporting=False)
-    assert (outcome.done, outcome.remaining) == ((), (Stubborn.step,))
+    outcome, _ = await runs._run_once(cast("Any", Superseded()), current, store, reporting=False)
+    assert (outcome.done, outcome.remaining) == ((), (NeverConverging.step,))
 
 
-async def test_a_repair_in_vain_is_told_of_as_what_differs_and_waits_longer_each_time() -> None:
-    system: Any = Stubborn()
-    tell = AsyncMock()
+async def test_ineffective_repair_reports_difference_and_backs_off() -> None:
+    system: Any = NeverConverging()
+    emit_event = AsyncMock()
     store = SimpleNamespace(status=Status())
-    now: Any = SimpleNamespace(generation=1, interval=30.0)
-    runs = SystemRuns(lambda: 0.0, tell)
-    work = Run(1, settled=True, reporting=False, task=AsyncMock())
-    rests = []
+    current: Any = SimpleNamespace(generation=1, interval=30.0)
+    runs = SystemRuns(lambda: 0.0, emit_event)
+    run = Run(1, settled=True, reporting=False, task=AsyncMock())
+    delays = []
     for _ in range(4):
         outcome = await attempt(
             system, ReconcileContext(InMemoryInventory(), Ownership("default/test"))
         )
-        assert (outcome.reason, outcome.message) == ("Progressing", str(Stubborn.step))
-        await runs._record(work, outcome, now, cast("Any", store), secret_changed=False)
-        rests.append(runs.schedule.next_in(["x"]))
-    assert rests == sorted(rests)
-    assert rests[-1] > 2 * rests[0] > 0
-    tell.assert_not_awaited()
+        assert (outcome.reason, outcome.message) == ("Progressing", str(NeverConverging.step))
+        await runs._record(run, outcome, current, cast("Any", store), secret_changed=False)
+        delays.append(runs.schedule.next_in(["x"]))
+    assert delays == sorted(delays)
+    assert delays[-1] > 2 * delays[0] > 0
+    emit_event.assert_not_awaited()
 
 
 @pytest.mark.parametrize("settled", [True, False])
 @pytest.mark.parametrize(
-    ("made", "words", "condition"),
+    ("created", "message", "condition"),
     [
         (("mongodb", "replica-set", "rs0"), "the data of replica set rs0 were", "DatabaseReady"),
         (("mongodb", "database", "rs0/events"), "database rs0/events was", "DatabaseReady"),
@@ -158,39 +158,39 @@ async def test_a_repair_in_vain_is_told_of_as_what_differs_and_waits_longer_each
         (("rabbitmq", "vhost", "night"), "vhost night was", "MessagingReady"),
     ],
 )
-async def test_what_held_data_and_is_made_twice_is_told_of_as_lost(
-    made: tuple[str, str, str], words: str, condition: str, *, settled: bool
+async def test_recreating_stateful_resource_emits_data_lost_event(
+    created: tuple[str, str, str], message: str, condition: str, *, settled: bool
 ) -> None:
-    system, kind, name = made
+    system, kind, name = created
     step = Action(system, "create", kind, name)
     outcome = Outcome(system, done=(step,), health=SystemHealth(1, 1))
     store: Any = SimpleNamespace(status=Status())
-    now: Any = SimpleNamespace(generation=1, interval=30.0)
-    tell = AsyncMock()
-    runs = SystemRuns(lambda: 0.0, tell)
-    work = Run(1, settled, reporting=False, task=AsyncMock())
-    await runs._record(work, outcome, now, store, secret_changed=False)
-    assert (f"{words} lost" in store.status.data_loss) is settled
-    assert ("DataLost" in {call.args[1] for call in tell.await_args_list}) is settled
+    current: Any = SimpleNamespace(generation=1, interval=30.0)
+    emit_event = AsyncMock()
+    runs = SystemRuns(lambda: 0.0, emit_event)
+    run = Run(1, settled, reporting=False, task=AsyncMock())
+    await runs._record(run, outcome, current, store, secret_changed=False)
+    assert (f"{message} lost" in store.status.data_loss) is settled
+    assert ("DataLost" in {call.args[1] for call in emit_event.await_args_list}) is settled
     loss = store.status.data_loss
-    said = conditions.conditions_for(1, runs.last_results, data_loss=loss)
-    (ready,) = [one for one in said if one.type == condition]
+    all_conditions = conditions.conditions_for(1, runs.last_results, data_loss=loss)
+    (ready,) = [item for item in all_conditions if item.type == condition]
     assert (ready.status, ready.message) == ("True", loss)
-    await runs._record(work, Outcome(system), now, store, secret_changed=False)
+    await runs._record(run, Outcome(system), current, store, secret_changed=False)
     assert store.status.data_loss == loss
 
 
 @pytest.mark.parametrize("settled", [True, False])
-async def test_a_dropped_database_that_its_service_brought_back_is_told_of_as_lost(
+async def test_dropped_database_recreated_by_service_is_reported_as_data_loss(
     *, settled: bool
 ) -> None:
     outcome = Outcome("mongodb", done=(Action("mongodb", "create", "owner", "database/rs0/chat"),))
     store: Any = SimpleNamespace(status=Status())
-    now: Any = SimpleNamespace(generation=1, interval=30.0)
+    current: Any = SimpleNamespace(generation=1, interval=30.0)
     own = frozenset({"mongodb/database/rs0/chat"})
-    work = Run(1, settled, reporting=False, task=AsyncMock(), own=own)
+    run = Run(1, settled, reporting=False, task=AsyncMock(), own=own)
     await SystemRuns(lambda: 0.0, AsyncMock())._record(
-        work, outcome, now, store, secret_changed=False
+        run, outcome, current, store, secret_changed=False
     )
     assert ("database rs0/chat was lost" in store.status.data_loss) is settled
 
@@ -204,15 +204,15 @@ async def test_a_dropped_database_that_its_service_brought_back_is_told_of_as_lo
     ],
 )
 @pytest.mark.parametrize("known", [True, False])
-async def test_a_loss_is_told_of_whatever_else_was_changed_meanwhile(
+async def test_data_loss_is_reported_despite_concurrent_spec_change(
     system: str, kind: str, name: str, own: str, *, known: bool
 ) -> None:
     outcome = Outcome(system, done=(Action(system, "create", kind, name),))
     store: Any = SimpleNamespace(status=Status())
-    now: Any = SimpleNamespace(generation=2, interval=30.0)
+    current: Any = SimpleNamespace(generation=2, interval=30.0)
     before = frozenset({own if known else own.replace(name, "other")})
-    work = Run(2, settled=False, reporting=False, task=AsyncMock(), own=before)
+    run = Run(2, settled=False, reporting=False, task=AsyncMock(), own=before)
     await SystemRuns(lambda: 0.0, AsyncMock())._record(
-        work, outcome, now, store, secret_changed=False
+        run, outcome, current, store, secret_changed=False
     )
     assert (f"{name} w" in store.status.data_loss) is known

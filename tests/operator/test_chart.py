@@ -1,4 +1,4 @@
-"""The operator's chart: what it renders, and that its Role is enough and no more."""
+"""Tests for the operator's Helm chart and its RBAC permissions."""
 
 import asyncio
 import os
@@ -20,10 +20,10 @@ RBAC = "apis/rbac.authorization.k8s.io/v1"
 
 
 def helm(
-    *words: str, namespace: str = "ns", release: str = "etn"
+    *args: str, namespace: str = "ns", release: str = "etn"
 ) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        ["helm", "template", release, str(CHART), "--namespace", namespace, *words],
+        ["helm", "template", release, str(CHART), "--namespace", namespace, *args],
         capture_output=True,
         text=True,
         timeout=60,
@@ -31,17 +31,17 @@ def helm(
     )
 
 
-def rendered(*words: str, namespace: str = "ns", release: str = "etn") -> dict[str, Any]:
-    done = helm(*words, namespace=namespace, release=release)
-    assert done.returncode == 0, done.stderr
-    found = [one for one in yaml.safe_load_all(done.stdout) if one]
-    return {one["kind"]: one for one in found}
+def rendered(*args: str, namespace: str = "ns", release: str = "etn") -> dict[str, Any]:
+    result = helm(*args, namespace=namespace, release=release)
+    assert result.returncode == 0, result.stderr
+    objects = [manifest for manifest in yaml.safe_load_all(result.stdout) if manifest]
+    return {manifest["kind"]: manifest for manifest in objects}
 
 
 @pytest.mark.charts
-def test_it_renders_what_it_should() -> None:
-    found = rendered("--set", "serviceMonitor.enabled=true")
-    assert set(found) == {
+def test_chart_renders_expected_objects() -> None:
+    objects = rendered("--set", "serviceMonitor.enabled=true")
+    assert set(objects) == {
         "CustomResourceDefinition",
         "ServiceAccount",
         "Role",
@@ -54,21 +54,21 @@ def test_it_renders_what_it_should() -> None:
         "NetworkPolicy",
         "ServiceMonitor",
     }
-    crd = found["CustomResourceDefinition"]
+    crd = objects["CustomResourceDefinition"]
     assert crd["metadata"]["annotations"] == {"helm.sh/resource-policy": "keep"}
     assert crd["spec"] == yaml.safe_load((ROOT / "manifests/crd.yaml").read_text())["spec"]
-    assert found["Deployment"]["spec"]["replicas"] == 2
-    for rule in [*found["Role"]["rules"], *found["ClusterRole"]["rules"]]:
+    assert objects["Deployment"]["spec"]["replicas"] == 2
+    for rule in [*objects["Role"]["rules"], *objects["ClusterRole"]["rules"]]:
         assert "*" not in str(rule)
 
 
 @pytest.mark.charts
-def test_beyond_its_namespace_it_only_looks_under_a_name_of_its_own() -> None:
-    found = rendered()
-    verbs = {verb for rule in found["ClusterRole"]["rules"] for verb in rule["verbs"]}
+def test_cluster_role_is_read_only_and_unique_per_release() -> None:
+    objects = rendered()
+    verbs = {verb for rule in objects["ClusterRole"]["rules"] for verb in rule["verbs"]}
     assert verbs == {"get", "list", "watch"}
-    looked = {one for rule in found["ClusterRole"]["rules"] for one in rule["resources"]}
-    assert looked == {"apiservices", "eventonights", "namespaces"}
+    resources = {source for rule in objects["ClusterRole"]["rules"] for source in rule["resources"]}
+    assert resources == {"apiservices", "eventonights", "namespaces"}
     names = {
         rendered(namespace=namespace, release=release)["ClusterRole"]["metadata"]["name"]
         for namespace, release in (("a", "b-c"), ("a-b", "c"), ("a", "b"), ("b", "a"))
@@ -79,42 +79,47 @@ def test_beyond_its_namespace_it_only_looks_under_a_name_of_its_own() -> None:
 
 
 @pytest.mark.charts
-def test_its_metrics_are_for_the_monitoring_namespace_and_our_prometheus_only() -> None:
+def test_network_policy_allows_scraping_only_from_monitoring() -> None:
     (rule,) = rendered()["NetworkPolicy"]["spec"]["ingress"]
     labels = {"kubernetes.io/metadata.name": "monitoring"}
-    ours = {"app.kubernetes.io/name": "prometheus", "app.kubernetes.io/part-of": "eventonight"}
+    prometheus = {
+        "app.kubernetes.io/name": "prometheus",
+        "app.kubernetes.io/part-of": "eventonight",
+    }
     assert rule["from"] == [
         {"namespaceSelector": {"matchLabels": labels}},
-        {"podSelector": {"matchLabels": ours}},
+        {"podSelector": {"matchLabels": prometheus}},
     ]
     closed = rendered("--set-json", "networkPolicy.metricsFrom=[]")["NetworkPolicy"]["spec"]
     assert "ingress" not in closed
 
 
 @pytest.mark.charts
-def test_external_metrics_are_one_api_service_and_no_more_rights_than_that_takes() -> None:
-    done = helm("--set", "externalMetrics.enabled=true")
-    objects = [one for one in yaml.safe_load_all(done.stdout) if one]
-    (api_service,) = (one["spec"] for one in objects if one["kind"] == "APIService")
+def test_external_metrics_add_api_service_with_minimal_permissions() -> None:
+    result = helm("--set", "externalMetrics.enabled=true")
+    objects = [manifest for manifest in yaml.safe_load_all(result.stdout) if manifest]
+    (api_service,) = (manifest["spec"] for manifest in objects if manifest["kind"] == "APIService")
     assert api_service["service"] == {"name": ACCOUNT, "namespace": "ns", "port": 443}
     assert "insecureSkipTLSVerify" not in api_service
     (writing,) = (
         rule
-        for one in objects
-        if one["kind"] == "ClusterRole"
-        for rule in one["rules"]
+        for manifest in objects
+        if manifest["kind"] == "ClusterRole"
+        for rule in manifest["rules"]
         if "patch" in rule["verbs"]
     )
     assert writing["resourceNames"] == ["v1beta1.external.metrics.k8s.io"]
-    (elsewhere,) = (one for one in objects if one["metadata"].get("namespace") == "kube-system")
+    (elsewhere,) = (
+        manifest for manifest in objects if manifest["metadata"].get("namespace") == "kube-system"
+    )
     assert elsewhere["roleRef"]["name"] == "extension-apiserver-authentication-reader"
-    policy = next(one["spec"] for one in objects if one["kind"] == "NetworkPolicy")
+    policy = next(manifest["spec"] for manifest in objects if manifest["kind"] == "NetworkPolicy")
     assert {"ports": [{"port": "metrics-api", "protocol": "TCP"}]} in policy["ingress"]
     assert "APIService" not in rendered()
 
 
 @pytest.mark.charts
-def test_its_pods_are_restricted() -> None:
+def test_operator_pods_have_restricted_security_context() -> None:
     pod = rendered()["Deployment"]["spec"]["template"]["spec"]
     (container,) = pod["containers"]
     assert pod["securityContext"]["runAsNonRoot"] is True
@@ -127,23 +132,23 @@ def test_its_pods_are_restricted() -> None:
 
 @pytest.mark.charts
 @pytest.mark.parametrize("wrong", ["replicas=-1", "logLevel=loud", "nonsense=1", "image.tags=x"])
-def test_wrong_values_are_refused(wrong: str) -> None:
-    done = helm("--set", wrong)
-    assert done.returncode != 0
-    assert wrong.partition("=")[0].partition(".")[0] in done.stderr
+def test_invalid_chart_values_are_rejected(wrong: str) -> None:
+    result = helm("--set", wrong)
+    assert result.returncode != 0
+    assert wrong.partition("=")[0].partition(".")[0] in result.stderr
 
 
-async def allowed(installation: Installation, *values: str) -> str:
-    """Make the account of a release and its roles; return a token of it."""
-    found = rendered(*values, namespace=installation.namespace)
+async def create_service_account(installation: Installation, *values: str) -> str:
+    """Create the chart's ServiceAccount and roles, and return a token for the account."""
+    objects = rendered(*values, namespace=installation.namespace)
     for kind in ("ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"):
-        if kind in found:
+        if kind in objects:
             group = "" if kind == "ServiceAccount" else RBAC
             path = installation.path(f"{kind.lower()}s", group=group)
             if kind.startswith("Cluster"):
                 path = f"/{RBAC}/{kind.lower()}s"
-            answer = await installation.http.post(path, json=found[kind])
-            assert answer.is_success, answer.text
+            response = await installation.http.post(path, json=objects[kind])
+            assert response.is_success, response.text
     path = installation.path("serviceaccounts", f"{ACCOUNT}/token")
     body = {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": {}}
     token: str = (await installation.http.post(path, json=body)).json()["status"]["token"]
@@ -151,44 +156,44 @@ async def allowed(installation: Installation, *values: str) -> str:
 
 
 @pytest.mark.apiserver
-async def test_its_role_is_enough_and_has_no_star(installation: Installation) -> None:
-    token = await allowed(installation)
+async def test_operator_role_is_sufficient_and_has_no_wildcards(installation: Installation) -> None:
+    token = await create_service_account(installation)
     await installation.create()
     operator = installation.operator(token=token)
-    await installation.holds("Ready", "True")
+    await installation.wait_for_condition("Ready", "True")
     await installation.delete("deployments", "users")
 
-    async def back() -> bool:
+    async def is_recreated() -> bool:
         return await installation.get("deployments", "users") is not None
 
-    await eventually(back, seconds=20)
-    await installation.holds("Ready", "True")
+    await eventually(is_recreated, seconds=20)
+    await installation.wait_for_condition("Ready", "True")
     assert operator.process.poll() is None
-    refused = [one for one in operator.lines() if "forbidden" in str(one)]
-    assert refused == []
-    words = [installation.api.kubectl, "auth", "can-i", "--list", "-n", installation.namespace]
-    kubeconfig = installation.api.folder / f"kubeconfig-{installation.mark}"
-    done = await asyncio.to_thread(
+    denied = [line for line in operator.lines() if "forbidden" in str(line)]
+    assert denied == []
+    args = [installation.api.kubectl, "auth", "can-i", "--list", "-n", installation.namespace]
+    kubeconfig = installation.api.folder / f"kubeconfig-{installation.unique_name}"
+    result = await asyncio.to_thread(
         subprocess.run,
-        words,
+        args,
         env={"PATH": os.environ["PATH"], "KUBECONFIG": str(kubeconfig)},
         capture_output=True,
         text=True,
         timeout=60,
         check=True,
     )
-    assert "eventonights.eventonight.io" in done.stdout
-    verbs = [line.rpartition("[")[2] for line in done.stdout.splitlines()[1:]]
-    resources = [line.split()[0] for line in done.stdout.splitlines()[1:]]
-    assert not any("*" in one for one in [*verbs, *resources] if not one.startswith("["))
+    assert "eventonights.eventonight.io" in result.stdout
+    verbs = [line.rpartition("[")[2] for line in result.stdout.splitlines()[1:]]
+    resources = [line.split()[0] for line in result.stdout.splitlines()[1:]]
+    assert not any("*" in source for source in [*verbs, *resources] if not source.startswith("["))
     operator.stop(signal.SIGTERM)
 
 
-async def made_anew(installation: Installation) -> str:
-    """Delete a resource that leaves everything, make it again; return the first one's uid."""
+async def recreate_resource(installation: Installation) -> str:
+    """Create a resource, delete it with policy Retain and re-create it. Return the old UID."""
     installation.document["spec"]["deletionPolicy"] = "Retain"
     await installation.create()
-    await installation.holds("Ready", "True")
+    await installation.wait_for_condition("Ready", "True")
     first: str = (await installation.resource())["metadata"]["uid"]
     await installation.delete("eventonights", NAME)
 
@@ -202,25 +207,27 @@ async def made_anew(installation: Installation) -> str:
 
 
 @pytest.mark.apiserver
-async def test_its_role_lets_it_see_that_what_was_left_is_its_own(
+async def test_retained_objects_are_reclaimed_with_cluster_role(
     installation: Installation,
 ) -> None:
-    installation.operator(token=await allowed(installation))
-    await made_anew(installation)
-    await installation.holds("Ready", "True")
+    installation.operator(token=await create_service_account(installation))
+    await recreate_resource(installation)
+    await installation.wait_for_condition("Ready", "True")
 
 
 @pytest.mark.apiserver
-async def test_without_the_right_to_look_what_was_left_waits_for_a_word(
+async def test_reclaiming_without_cluster_role_requires_owner_gone_annotation(
     installation: Installation,
 ) -> None:
-    installation.operator(token=await allowed(installation, "--set", "clusterRole.create=false"))
-    first = await made_anew(installation)
+    installation.operator(
+        token=await create_service_account(installation, "--set", "clusterRole.create=false")
+    )
+    first = await recreate_resource(installation)
     for kind in ("IdentityReady", "MessagingReady", "DatabaseReady"):
-        await installation.holds(kind, "False", "AdoptionConflict")
+        await installation.wait_for_condition(kind, "False", "AdoptionConflict")
     conditions = (await installation.resource())["status"]["conditions"]
     assert f"annotate this resource with eventonight.io/owner-gone={first}" in str(conditions)
-    # What stands in the cluster itself needs no word: its owner was of this namespace.
-    await installation.holds("ServicesAvailable", "True")
+    # Kubernetes objects need no annotation, because their owner was in this namespace.
+    await installation.wait_for_condition("ServicesAvailable", "True")
     await installation.annotate(**{"owner-gone": first})
-    await installation.holds("Ready", "True")
+    await installation.wait_for_condition("Ready", "True")

@@ -1,4 +1,4 @@
-"""What the operator tells Prometheus of the resources it keeps."""
+"""Tests for the operator's per-resource Prometheus metrics."""
 
 from typing import Any, cast
 
@@ -15,12 +15,12 @@ NAME = "of-these-tests"
 
 
 class UnchangedStatusStore:
-    """A status that is already what it should be, as a new leader finds it."""
+    """A status store that always reports no change, as after a leader takeover."""
 
     status = Status()
 
-    async def save(self, wanted: Status) -> bool:
-        self.status = msgspec.structs.replace(wanted)
+    async def save(self, status: Status) -> bool:
+        self.status = msgspec.structs.replace(status)
         return False
 
 
@@ -29,18 +29,20 @@ def condition(kind: str, status: str) -> float | None:
     return REGISTRY.get_sample_value("eventonight_operator_condition", labels)
 
 
-async def test_conditions_are_told_though_the_status_is_written_already() -> None:
-    async def tell(*_: object) -> None:
+async def test_metrics_are_exported_even_if_status_is_unchanged() -> None:
+    async def emit_event(*_: object) -> None:
         return
 
     store = cast("StatusStore", UnchangedStatusStore())
-    await StatusReporter("0", cast("Any", tell)).invalid(NAME, 1, store, "spec.services: wrong")
+    await StatusReporter("0", cast("Any", emit_event)).invalid(
+        NAME, 1, store, "spec.services: wrong"
+    )
     assert condition("Ready", "True") == 0
     assert 1 in {condition("Ready", "False"), condition("Ready", "Unknown")}
     metrics.record_health(NAME, "mongodb", SystemHealth(2, 3, critical=1))
-    told = {"name": NAME, "system": "mongodb"}
-    gauges = [f"eventonight_operator_{one}" for one in ("parts_working", "quorum_critical")]
-    assert [REGISTRY.get_sample_value(one, told) for one in gauges] == [2, 1]
+    labels = {"name": NAME, "system": "mongodb"}
+    gauges = [f"eventonight_operator_{name}" for name in ("parts_working", "quorum_critical")]
+    assert [REGISTRY.get_sample_value(gauge, labels) for gauge in gauges] == [2, 1]
     metrics.forget(NAME)
     assert condition("Ready", "True") is None
-    assert [REGISTRY.get_sample_value(one, told) for one in gauges] == [None, None]
+    assert [REGISTRY.get_sample_value(gauge, labels) for gauge in gauges] == [None, None]

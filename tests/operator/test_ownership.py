@@ -1,4 +1,4 @@
-"""Who owns what: judged on marks and neighbours that are written down here, no server needed."""
+"""Tests for object ownership and adoption, using in-memory systems and owner markers."""
 
 from collections.abc import Collection, Mapping
 from typing import cast
@@ -31,37 +31,37 @@ CLAIMS = (BOX, "x/thing/t")
 UNKNOWN = "an unknown cluster"
 
 
-class Neighbours:
-    """Neighbours that the test names."""
+class FakeLister:
+    """A fake lister that returns a fixed list of installations."""
 
     def __init__(
-        self, *neighbours: InstallationInfo, all_namespaces: bool = True, cluster: str = "c"
+        self, *installations: InstallationInfo, all_namespaces: bool = True, cluster: str = "c"
     ) -> None:
-        self._census = InstallationList(neighbours, all_namespaces)
+        self._listing = InstallationList(installations, all_namespaces)
         self._cluster = cluster
-        self.asked = 0
+        self.calls = 0
 
     async def list_installations(self) -> InstallationList:
-        self.asked += 1
-        return self._census
+        self.calls += 1
+        return self._listing
 
     async def cluster(self) -> str:
         return self._cluster
 
 
-def neighbour(
-    name: str = "ns/first", uid: str = "1", created: str = "2020", *, held: Collection[str] = ()
+def other_installation(
+    name: str = "ns/first", uid: str = "1", created: str = "2020", *, owned: Collection[str] = ()
 ) -> InstallationInfo:
-    return InstallationInfo(name, uid, created, {BOX: SERVER, "y/box/b": SERVER}, frozenset(held))
+    return InstallationInfo(name, uid, created, {BOX: SERVER, "y/box/b": SERVER}, frozenset(owned))
 
 
-def owner(neighbours: Neighbours | None = None, *, gone: Collection[str] = ()) -> Ownership:
-    wanted = {BOX: SERVER, "y/box/b": SERVER}
-    return Ownership("ns/second", "2", "2021", wanted, neighbours or Neighbours(), gone)
+def owner(lister: FakeLister | None = None, *, gone: Collection[str] = ()) -> Ownership:
+    declared_entries = {BOX: SERVER, "y/box/b": SERVER}
+    return Ownership("ns/second", "2", "2021", declared_entries, lister or FakeLister(), gone)
 
 
-class World:
-    """A system in memory: a box that carries the mark, and things in it."""
+class FakeSystem:
+    """An in-memory system with a container ("box") that has the owner marker, and child objects."""
 
     uses_markers = True
 
@@ -77,12 +77,12 @@ class World:
         return dict(self.objects)
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
-        gone = [key_of(one) for one in sorted(owned) if key_of(one) not in desired]
+        gone = [key_of(entry) for entry in sorted(owned) if key_of(entry) not in desired]
         steps = diff(self.name, desired, observed)
         return steps + [Action(self.name, "delete", *key) for key in gone if key in observed]
 
     def removal(self, observed: Objects, owned: Collection[str]) -> list[Action]:
-        ours = [key_of(one) for one in sorted(owned)]
+        ours = [key_of(entry) for entry in sorted(owned)]
         return [Action(self.name, "delete", *key) for key in ours if key in observed]
 
     async def check(self, action: Action) -> None: ...
@@ -106,159 +106,164 @@ class World:
         return entry(self.name, action.kind, action.name)
 
     def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
-        mark = observed.get(("owner", "box/a"))
-        return {entry(self.name, "box", "a"): ownership.read(mark)}
+        marker = observed.get(("owner", "box/a"))
+        return {entry(self.name, "box", "a"): ownership.read(marker)}
 
-    def marker_entry(self, claim: str) -> str:  # noqa: ARG002 - there is but one
+    def marker_entry(self, claim: str) -> str:  # noqa: ARG002 - there is only one marker
         return entry(self.name, "box", "a")
 
-    def health(self, observed: Objects) -> SystemHealth:  # noqa: ARG002 - it always works
+    def health(self, observed: Objects) -> SystemHealth:  # noqa: ARG002 - always healthy
         return SystemHealth()
 
 
-def boxed(mark: OwnerMarker | None = None, size: int = 1) -> World:
+def populated(marker: OwnerMarker | None = None, size: int = 1) -> FakeSystem:
     objects: dict[Key, Fields] = {("box", "a"): {"size": size}, ("thing", "t"): {}}
-    return World(objects | ({("owner", "box/a"): mark.document()} if mark else {}))
+    return FakeSystem(objects | ({("owner", "box/a"): marker.document()} if marker else {}))
 
 
-async def tried(
-    world: World,
-    who: Ownership,
+async def run_pass(
+    system: FakeSystem,
+    claimant: Ownership,
     inventory: InMemoryInventory | None = None,
     policy: AdoptionPolicy = "IfMatching",
-    others: Collection[World] = (),
+    others: Collection[FakeSystem] = (),
 ) -> tuple[Outcome, InMemoryInventory]:
     store = inventory or InMemoryInventory()
     outcome = await attempt(
-        cast("System", world),
-        ReconcileContext(store, who, policy, cast("Collection[System]", others)),
+        cast("System", system),
+        ReconcileContext(store, claimant, policy, cast("Collection[System]", others)),
     )
     return outcome, store
 
 
-FIRST = OwnerMarker("ns/first", "1", "c", made=True)
-LEFT = OwnerMarker("ns/second", "old", "c", made=True, inside=("x/thing/t",))
+FOREIGN_MARKER = OwnerMarker("ns/first", "1", "c", made=True)
+RETAINED_MARKER = OwnerMarker("ns/second", "old", "c", made=True, inside=("x/thing/t",))
 
 
 @pytest.mark.parametrize("policy", ["Never", "IfMatching", "Always"])
-@pytest.mark.parametrize("mark", [FIRST, None])
-@pytest.mark.parametrize("held", [(), CLAIMS])
-async def test_nothing_of_a_living_neighbour_is_touched(
-    policy: AdoptionPolicy, mark: OwnerMarker | None, held: tuple[str, ...]
+@pytest.mark.parametrize("marker", [FOREIGN_MARKER, None])
+@pytest.mark.parametrize("owned", [(), CLAIMS])
+async def test_objects_of_another_existing_installation_are_not_modified(
+    policy: AdoptionPolicy, marker: OwnerMarker | None, owned: tuple[str, ...]
 ) -> None:
-    world = boxed(mark, size=7)
-    before = dict(world.objects)
-    who = owner(Neighbours(neighbour(held=held)))
-    outcome, store = await tried(world, who, policy=policy)
+    system = populated(marker, size=7)
+    before = dict(system.objects)
+    claimant = owner(FakeLister(other_installation(owned=owned)))
+    outcome, store = await run_pass(system, claimant, policy=policy)
     assert outcome.reason == "AdoptionConflict"
     assert outcome.message == "box a belongs to EvenToNight ns/first"
     assert outcome.remaining == ()
-    await removal(cast("System", world), ReconcileContext(store, who), 5)
-    assert world.objects == before
+    await removal(cast("System", system), ReconcileContext(store, claimant), 5)
+    assert system.objects == before
 
 
-async def test_what_was_made_is_marked_so_and_goes_with_its_owner() -> None:
-    world = World()
-    who = owner()
-    outcome, store = await tried(world, who)
+async def test_created_objects_are_marked_and_deleted_with_owner() -> None:
+    system = FakeSystem()
+    claimant = owner()
+    outcome, store = await run_pass(system, claimant)
     assert outcome.ready, outcome
-    assert world.objects["owner", "box/a"] == msgspec.structs.replace(LEFT, uid="2").document()
+    assert (
+        system.objects["owner", "box/a"]
+        == msgspec.structs.replace(RETAINED_MARKER, uid="2").document()
+    )
     assert await store.entries() == frozenset(CLAIMS)
     assert await store.adopted() == frozenset()
-    await removal(cast("System", world), ReconcileContext(store, who), 5)
-    assert world.objects == {}
+    await removal(cast("System", system), ReconcileContext(store, claimant), 5)
+    assert system.objects == {}
 
 
-async def test_what_was_adopted_is_marked_so_and_released() -> None:
-    world = boxed()
-    who = owner()
-    outcome, store = await tried(world, who)
+async def test_adopted_objects_are_marked_and_released_instead_of_deleted() -> None:
+    system = populated()
+    claimant = owner()
+    outcome, store = await run_pass(system, claimant)
     assert outcome.ready, outcome
     assert set(outcome.adopted) == set(CLAIMS)
     assert await store.adopted() == frozenset(CLAIMS)
-    assert world.objects["owner", "box/a"]["made"] is False
-    del world.declared["thing", "t"]
-    assert (await tried(world, who, store))[0].ready
-    assert ("thing", "t") in world.objects
-    await removal(cast("System", world), ReconcileContext(store, who), 5)
-    assert world.objects == boxed().objects
+    assert system.objects["owner", "box/a"]["made"] is False
+    del system.declared["thing", "t"]
+    assert (await run_pass(system, claimant, store))[0].ready
+    assert ("thing", "t") in system.objects
+    await removal(cast("System", system), ReconcileContext(store, claimant), 5)
+    assert system.objects == populated().objects
 
 
-async def test_what_is_made_in_something_adopted_goes_alone() -> None:
-    world = boxed()
-    who = owner()
-    del world.objects["thing", "t"]
-    _, store = await tried(world, who)
-    await removal(cast("System", world), ReconcileContext(store, who), 5)
-    assert set(world.objects) == {("box", "a")}
+async def test_created_child_is_deleted_but_adopted_container_is_retained() -> None:
+    system = populated()
+    claimant = owner()
+    del system.objects["thing", "t"]
+    _, store = await run_pass(system, claimant)
+    await removal(cast("System", system), ReconcileContext(store, claimant), 5)
+    assert set(system.objects) == {("box", "a")}
 
 
-async def test_what_another_has_taken_meanwhile_is_not_deleted() -> None:
-    world = World()
-    who = owner()
-    _, store = await tried(world, who)
-    world.objects["owner", "box/a"] = FIRST.document()
-    before = dict(world.objects)
+async def test_object_taken_over_by_another_installation_is_not_deleted() -> None:
+    system = FakeSystem()
+    claimant = owner()
+    _, store = await run_pass(system, claimant)
+    system.objects["owner", "box/a"] = FOREIGN_MARKER.document()
+    before = dict(system.objects)
     outcome = await removal(
-        cast("System", world), ReconcileContext(store, owner(Neighbours(neighbour()))), 5
+        cast("System", system), ReconcileContext(store, owner(FakeLister(other_installation()))), 5
     )
     assert outcome.settled
-    assert world.objects == before
+    assert system.objects == before
 
 
-async def test_marks_that_are_gone_are_put_back_and_are_no_drift() -> None:
-    world = World()
-    who = owner()
-    _, store = await tried(world, who)
-    del world.objects["owner", "box/a"]
-    outcome, _ = await tried(world, owner(Neighbours(neighbour(created="2030"))), store)
-    assert [one.kind for one in outcome.done] == ["owner"]
-    assert world.objects["owner", "box/a"]["made"] is True
+async def test_missing_owner_marker_is_restored() -> None:
+    system = FakeSystem()
+    claimant = owner()
+    _, store = await run_pass(system, claimant)
+    del system.objects["owner", "box/a"]
+    outcome, _ = await run_pass(
+        system, owner(FakeLister(other_installation(created="2030"))), store
+    )
+    assert [action.kind for action in outcome.done] == ["owner"]
+    assert system.objects["owner", "box/a"]["made"] is True
 
 
-async def test_our_own_leftovers_are_taken_up_though_they_differ() -> None:
-    world = boxed(LEFT, size=7)
-    outcome, store = await tried(world, owner(), policy="Never")
+async def test_retained_objects_are_reclaimed_even_if_they_differ() -> None:
+    system = populated(RETAINED_MARKER, size=7)
+    outcome, store = await run_pass(system, owner(), policy="Never")
     assert outcome.ready, outcome
     assert set(outcome.adopted) == set(CLAIMS)
-    assert world.objects["box", "a"]["size"] == 1
+    assert system.objects["box", "a"]["size"] == 1
     assert await store.adopted() == frozenset()
-    assert world.objects["owner", "box/a"]["uid"] == "2"
+    assert system.objects["owner", "box/a"]["uid"] == "2"
 
 
 @pytest.mark.parametrize("declared_before", [True, False])
-async def test_what_was_found_in_something_made_outlives_a_reinstallation(
+async def test_foreign_child_of_created_container_survives_reinstallation(
     *,
     declared_before: bool,
 ) -> None:
-    world = World()
-    before = Ownership("ns/second", "old", lister=Neighbours())
-    _, store = await tried(world, before)
-    world.objects["thing", "theirs"] = world.declared["thing", "theirs"] = {}
+    system = FakeSystem()
+    before = Ownership("ns/second", "old", lister=FakeLister())
+    _, store = await run_pass(system, before)
+    system.objects["thing", "theirs"] = system.declared["thing", "theirs"] = {}
     if declared_before:
-        assert (await tried(world, before, store))[0].adopted == ("x/thing/theirs",)
-    _, store = await tried(world, owner())
+        assert (await run_pass(system, before, store))[0].adopted == ("x/thing/theirs",)
+    _, store = await run_pass(system, owner())
     assert await store.adopted() == {"x/thing/theirs"}
-    del world.declared["thing", "theirs"], world.declared["thing", "t"]
-    assert (await tried(world, owner(), store))[0].ready
-    assert [name for kind, name in world.objects if kind == "thing"] == ["theirs"]
+    del system.declared["thing", "theirs"], system.declared["thing", "t"]
+    assert (await run_pass(system, owner(), store))[0].ready
+    assert [name for kind, name in system.objects if kind == "thing"] == ["theirs"]
 
 
-async def test_a_name_that_was_ours_once_is_not_when_others_make_it_anew() -> None:
-    world = World()
-    before = Ownership("ns/second", "old", lister=Neighbours())
-    _, store = await tried(world, before)
-    del world.declared["thing", "t"]
-    await tried(world, before, store)
-    world.objects["thing", "t"] = {}
-    await tried(world, before, store)
-    world.declared["thing", "t"] = {}
-    _, store = await tried(world, owner())
+async def test_formerly_owned_object_recreated_externally_counts_as_adopted() -> None:
+    system = FakeSystem()
+    before = Ownership("ns/second", "old", lister=FakeLister())
+    _, store = await run_pass(system, before)
+    del system.declared["thing", "t"]
+    await run_pass(system, before, store)
+    system.objects["thing", "t"] = {}
+    await run_pass(system, before, store)
+    system.declared["thing", "t"] = {}
+    _, store = await run_pass(system, owner())
     assert await store.adopted() == {"x/thing/t"}
 
 
-async def test_a_refused_object_holds_up_only_the_deletion_of_what_it_may_replace() -> None:
-    class Refusing(World):
+async def test_rejected_object_defers_deletions_but_not_repairs_or_revocations() -> None:
+    class Rejecting(FakeSystem):
         def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
             rights = [
                 Action("x", "delete", *key, revokes=True) for key in observed if "right" in key
@@ -272,185 +277,193 @@ async def test_a_refused_object_holds_up_only_the_deletion_of_what_it_may_replac
                 raise SystemFaultError("Progressing", "not found")
             await super().apply(action)
 
-    world = Refusing()
-    who = owner()
-    _, store = await tried(world, who)
-    del world.declared["thing", "t"]
-    world.declared |= {("thing", name): {} for name in ("bad", "needs-bad", "good")}
-    world.objects |= {("box", "a"): {"size": 7}, ("right", "r"): {}}
-    outcome, _ = await tried(world, who, store)
+    system = Rejecting()
+    claimant = owner()
+    _, store = await run_pass(system, claimant)
+    del system.declared["thing", "t"]
+    system.declared |= {("thing", name): {} for name in ("bad", "needs-bad", "good")}
+    system.objects |= {("box", "a"): {"size": 7}, ("right", "r"): {}}
+    outcome, _ = await run_pass(system, claimant, store)
     assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
-    assert [(one.verb, one.name) for one in outcome.remaining] == [
+    assert [(action.verb, action.name) for action in outcome.remaining] == [
         ("blocked", "bad"),
         ("blocked", "needs-bad"),
     ]
-    assert {name for _, name in world.objects} == {"a", "box/a", "t", "good"}
-    assert world.objects["box", "a"] == {"size": 1}
+    assert {name for _, name in system.objects} == {"a", "box/a", "t", "good"}
+    assert system.objects["box", "a"] == {"size": 1}
 
 
-async def test_leftovers_of_what_we_had_adopted_stay_adopted() -> None:
-    world = boxed(OwnerMarker("ns/second", "old", "c", made=False))
-    who = owner()
-    _, store = await tried(world, who)
-    await removal(cast("System", world), ReconcileContext(store, who), 5)
-    assert set(world.objects) == {("box", "a"), ("thing", "t")}
+async def test_adopted_objects_stay_adopted_after_reinstallation() -> None:
+    system = populated(OwnerMarker("ns/second", "old", "c", made=False))
+    claimant = owner()
+    _, store = await run_pass(system, claimant)
+    await removal(cast("System", system), ReconcileContext(store, claimant), 5)
+    assert set(system.objects) == {("box", "a"), ("thing", "t")}
 
 
 @pytest.mark.parametrize(
-    ("mark", "neighbours", "words"),
+    ("marker", "lister", "location"),
     [
-        (OwnerMarker("ns/second", "old", "d"), Neighbours(), "another cluster"),
-        (OwnerMarker("ns/first", "old", "d"), Neighbours(), "another cluster"),
-        (OwnerMarker("far/one", "9", "c"), Neighbours(all_namespaces=False), "another namespace"),
-        (OwnerMarker("ns/second", "old", "c"), Neighbours(cluster=""), UNKNOWN),
-        (OwnerMarker("ns/second", "old", ""), Neighbours(), UNKNOWN),
+        (OwnerMarker("ns/second", "old", "d"), FakeLister(), "another cluster"),
+        (OwnerMarker("ns/first", "old", "d"), FakeLister(), "another cluster"),
+        (OwnerMarker("far/one", "9", "c"), FakeLister(all_namespaces=False), "another namespace"),
+        (OwnerMarker("ns/second", "old", "c"), FakeLister(cluster=""), UNKNOWN),
+        (OwnerMarker("ns/second", "old", ""), FakeLister(), UNKNOWN),
         (
             OwnerMarker("ns/second", "old", ""),
-            Neighbours(all_namespaces=False, cluster=""),
+            FakeLister(all_namespaces=False, cluster=""),
             UNKNOWN,
         ),
-        (OwnerMarker("ns/second"), Neighbours(), UNKNOWN),
+        (OwnerMarker("ns/second"), FakeLister(), UNKNOWN),
         (OwnerMarker("ns/second", "old", "c"), None, "another cluster"),
     ],
 )
-async def test_who_cannot_be_looked_up_is_taken_to_live_until_somebody_knows_better(
-    mark: OwnerMarker, neighbours: Neighbours | None, words: str
+async def test_unverifiable_owner_blocks_adoption_until_annotated_as_gone(
+    marker: OwnerMarker, lister: FakeLister | None, location: str
 ) -> None:
-    mark = msgspec.structs.replace(mark, made=True, inside=LEFT.inside)
-    world = boxed(mark, size=7)
-    key = mark.uid or mark.name
-    who = owner(neighbours) if neighbours else Ownership("ns/second")
-    before = dict(world.objects)
-    outcome, store = await tried(world, who, policy="Always")
+    marker = msgspec.structs.replace(marker, made=True, inside=RETAINED_MARKER.inside)
+    system = populated(marker, size=7)
+    key = marker.uid or marker.name
+    claimant = owner(lister) if lister else Ownership("ns/second")
+    before = dict(system.objects)
+    outcome, store = await run_pass(system, claimant, policy="Always")
     assert outcome.reason == "AdoptionConflict"
-    assert f"{mark.name} in {words}, which this operator cannot look up" in outcome.message
+    assert f"{marker.name} in {location}, which this operator cannot look up" in outcome.message
     assert f"eventonight.io/owner-gone={key}" in outcome.message
-    await removal(cast("System", world), ReconcileContext(store, who), 5)
-    assert world.objects == before
-    told = owner(neighbours, gone=["another", key])
-    outcome, store = await tried(world, told, store, policy="Always")
+    await removal(cast("System", system), ReconcileContext(store, claimant), 5)
+    assert system.objects == before
+    annotated = owner(lister, gone=["another", key])
+    outcome, store = await run_pass(system, annotated, store, policy="Always")
     assert outcome.ready, outcome
-    # Of the same name it is our own again; what another has left is adopted.
-    assert bool(await store.adopted()) is (mark.name != "ns/second")
+    # A resource with the same name reclaims the objects. Any other resource adopts them.
+    assert bool(await store.adopted()) is (marker.name != "ns/second")
 
 
-async def test_who_is_seen_to_live_is_not_gone_whatever_is_said() -> None:
+async def test_owner_gone_annotation_is_ignored_if_owner_exists() -> None:
     for policy in ("IfMatching", "Always"):
-        outcome, _ = await tried(
-            boxed(FIRST), owner(Neighbours(neighbour()), gone=["1"]), policy=policy
+        outcome, _ = await run_pass(
+            populated(FOREIGN_MARKER),
+            owner(FakeLister(other_installation()), gone=["1"]),
+            policy=policy,
         )
         assert outcome.message == "box a belongs to EvenToNight ns/first"
 
 
-async def test_owners_in_the_cluster_itself_are_always_seen() -> None:
-    world = boxed(OwnerMarker("ns/second", "old"))
-    world.uses_markers = False
-    assert (await tried(world, owner(Neighbours(all_namespaces=False, cluster=""))))[0].ready
+async def test_kubernetes_objects_are_reclaimed_without_cluster_wide_access() -> None:
+    system = populated(OwnerMarker("ns/second", "old"))
+    system.uses_markers = False
+    assert (await run_pass(system, owner(FakeLister(all_namespaces=False, cluster=""))))[0].ready
 
 
-async def test_a_refusal_names_every_unseen_owner_once() -> None:
-    class Two(World):
-        def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:  # noqa: ARG002 - as given
-            places = {"a": "1", "b": "3", "c": "1"}
-            return {f"x/box/{box}": OwnerMarker("ns/second", uid) for box, uid in places.items()}
+async def test_conflict_message_lists_each_unverifiable_owner_once() -> None:
+    class TwoOwners(FakeSystem):
+        def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:  # noqa: ARG002 - fixed markers
+            uids = {"a": "1", "b": "3", "c": "1"}
+            return {f"x/box/{box}": OwnerMarker("ns/second", uid) for box, uid in uids.items()}
 
-    outcome, _ = await tried(Two(), owner())
+    outcome, _ = await run_pass(TwoOwners(), owner())
     assert outcome.message.endswith("annotate this resource with eventonight.io/owner-gone=1,3")
     assert outcome.message.count("owner-gone") == 1
 
 
-async def test_own_leftovers_need_the_own_namespace_only() -> None:
-    world = boxed(OwnerMarker("ns/second", "old", "c", made=True), size=7)
-    assert (await tried(world, owner(Neighbours(all_namespaces=False)), policy="Never"))[0].ready
+async def test_reclaiming_retained_objects_needs_only_namespace_access() -> None:
+    system = populated(OwnerMarker("ns/second", "old", "c", made=True), size=7)
+    assert (await run_pass(system, owner(FakeLister(all_namespaces=False)), policy="Never"))[
+        0
+    ].ready
 
 
-async def test_a_cluster_that_was_known_is_not_forgotten_and_one_found_out_is_noted() -> None:
-    world = World()
+async def test_marker_records_cluster_id_once_known_and_never_clears_it() -> None:
+    system = FakeSystem()
     for cluster, expected in (("", ""), ("c", "c"), ("", "c")):
-        who = owner(Neighbours(cluster=cluster))
-        assert (await tried(world, who, InMemoryInventory()))[0].ready
-        assert world.objects["owner", "box/a"]["cluster"] == expected
+        claimant = owner(FakeLister(cluster=cluster))
+        assert (await run_pass(system, claimant, InMemoryInventory()))[0].ready
+        assert system.objects["owner", "box/a"]["cluster"] == expected
 
 
 @pytest.mark.parametrize(
-    "neighbours",
-    [Neighbours(), Neighbours(msgspec.structs.replace(neighbour(), declared={}))],
-    ids=["gone", "declares it no more"],
+    "lister",
+    [FakeLister(), FakeLister(msgspec.structs.replace(other_installation(), declared={}))],
+    ids=["gone", "no longer declared"],
 )
-async def test_what_an_owner_gave_up_may_be_adopted(neighbours: Neighbours) -> None:
-    world = boxed(FIRST)
-    outcome, store = await tried(world, owner(neighbours))
+async def test_object_abandoned_by_owner_can_be_adopted(lister: FakeLister) -> None:
+    system = populated(FOREIGN_MARKER)
+    outcome, store = await run_pass(system, owner(lister))
     assert outcome.ready, outcome
     assert await store.adopted() == frozenset(CLAIMS)
-    assert world.objects["owner", "box/a"]["name"] == "ns/second"
+    assert system.objects["owner", "box/a"]["name"] == "ns/second"
 
 
-async def test_of_two_that_declare_the_same_the_older_makes_it() -> None:
+async def test_object_declared_by_two_resources_belongs_to_older_resource() -> None:
     first = InstallationInfo("ns/second", "2", "2021", {BOX: SERVER}, frozenset())
-    younger = Ownership("ns/third", "3", "2022", {BOX: SERVER}, Neighbours(first))
-    world = World()
-    outcome, _ = await tried(world, younger)
+    younger = Ownership("ns/third", "3", "2022", {BOX: SERVER}, FakeLister(first))
+    system = FakeSystem()
+    outcome, _ = await run_pass(system, younger)
     assert outcome.message == "box a belongs to EvenToNight ns/second"
-    assert world.objects == {}
-    other = Ownership("ns/third", "3", "2022", {BOX: frozenset({"broker:2"})}, Neighbours(first))
-    assert (await tried(world, other))[0].ready
+    assert system.objects == {}
+    other = Ownership("ns/third", "3", "2022", {BOX: frozenset({"broker:2"})}, FakeLister(first))
+    assert (await run_pass(system, other))[0].ready
 
 
 async def test_unmarked_object_in_two_inventories_belongs_to_older_resource() -> None:
-    world = boxed()
-    older = neighbour(held=CLAIMS)
-    younger = neighbour(uid="3", created="2030", held=CLAIMS)
-    for one, ready in ((younger, True), (older, False)):
+    system = populated()
+    older = other_installation(owned=CLAIMS)
+    younger = other_installation(uid="3", created="2030", owned=CLAIMS)
+    for other, ready in ((younger, True), (older, False)):
         store = InMemoryInventory()
         await store.replace("x", frozenset(CLAIMS), frozenset())
-        outcome, _ = await tried(world, owner(Neighbours(one)), store)
+        outcome, _ = await run_pass(system, owner(FakeLister(other)), store)
         assert outcome.ready is ready
-        world.objects.pop(("owner", "box/a"), None)
+        system.objects.pop(("owner", "box/a"), None)
 
 
 @pytest.mark.parametrize("policy", ["IfMatching", "Always"])
-async def test_nothing_is_adopted_while_another_part_is_in_conflict(policy: AdoptionPolicy) -> None:
-    world = boxed()
-    other = World({("box", "b"): {}, ("owner", "box/a"): FIRST.document()}, "y")
-    who = owner(Neighbours(msgspec.structs.replace(neighbour(), declared={"y/box/a": SERVER})))
-    outcome, store = await tried(world, who, policy=policy, others=[other])
+async def test_adoption_is_blocked_while_another_system_has_conflict(
+    policy: AdoptionPolicy,
+) -> None:
+    system = populated()
+    other = FakeSystem({("box", "b"): {}, ("owner", "box/a"): FOREIGN_MARKER.document()}, "y")
+    claimant = owner(
+        FakeLister(msgspec.structs.replace(other_installation(), declared={"y/box/a": SERVER}))
+    )
+    outcome, store = await run_pass(system, claimant, policy=policy, others=[other])
     assert outcome.reason == "AdoptionConflict"
     assert "box a cannot be adopted until y is free of errors: box a belongs to" in outcome.message
-    assert ("owner", "box/a") not in world.objects
+    assert ("owner", "box/a") not in system.objects
     assert await store.entries() == frozenset()
-    # What is made anew takes nothing from anybody.
-    assert (await tried(World(), who, others=[other]))[0].ready
+    # Creating new objects is still allowed.
+    assert (await run_pass(FakeSystem(), claimant, others=[other]))[0].ready
 
 
 @pytest.mark.parametrize("case", ["owned", "differs", "never", "elsewhere"])
-async def test_looking_lists_no_step_that_would_be_refused_and_names_the_refusal(case: str) -> None:
-    world = boxed(size=7 if case == "differs" else 1)
-    other = World(name="y")
-    who = owner(Neighbours(neighbour(held=CLAIMS)) if case == "owned" else None)
+async def test_dry_run_reports_adoption_conflict_and_lists_no_actions(case: str) -> None:
+    system = populated(size=7 if case == "differs" else 1)
+    other = FakeSystem(name="y")
+    claimant = owner(FakeLister(other_installation(owned=CLAIMS)) if case == "owned" else None)
     if case == "elsewhere":
         other.objects["owner", "box/a"] = OwnerMarker("far/one", "9", "d").document()
     policy: AdoptionPolicy = "Never" if case == "never" else "IfMatching"
-    terms = ReconcileContext(InMemoryInventory(), who, policy, [cast("System", other)])
-    before = dict(world.objects)
-    outcome = await attempt(cast("System", world), terms, apply=False)
+    context = ReconcileContext(InMemoryInventory(), claimant, policy, [cast("System", other)])
+    before = dict(system.objects)
+    outcome = await attempt(cast("System", system), context, apply=False)
     assert (outcome.reason, outcome.fault) == ("AdoptionConflict", True)
     assert outcome.message
     assert outcome.remaining == ()
-    assert world.objects == before
+    assert system.objects == before
 
 
-async def test_what_is_all_marked_asks_for_nobody() -> None:
-    world = World()
-    neighbours = Neighbours()
-    who = owner(neighbours)
-    _, store = await tried(world, who)
-    asked = neighbours.asked
-    assert (await tried(world, who, store))[0].done == ()
-    assert neighbours.asked == asked
+async def test_pass_over_marked_objects_does_not_list_installations() -> None:
+    system = FakeSystem()
+    lister = FakeLister()
+    claimant = owner(lister)
+    _, store = await run_pass(system, claimant)
+    calls = lister.calls
+    assert (await run_pass(system, claimant, store))[0].done == ()
+    assert lister.calls == calls
 
 
 @pytest.mark.parametrize(
-    ("one", "other", "expected"),
+    ("url", "other_url", "expected"),
     [
         ("http://keycloak:8080", "http://keycloak.a.svc.cluster.local:8080/auth", True),
         ("http://keycloak:8080", "http://keycloak.a.svc:8080", True),
@@ -460,19 +473,19 @@ async def test_what_is_all_marked_asks_for_nobody() -> None:
         ("http://[10.0.0.5]:1", "http://keycloak:99999", False),
     ],
 )
-def test_one_server_has_many_addresses(one: str, other: str, expected: object) -> None:
-    assert (declared.server(one, "a") == declared.server(other, "a")) is expected
+def test_equivalent_urls_identify_same_server(url: str, other_url: str, expected: object) -> None:
+    assert (declared.server(url, "a") == declared.server(other_url, "a")) is expected
 
 
-def test_every_part_of_a_resource_that_one_only_can_own_is_declared() -> None:
-    found = declared.of_resource(spec.decode(DOCUMENT))
-    kinds = {one.rpartition("/")[0] for one in found}
+def test_declared_entries_cover_all_exclusively_owned_kinds() -> None:
+    entries = declared.of_resource(spec.decode(DOCUMENT))
+    kinds = {entry.rpartition("/")[0] for entry in entries}
     assert {"keycloak/realm", "rabbitmq/vhost", "rabbitmq/user", "mongodb/database/rs0"} <= kinds
     assert {"secrets/secret", "workloads/Deployment"} <= kinds
 
 
 class OneNamespace:
-    """An API server that shows our own namespace only."""
+    """A fake API that forbids cluster-wide reads."""
 
     def __init__(self, *documents: object) -> None:
         self._documents = list(documents)
@@ -486,19 +499,19 @@ class OneNamespace:
         raise KubeError(FORBIDDEN, "no")
 
 
-async def test_without_the_right_to_look_elsewhere_the_namespace_is_seen() -> None:
+async def test_lister_falls_back_to_own_namespace_when_forbidden() -> None:
     metadata = {"name": "a", "namespace": "ns", "uid": "1", "creationTimestamp": "2020"}
     status = {"inventory": ["mongodb/database/rs0/users_db", "mongodb/user/rs0/users_db/users"]}
     broken = {"metadata": metadata, "spec": {}, "status": status}
-    neighbours = KubeInstallationLister(cast("Kube", OneNamespace(broken)))
-    census = await neighbours.list_installations()
-    assert not census.all_namespaces
-    assert census.installations[0].declared is None
-    assert "mongodb/database/rs0/users_db" in census.installations[0].held
-    assert await neighbours.cluster() == ""
+    lister = KubeInstallationLister(cast("Kube", OneNamespace(broken)))
+    listing = await lister.list_installations()
+    assert not listing.all_namespaces
+    assert listing.installations[0].declared is None
+    assert "mongodb/database/rs0/users_db" in listing.installations[0].owned
+    assert await lister.cluster() == ""
 
 
-def after_a_move(store: InMemoryInventory) -> ReconcileContext:
+def context_after_url_change(store: InMemoryInventory) -> ReconcileContext:
     arrived: list[str] = []
 
     async def note(system: str) -> None:
@@ -509,31 +522,31 @@ def after_a_move(store: InMemoryInventory) -> ReconcileContext:
     )
 
 
-async def test_on_another_server_what_has_our_name_is_not_removed() -> None:
-    _, store = await tried(World(), owner())
-    theirs = boxed()
-    await removal(cast("System", theirs), after_a_move(store), 5)
-    assert theirs.objects == boxed().objects
+async def test_same_named_objects_on_different_server_are_not_deleted() -> None:
+    _, store = await run_pass(FakeSystem(), owner())
+    foreign = populated()
+    await removal(cast("System", foreign), context_after_url_change(store), 5)
+    assert foreign.objects == populated().objects
 
 
-async def test_at_another_address_of_the_same_server_what_is_no_longer_declared_goes() -> None:
-    world = World()
-    _, store = await tried(world, owner())
-    del world.declared["thing", "t"]
-    assert (await attempt(cast("System", world), after_a_move(store))).ready
-    assert ("thing", "t") not in world.objects
+async def test_undeclared_object_is_deleted_after_url_change_to_same_server() -> None:
+    system = FakeSystem()
+    _, store = await run_pass(system, owner())
+    del system.declared["thing", "t"]
+    assert (await attempt(cast("System", system), context_after_url_change(store))).ready
+    assert ("thing", "t") not in system.objects
 
 
-async def test_back_from_an_empty_server_what_was_adopted_is_so_again() -> None:
-    world = boxed()
-    _, store = await tried(world, owner())
-    for server, adopted in ((World(), ()), (world, CLAIMS)):
-        assert (await attempt(cast("System", server), after_a_move(store))).ready
+async def test_objects_are_adopted_again_after_switching_back_from_empty_server() -> None:
+    system = populated()
+    _, store = await run_pass(system, owner())
+    for server, adopted in ((FakeSystem(), ()), (system, CLAIMS)):
+        assert (await attempt(cast("System", server), context_after_url_change(store))).ready
         assert await store.adopted() == frozenset(adopted)
 
 
-class Stopped(World):
-    """Shows nothing before it is started, as a replica set without pods."""
+class Stopped(FakeSystem):
+    """A system whose objects are invisible until it starts, like a replica set without pods."""
 
     is_started = False
 
@@ -555,23 +568,25 @@ class Stopped(World):
         await super().apply(action)
 
 
-async def test_what_a_stopped_server_hid_is_not_taken_for_made() -> None:
+async def test_existing_objects_on_stopped_server_count_as_adopted() -> None:
     store = InMemoryInventory()
-    assert (await attempt(cast("System", Stopped(boxed().objects)), after_a_move(store))).ready
+    assert (
+        await attempt(cast("System", Stopped(populated().objects)), context_after_url_change(store))
+    ).ready
     assert await store.adopted() == frozenset(CLAIMS)
 
 
-async def test_what_is_made_on_a_server_that_was_just_started_is_not_taken_for_found() -> None:
+async def test_objects_created_on_newly_started_server_do_not_count_as_adopted() -> None:
     store = InMemoryInventory()
-    assert (await attempt(cast("System", Stopped()), after_a_move(store))).ready
+    assert (await attempt(cast("System", Stopped()), context_after_url_change(store))).ready
     assert (await store.entries(), await store.adopted()) == (frozenset(CLAIMS), frozenset())
 
 
-async def test_nothing_is_removed_at_a_new_address_while_its_marks_cannot_be_read(
+async def test_nothing_is_deleted_at_new_url_while_markers_are_unreadable(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    _, store = await tried(World(), owner())
-    theirs = boxed(FIRST)
-    monkeypatch.setattr(theirs, "owner_markers", lambda _: {})
-    assert (await removal(cast("System", theirs), after_a_move(store), 5)).fault
-    assert theirs.objects == boxed(FIRST).objects
+    _, store = await run_pass(FakeSystem(), owner())
+    foreign = populated(FOREIGN_MARKER)
+    monkeypatch.setattr(foreign, "owner_markers", lambda _: {})
+    assert (await removal(cast("System", foreign), context_after_url_change(store), 5)).fault
+    assert foreign.objects == populated(FOREIGN_MARKER).objects

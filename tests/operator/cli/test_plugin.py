@@ -1,4 +1,4 @@
-"""``kubectl etn`` as people call it; only the way into the operator's pod is played."""
+"""Tests for ``kubectl etn`` against a real API server. Only ``kubectl exec`` is simulated."""
 
 import asyncio
 import json
@@ -13,11 +13,11 @@ import httpx
 import pytest
 
 from cluster.installation import NAME, Installation
-from eventonight_operator.cli import plugin as plugin_of
+from eventonight_operator.cli import plugin as plugin_module
 from eventonight_operator.cli import render, support_bundle
 
 KUBECTL = """#!/bin/sh
-# There is no kubelet: what is to run in the operator's pod runs here.
+# There is no kubelet, so run `kubectl exec` commands locally.
 case " $* " in
 *" exec "*) while [ "$1" != -- ]; do shift; done; shift; shift; exec {python} "$@";;
 *) exec {kubectl} "$@";;
@@ -25,7 +25,7 @@ esac
 """
 
 
-def plugin(installation: Installation, tmp: Path, *words: str) -> subprocess.CompletedProcess[str]:
+def plugin(installation: Installation, tmp: Path, *args: str) -> subprocess.CompletedProcess[str]:
     folder = tmp / "bin"
     folder.mkdir(exist_ok=True)
     wrapper = folder / "kubectl"
@@ -33,11 +33,11 @@ def plugin(installation: Installation, tmp: Path, *words: str) -> subprocess.Com
     wrapper.chmod(0o755)
     root = Path(__file__).parents[3]
     return subprocess.run(
-        [sys.executable, "-m", "eventonight_operator.cli.plugin", *words],
+        [sys.executable, "-m", "eventonight_operator.cli.plugin", *args],
         env={
             "PATH": f"{folder}:{os.environ['PATH']}",
             "HOME": str(tmp),
-            "KUBECONFIG": str(installation.api.folder / f"kubeconfig-{installation.mark}"),
+            "KUBECONFIG": str(installation.api.folder / f"kubeconfig-{installation.unique_name}"),
             "PYTHONPATH": f"{root}:{root / 'operator'}",
             "COLUMNS": "200",
             "PORT": str(installation.operators[0].port) if installation.operators else "",
@@ -50,8 +50,8 @@ def plugin(installation: Installation, tmp: Path, *words: str) -> subprocess.Com
     )
 
 
-async def play_operator(installation: Installation) -> None:
-    """Stand in for the Deployment that the plugin looks for."""
+async def create_operator_deployment(installation: Installation) -> None:
+    """Create a placeholder for the operator Deployment that the plugin searches for."""
     label = {"app.kubernetes.io/name": "eventonight-operator"}
     container = {"name": "operator", "image": "eventonight:test"}
     body = {
@@ -65,61 +65,68 @@ async def play_operator(installation: Installation) -> None:
 
 
 @pytest.mark.apiserver
-async def test_an_installation_is_looked_at_and_given_orders(
+async def test_plugin_commands_inspect_and_control_installation(
     installation: Installation, tmp_path: Path
 ) -> None:
     await installation.create()
     operator = installation.operator()
-    await installation.holds("Ready", "True")
-    await play_operator(installation)
+    await installation.wait_for_condition("Ready", "True")
+    await create_operator_deployment(installation)
 
-    async def call(*words: str) -> subprocess.CompletedProcess[str]:
-        return await asyncio.to_thread(plugin, installation, tmp_path, *words)
+    async def call(*args: str) -> subprocess.CompletedProcess[str]:
+        return await asyncio.to_thread(plugin, installation, tmp_path, *args)
 
-    done = await call("status")
-    assert done.returncode == 0, done.stderr
-    for word in ("● dev", "users 1/1", "users_queue", "primary", installation.mark, "AllReady"):
-        assert word in done.stdout, done.stdout
-    done = await call("diff", NAME)
-    assert (done.returncode, done.stdout) == (0, "No differences.\n"), done.stdout
-    assert "paused" not in done.stdout
-    done = await call("pause")
-    assert done.returncode == 0, done.stderr
-    await installation.holds("Paused", "True")
-    await installation.records("ReconcilePaused")
+    result = await call("status")
+    assert result.returncode == 0, result.stderr
+    for word in (
+        "● dev",
+        "users 1/1",
+        "users_queue",
+        "primary",
+        installation.unique_name,
+        "AllReady",
+    ):
+        assert word in result.stdout, result.stdout
+    result = await call("diff", NAME)
+    assert (result.returncode, result.stdout) == (0, "No differences.\n"), result.stdout
+    assert "paused" not in result.stdout
+    result = await call("pause")
+    assert result.returncode == 0, result.stderr
+    await installation.wait_for_condition("Paused", "True")
+    await installation.wait_for_event("ReconcilePaused")
     before = len(list(installation.api.writes()))
     async with await installation.servers.rabbitmq() as broker:
-        path = f"queues/{installation.mark}/media_queue"
+        path = f"queues/{installation.unique_name}/media_queue"
         await broker.delete(path)
-        done = await call("diff")
-        assert done.returncode == 1
-        assert "rabbitmq: create queue media_queue" in done.stdout
+        result = await call("diff")
+        assert result.returncode == 1
+        assert "rabbitmq: create queue media_queue" in result.stdout
         assert (await broker.get(path)).status_code == 404
     assert installation.writes(before) == []
     assert (await call("status")).returncode == 1
-    done = await call("rotate", "messaging")
-    assert (done.returncode, "rotation is pending" in done.stderr) == (0, True)
+    result = await call("rotate", "messaging")
+    assert (result.returncode, "rotation is pending" in result.stderr) == (0, True)
     assert "messaging is still pending" in (await call("rotate", "identity")).stderr
     assert (await call("resume")).returncode == 0
-    await installation.records("CredentialsRotated")
-    done = await call("dlq", "list")
-    assert done.stdout.split()[:2] == ["users_queue", "0"]
+    await installation.wait_for_event("CredentialsRotated")
+    result = await call("dlq", "list")
+    assert result.stdout.split()[:2] == ["users_queue", "0"]
     assert (await call("dlq", "replay")).returncode == 2
     assert (await call("status", "nobody")).returncode == 2
-    done = await call("report", "-o", "report.tar.gz")
-    assert done.returncode == 0, done.stderr
-    await _is_free_of_secrets(installation, tmp_path / "report.tar.gz")
+    result = await call("report", "-o", "report.tar.gz")
+    assert result.returncode == 0, result.stderr
+    await _assert_no_secrets(installation, tmp_path / "report.tar.gz")
     operator.stop()
 
 
 @pytest.mark.apiserver
-async def test_the_overview_comes_from_the_running_process_and_only_to_its_pod(
+async def test_overview_is_localhost_only_and_status_works_without_it(
     installation: Installation, tmp_path: Path
 ) -> None:
     await installation.create()
     operator = installation.operator()
-    await installation.holds("Ready", "True")
-    await play_operator(installation)
+    await installation.wait_for_condition("Ready", "True")
+    await create_operator_deployment(installation)
 
     async def get(name: str, source: str) -> httpx.Response:
         transport = httpx.AsyncHTTPTransport(local_address=source)
@@ -131,16 +138,16 @@ async def test_the_overview_comes_from_the_running_process_and_only_to_its_pod(
     assert (await get("nobody", "127.0.0.1")).status_code == 404
     assert (await get(NAME, "127.0.0.6")).status_code == 403
     operator.stop()
-    by_a_look = await asyncio.to_thread(plugin, installation, tmp_path, "status")
-    assert "primary" in by_a_look.stdout, by_a_look.stderr
+    fallback = await asyncio.to_thread(plugin, installation, tmp_path, "status")
+    assert "primary" in fallback.stdout, fallback.stderr
 
 
-async def _is_free_of_secrets(installation: Installation, path: Path) -> None:
-    with tarfile.open(path) as found:
+async def _assert_no_secrets(installation: Installation, path: Path) -> None:
+    with tarfile.open(path) as archive:
         texts = {
-            one.name.rpartition("/")[2]: content.read().decode()
-            for one in found
-            if (content := found.extractfile(one)) is not None
+            member.name.rpartition("/")[2]: content.read().decode()
+            for member in archive
+            if (content := archive.extractfile(member)) is not None
         }
     assert {
         "resource.json",
@@ -149,9 +156,9 @@ async def _is_free_of_secrets(installation: Installation, path: Path) -> None:
         "secrets.json",
         "inspection.json",
     } <= set(texts)
-    whole = "\n".join(texts.values())
+    all_text = "\n".join(texts.values())
     for value in support_bundle.values(await installation.items("secrets")):
-        assert value not in whole
+        assert value not in all_text
     assert "password" in texts["secrets.json"]
 
 
@@ -171,14 +178,14 @@ def condition(generation: int, verdict: str = "True") -> dict[str, Any]:
     }
 
 
-def test_ready_is_only_what_says_so_of_the_present_generation() -> None:
+def test_is_ready_requires_true_condition_for_current_generation() -> None:
     assert render.is_ready(document(conditions=[condition(2)]))
     assert not render.is_ready(document(conditions=[condition(1)]))
     assert not render.is_ready(document(conditions=[condition(2, "Unknown")]))
     assert not render.is_ready({"metadata": document()["metadata"]})
 
 
-def test_a_bundle_hides_every_value_but_names(tmp_path: Path) -> None:
+def test_support_bundle_redacts_secret_values_except_usernames(tmp_path: Path) -> None:
     secret = {
         "metadata": {"name": "users-rabbitmq"},
         "data": {"username": "dXNlcnM=", "password": "aHVudGVyMi1odW50ZXIy"},
@@ -186,9 +193,9 @@ def test_a_bundle_hides_every_value_but_names(tmp_path: Path) -> None:
     path = tmp_path / "bundle.tar.gz"
     text = "users hunter2-hunter2 aHVudGVyMi1odW50ZXIy redis://:in-no-secret@x/0 mailto a@x"
     support_bundle.write(path, {"a.txt": text}, [secret])
-    with tarfile.open(path) as found:
-        content = found.extractfile("eventonight-report/a.txt")
-        listed = found.extractfile("eventonight-report/secrets.json")
+    with tarfile.open(path) as archive:
+        content = archive.extractfile("eventonight-report/a.txt")
+        listed = archive.extractfile("eventonight-report/secrets.json")
         assert content is not None
         assert listed is not None
         assert content.read().decode() == "users (hidden) (hidden) redis://(hidden)@x/0 mailto a@x"
@@ -197,11 +204,11 @@ def test_a_bundle_hides_every_value_but_names(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "words", [["-n", "night", "status"], ["status", "-n", "night"], ["status", "--namespace=night"]]
+    "args", [["-n", "night", "status"], ["status", "-n", "night"], ["status", "--namespace=night"]]
 )
-def test_the_namespace_may_stand_before_or_behind(words: list[str]) -> None:
-    given = plugin_of._parser().parse_args(words)
-    assert (given.namespace, given.context, given.name) == ("night", "", "")
+def test_namespace_option_is_accepted_before_or_after_command(args: list[str]) -> None:
+    parsed = plugin_module._parser().parse_args(args)
+    assert (parsed.namespace, parsed.context, parsed.name) == ("night", "", "")
 
 
 @pytest.mark.parametrize(
@@ -213,5 +220,5 @@ def test_the_namespace_may_stand_before_or_behind(words: list[str]) -> None:
         '{"name":"DB_PASSWORD","value":"hunter2"}',
     ],
 )
-def test_a_credential_that_is_in_no_secret_is_hidden_by_its_place(text: str) -> None:
+def test_support_bundle_redacts_credentials_in_urls_and_env_variables(text: str) -> None:
     assert "hunter2" not in support_bundle.redacted(text, [])

@@ -1,4 +1,4 @@
-"""The one file that people put on their PATH, run without site-packages, beside a false kubectl."""
+"""Tests for the single-file kubectl plugin, run without site-packages and with a fake kubectl."""
 
 import json
 import os
@@ -11,15 +11,15 @@ from typing import Any
 import pytest
 
 ROOT = Path(__file__).parents[3]
-# Answers with files; what would be run in a pod that is not there waits, as kubectl does.
+# The fake kubectl prints canned files. Like the real one, `exec` hangs if the pod is missing.
 KUBECTL = """#!{python}
 import pathlib, sys, time
-words = [one for one in sys.argv[1:] if not one.startswith("--context")]
+args = [arg for arg in sys.argv[1:] if not arg.startswith("--context")]
 here = pathlib.Path(__file__).parent
-(here / "calls").open("a").write(" ".join(words) + "\\n")
-if words[0] == "exec" and not (here / "exec").exists():
+(here / "calls").open("a").write(" ".join(args) + "\\n")
+if args[0] == "exec" and not (here / "exec").exists():
     time.sleep(100)
-file = here / (words[1] if words[0] == "get" else words[0])
+file = here / (args[1] if args[0] == "get" else args[0])
 sys.stdout.write(file.read_text() if file.exists() else '{{"items": []}}')
 """
 LONG = "Deployment.apps users is invalid: " + "spec.template.spec.containers[0].image: " * 6
@@ -58,21 +58,19 @@ DEPLOYMENT = {"metadata": {"name": "etn-operator"}, "spec": {"replicas": 0}, "st
 @pytest.fixture(scope="module")
 def file(tmp_path_factory: pytest.TempPathFactory) -> Path:
     path = tmp_path_factory.mktemp("plugin") / "kubectl-etn"
-    words = [sys.executable, "-S", "-I", str(ROOT / "scripts/plugin"), str(path)]
-    subprocess.run(words, check=True, timeout=60, capture_output=True)
+    args = [sys.executable, "-S", "-I", str(ROOT / "scripts/plugin"), str(path)]
+    subprocess.run(args, check=True, timeout=60, capture_output=True)
     assert os.access(path, os.X_OK)
     return path
 
 
-def call(
-    file: Path, tmp: Path, *words: str, **environment: str
-) -> subprocess.CompletedProcess[str]:
+def call(file: Path, tmp: Path, *args: str, **environment: str) -> subprocess.CompletedProcess[str]:
     kubectl = tmp / "kubectl"
     kubectl.write_text(KUBECTL.format(python=sys.executable))
     kubectl.chmod(0o755)
     (tmp / "eventonights.eventonight.io").write_text(json.dumps(RESOURCE))
     return subprocess.run(
-        [sys.executable, "-S", "-I", file, *words],
+        [sys.executable, "-S", "-I", file, *args],
         env={"PATH": str(tmp), "COLUMNS": "80", **environment},
         capture_output=True,
         text=True,
@@ -81,46 +79,46 @@ def call(
     )
 
 
-def test_it_needs_nothing_but_python(file: Path, tmp_path: Path) -> None:
-    done = call(file, tmp_path, "--help")
-    assert done.returncode == 0, done.stderr
-    assert "kubectl etn" in done.stdout
+def test_plugin_file_is_self_contained_and_reproducible(file: Path, tmp_path: Path) -> None:
+    result = call(file, tmp_path, "--help")
+    assert result.returncode == 0, result.stderr
+    assert "kubectl etn" in result.stdout
     again = file.with_name("again")
     subprocess.run([ROOT / "scripts/plugin", again], check=True, timeout=60, capture_output=True)
     assert again.read_bytes() == file.read_bytes()
 
 
 @pytest.mark.parametrize("columns", [80, 60, 200])
-def test_an_installation_is_readable_however_narrow_the_screen(
-    file: Path, tmp_path: Path, columns: int
-) -> None:
-    done = call(file, tmp_path, "status", "dev", COLUMNS=str(columns))
-    lines = done.stdout.splitlines()
+def test_status_output_fits_terminal_width(file: Path, tmp_path: Path, columns: int) -> None:
+    result = call(file, tmp_path, "status", "dev", COLUMNS=str(columns))
+    lines = result.stdout.splitlines()
     assert max(map(len, lines)) <= columns
-    assert "users 0/0, scaled to 0" in done.stdout
+    assert "users 0/0, scaled to 0" in result.stdout
     row = "CredentialsSynced False KeycloakUnauthorized 2026-11-27T23:59:59Z"
-    assert row in " ".join(done.stdout.split())
+    assert row in " ".join(result.stdout.split())
     if columns >= 80:
-        assert row in [" ".join(one.split()) for one in lines]
-    assert " ".join(done.stdout.split()).count("spec.template.spec.containers[0].image:") == 6
-    assert "\x1b" not in done.stdout
+        assert row in [" ".join(line.split()) for line in lines]
+    assert " ".join(result.stdout.split()).count("spec.template.spec.containers[0].image:") == 6
+    assert "\x1b" not in result.stdout
 
 
 @pytest.mark.parametrize("deployments", [[], [DEPLOYMENT]])
 @pytest.mark.parametrize(
-    "words",
+    "args",
     [("diff", "dev"), ("status", "dev"), ("dlq", "list", "--name", "dev"), ("pause", "dev")],
 )
-def test_without_an_operator_every_command_says_so_at_once(
-    file: Path, tmp_path: Path, words: tuple[str, ...], deployments: list[Any]
+def test_commands_report_missing_operator_without_hanging(
+    file: Path, tmp_path: Path, args: tuple[str, ...], deployments: list[Any]
 ) -> None:
     (tmp_path / "deployments").write_text(json.dumps({"items": deployments}))
     started = time.monotonic()
-    done = call(file, tmp_path, *words)
+    result = call(file, tmp_path, *args)
     assert time.monotonic() - started < 15
-    assert "the operator is not running" in done.stderr
-    assert not any(one.startswith("exec") for one in (tmp_path / "calls").read_text().splitlines())
-    assert done.returncode == {"diff": 2, "dlq": 2, "status": 1, "pause": 0}[words[0]]
+    assert "the operator is not running" in result.stderr
+    assert not any(
+        line.startswith("exec") for line in (tmp_path / "calls").read_text().splitlines()
+    )
+    assert result.returncode == {"diff": 2, "dlq": 2, "status": 1, "pause": 0}[args[0]]
 
 
 SALE = {
@@ -130,7 +128,7 @@ SALE = {
     "alerts": [
         {
             "name": "EvenToNightSaleFailing",
-            "summary": "people cannot buy tickets, or what they paid is not taken notice of",
+            "summary": "people cannot buy tickets, or their payments are not being processed",
             "severity": "critical",
             "isFiring": True,
             "since": "2026-12-20T21:04:05.123456789Z",
@@ -141,16 +139,16 @@ SALE = {
 }
 
 
-def test_tonights_sale_is_told_as_the_web_apps_page_tells_it(file: Path, tmp_path: Path) -> None:
+def test_status_tonight_prints_sale_state_graphs_and_alerts(file: Path, tmp_path: Path) -> None:
     (tmp_path / "exec").write_text(json.dumps(SALE))
-    done = call(file, tmp_path, "status", "--tonight")
-    assert done.returncode == 1, done.stderr
-    lines = done.stdout.splitlines()
+    result = call(file, tmp_path, "status", "--tonight")
+    assert result.returncode == 1, result.stderr
+    lines = result.stdout.splitlines()
     assert max(map(len, lines)) <= 80
     assert lines[0] == "● red: Tickets cannot be bought, or not by everybody."
     assert "sales     ·▁▅█  now 14, max 14" in lines[1]
     assert "no data" in lines[2]
-    assert "critical: people cannot buy tickets" in done.stdout
+    assert "critical: people cannot buy tickets" in result.stdout
     assert "deployment/frontend -- python -m services tonight" in (tmp_path / "calls").read_text()
     (tmp_path / "exec").write_text(json.dumps(SALE | {"state": "green", "alerts": []}))
     assert call(file, tmp_path, "status", "--tonight").returncode == 0

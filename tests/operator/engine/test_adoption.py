@@ -1,4 +1,4 @@
-"""What is left alone because somebody else made it."""
+"""Tests for adopting objects that the operator did not create."""
 
 import pytest
 
@@ -7,7 +7,7 @@ from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.plan import Action, Fields, Key
 
 
-def test_what_is_not_ours_is_left_unless_it_matches() -> None:
+def test_unowned_object_is_adopted_only_if_policy_allows() -> None:
     step = Action("x", "update", "vhost", "a", ("limit: 1 -> 2",))
     foreign = {"x/vhost/a"}
 
@@ -27,12 +27,12 @@ def test_what_is_not_ours_is_left_unless_it_matches() -> None:
     adoption.check("IfMatching", [extra], set(), root)
 
 
-def test_of_a_users_two_accounts_each_is_ours_where_the_other_is() -> None:
+def test_owning_one_rotation_account_implies_owning_the_other() -> None:
     first = "x/user/a"
     second = "x/user/a~2"
-    seen: dict[Key, Fields] = {("user", "a"): {}, ("user", "a~2"): {}}
+    observed: dict[Key, Fields] = {("user", "a"): {}, ("user", "a~2"): {}}
     for known, other in ((first, second), (second, first)):
-        assert adoption.unowned([other], seen, {known}) == frozenset()
-    assert adoption.unowned([first], seen, set()) == {first}
+        assert adoption.unowned([other], observed, {known}) == frozenset()
+    assert adoption.unowned([first], observed, set()) == {first}
     assert adoption.is_adoptable(first)
     assert not adoption.is_adoptable(second)

@@ -1,4 +1,4 @@
-"""The external metrics API without a cluster: its documents, its values, who may ask."""
+"""Tests for the external metrics API that need no cluster: formats, values and authentication."""
 
 import asyncio
 import datetime as dt
@@ -20,12 +20,12 @@ from eventonight_operator.external_metrics.server import MetricsServer, TlsSetti
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.spec import external_metric_names
 from servers import free_port
-from stand_ins.authority import Authority
+from stand_ins.authority import CertificateAuthority
 
 HOST = "eventonight-operator.ns.svc"
 
 
-def test_a_selector_wants_equal_labels_and_nothing_else() -> None:
+def test_label_selector_supports_only_equality() -> None:
     assert api.parse_selector("service=chat,installation==etn") == {
         "service": "chat",
         "installation": "etn",
@@ -37,17 +37,17 @@ def test_a_selector_wants_equal_labels_and_nothing_else() -> None:
 
 
 @pytest.mark.parametrize(("amount", "text"), [(0, "0"), (20_000, "20000"), (1.25, "1250m")])
-def test_amounts_are_whole_or_in_thousandths(amount: float, text: str) -> None:
+def test_quantity_is_formatted_as_integer_or_milli_units(amount: float, text: str) -> None:
     assert api.quantity(amount) == text
 
 
-def test_a_metric_of_a_page_is_summed_over_its_labels_and_is_missed_if_it_is_not_there() -> None:
-    page = '# HELP a_b x\na_b{c="1"} 2.0\na_b{c="2"} 3.0\na_b_total 7.0\n'
-    assert (sum_metric(page, "a_b"), sum_metric(page, "a_b_total")) == (5, 7)
-    assert sum_metric(page, "a") is None
+def test_sum_metric_adds_all_series_and_returns_none_if_absent() -> None:
+    exposition = '# HELP a_b x\na_b{c="1"} 2.0\na_b{c="2"} 3.0\na_b_total 7.0\n'
+    assert (sum_metric(exposition, "a_b"), sum_metric(exposition, "a_b_total")) == (5, 7)
+    assert sum_metric(exposition, "a") is None
 
 
-def test_a_rate_is_of_the_last_minute_and_unknown_at_first() -> None:
+def test_rate_covers_last_minute_and_is_unknown_on_first_sample() -> None:
     rates = Rates()
     old = 10_000.0
     assert rates.of("a", 500, now=0, age=old) is None
@@ -56,36 +56,36 @@ def test_a_rate_is_of_the_last_minute_and_unknown_at_first() -> None:
     last = rates.of("a", 530, now=15 + MAX_SECONDS, age=old)
     assert last is not None
     assert last.per_second == 0
-    # After a longer pause nothing is known again.
+    # After a long gap between samples, the rate is unknown again.
     assert rates.of("a", 900, now=1_000, age=old) is None
 
 
-def test_a_young_process_began_with_nothing() -> None:
+def test_rate_of_new_process_assumes_counter_started_at_zero() -> None:
     rates = Rates()
     assert rates.of("a", 40, now=100, age=20) == (2, 20)
-    assert rates.of("a", 10, now=115, age=10) == (1, 10), "it was started again"
-    assert rates.of("b", 1, now=115, age=1) is None, "too soon to tell"
+    assert rates.of("a", 10, now=115, age=10) == (1, 10), "the process restarted"
+    assert rates.of("b", 1, now=115, age=1) is None, "the process is too new for a rate"
 
 
-def test_the_certificate_is_of_the_service_and_ends() -> None:
-    made = certificate.generate(HOST)
+def test_new_certificate_needs_no_renewal_and_invalid_one_counts_as_expired() -> None:
+    generated = certificate.generate(HOST)
     now = dt.datetime.now(dt.UTC)
-    assert certificate.expires_at(made.certificate) > now + certificate.RENEW_BEFORE
+    assert certificate.expires_at(generated.certificate) > now + certificate.RENEW_BEFORE
     assert certificate.expires_at("") < now
     assert certificate.expires_at("no certificate") < now
 
 
 class FakeSource:
-    """Knows one metric of one service; while it is broken, nothing can be read."""
+    """A metric reader that serves only queue depth and fails while ``is_broken`` is set."""
 
     def __init__(self) -> None:
         self.is_broken = False
 
     async def of(self, metric: str, labels: Mapping[str, str]) -> Values:
         if self.is_broken:
-            raise SystemFaultError("BrokerUnreachable", "the broker does not answer")
+            raise SystemFaultError("BrokerUnreachable", "the broker is unreachable")
         if metric != external_metric_names.QUEUE_DEPTH:
-            raise NoMetricError(f"{metric}: nothing here has it")
+            raise NoMetricError(f"{metric}: unknown metric")
         return [Value({**labels, "queue": f"q.{index}"}, index) for index in range(2)]
 
     async def close(self) -> None:
@@ -93,7 +93,7 @@ class FakeSource:
 
 
 class FakeKube:
-    """The API server of a cluster in which nobody serves external metrics."""
+    """A Kubernetes client for a cluster without an external metrics APIService."""
 
     namespace = "ns"
 
@@ -101,25 +101,26 @@ class FakeKube:
         return
 
 
-class Served:
-    """The API behind TLS, and callers with certificates of an authority."""
+class MetricsEndpoint:
+    """TLS settings for the metrics server under test, and a mutual TLS client for it."""
 
     def __init__(self, folder: Path) -> None:
-        self.authority = Authority(folder / "front-proxy")
+        self.authority = CertificateAuthority(folder / "front-proxy")
         self.source = FakeSource()
-        self.own = certificate.generate(HOST)
+        self.server_certificate = certificate.generate(HOST)
         self.port = free_port()
 
     def tls(self) -> TlsSettings:
         return TlsSettings(
-            self.own, FrontProxy(self.authority.pem, frozenset({"front-proxy-client"}))
+            self.server_certificate,
+            FrontProxy(self.authority.pem, frozenset({"front-proxy-client"})),
         )
 
     def caller(self, name: str = "front-proxy-client") -> Path:
         return self.authority.certificate(name)
 
     async def get(self, path: str, caller: Path | None) -> httpx.Response:
-        trusted = ssl.create_default_context(cadata=self.own.certificate)
+        trusted = ssl.create_default_context(cadata=self.server_certificate.certificate)
         if caller is not None:
             trusted.load_cert_chain(caller)
         async with httpx.AsyncClient(verify=trusted, timeout=5) as http:
@@ -128,58 +129,60 @@ class Served:
 
 
 @pytest.fixture
-async def served(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Served]:
-    made = Served(tmp_path)
+async def endpoint(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[MetricsEndpoint]:
+    endpoint = MetricsEndpoint(tmp_path)
 
-    async def look(_: MetricsServer) -> TlsSettings:
-        return made.tls()
+    async def load_tls(_: MetricsServer) -> TlsSettings:
+        return endpoint.tls()
 
-    monkeypatch.setattr(MetricsServer, "_load_tls", look)
+    monkeypatch.setattr(MetricsServer, "_load_tls", load_tls)
     monkeypatch.setattr("eventonight_operator.external_metrics.server.POLL_SECONDS", 0.05)
     monkeypatch.setattr(
-        "eventonight_operator.external_metrics.server.Readings", lambda _: made.source
+        "eventonight_operator.external_metrics.server.MetricReader", lambda _: endpoint.source
     )
     kube = cast("Kube", FakeKube())
-    server = MetricsServer(cast("Any", None), kube, ("127.0.0.1", made.port), lambda: False)
+    server = MetricsServer(cast("Any", None), kube, ("127.0.0.1", endpoint.port), lambda: False)
     async with serving_metrics(server):
-        await until_served(made)
-        yield made
+        await until_served(endpoint)
+        yield endpoint
 
 
-async def until_served(served: Served) -> None:
+async def until_served(endpoint: MetricsEndpoint) -> None:
     """Wait until the newest certificate is in use."""
     async with asyncio.timeout(10):
         while True:
             try:
-                await served.get(api.ROOT, served.caller())
+                await endpoint.get(api.ROOT, endpoint.caller())
             except httpx.HTTPError:
                 await asyncio.sleep(0.02)
             else:
                 return
 
 
-async def test_the_api_server_is_told_values_and_what_there_is(served: Served) -> None:
-    listed = (await served.get(api.ROOT, served.caller())).json()
+async def test_metrics_api_serves_discovery_and_values(endpoint: MetricsEndpoint) -> None:
+    listed = (await endpoint.get(api.ROOT, endpoint.caller())).json()
     assert listed["groupVersion"] == "external.metrics.k8s.io/v1beta1"
-    assert [one["name"] for one in listed["resources"]] == list(external_metric_names.METRICS)
+    assert [source["name"] for source in listed["resources"]] == list(external_metric_names.METRICS)
     path = (
         f"{api.ROOT}/namespaces/ns/{external_metric_names.QUEUE_DEPTH}?labelSelector=service%3Dchat"
     )
-    found = (await served.get(path, served.caller())).json()
-    assert found["kind"] == "ExternalMetricValueList"
-    assert [one["value"] for one in found["items"]] == ["0", "1"]
-    assert found["items"][1]["metricLabels"] == {"service": "chat", "queue": "q.1"}
+    body = (await endpoint.get(path, endpoint.caller())).json()
+    assert body["kind"] == "ExternalMetricValueList"
+    assert [item["value"] for item in body["items"]] == ["0", "1"]
+    assert body["items"][1]["metricLabels"] == {"service": "chat", "queue": "q.1"}
 
 
 @pytest.mark.parametrize(
-    ("path", "status", "words"),
+    ("path", "status", "message"),
     [
         (
             f"elsewhere/{external_metric_names.QUEUE_DEPTH}",
             404,
             "only served for namespace ns",
         ),
-        ("ns/luck", 404, "nothing here has it"),
+        ("ns/luck", 404, "unknown metric"),
         (
             f"ns/{external_metric_names.QUEUE_DEPTH}?labelSelector=a!%3Db",
             400,
@@ -187,38 +190,40 @@ async def test_the_api_server_is_told_values_and_what_there_is(served: Served) -
         ),
     ],
 )
-async def test_what_cannot_be_told_is_an_error_with_its_reason(
-    served: Served, path: str, status: int, words: str
+async def test_invalid_metric_request_returns_status_with_reason(
+    endpoint: MetricsEndpoint, path: str, status: int, message: str
 ) -> None:
-    response = await served.get(f"{api.ROOT}/namespaces/{path}", served.caller())
-    found = response.json()
-    assert (response.status_code, found["code"], found["kind"]) == (status, status, "Status")
-    assert words in found["message"]
+    response = await endpoint.get(f"{api.ROOT}/namespaces/{path}", endpoint.caller())
+    body = response.json()
+    assert (response.status_code, body["code"], body["kind"]) == (status, status, "Status")
+    assert message in body["message"]
 
 
-async def test_a_value_that_cannot_be_read_is_no_zero(served: Served) -> None:
-    served.source.is_broken = True
+async def test_unreadable_metric_returns_503_instead_of_zero(endpoint: MetricsEndpoint) -> None:
+    endpoint.source.is_broken = True
     path = f"{api.ROOT}/namespaces/ns/{external_metric_names.QUEUE_DEPTH}"
-    response = await served.get(path, served.caller())
+    response = await endpoint.get(path, endpoint.caller())
     assert response.status_code == 503
-    assert response.json()["message"] == "the broker does not answer"
+    assert response.json()["message"] == "the broker is unreachable"
 
 
-async def test_nobody_but_the_api_server_is_answered(served: Served, tmp_path: Path) -> None:
-    response = await served.get(api.ROOT, served.caller("somebody"))
+async def test_metrics_api_accepts_only_front_proxy_certificate(
+    endpoint: MetricsEndpoint, tmp_path: Path
+) -> None:
+    response = await endpoint.get(api.ROOT, endpoint.caller("somebody"))
     assert response.status_code == 401
-    stranger = Authority(tmp_path / "stranger").certificate("front-proxy-client")
+    stranger = CertificateAuthority(tmp_path / "stranger").certificate("front-proxy-client")
     for caller in (None, stranger):
         with pytest.raises(httpx.HTTPError):
-            await served.get(api.ROOT, caller)
+            await endpoint.get(api.ROOT, caller)
 
 
-async def test_another_certificate_is_served_with_as_soon_as_it_is_there(served: Served) -> None:
-    served.own = certificate.generate(HOST)
-    await until_served(served)
+async def test_renewed_certificate_is_used_without_restart(endpoint: MetricsEndpoint) -> None:
+    endpoint.server_certificate = certificate.generate(HOST)
+    await until_served(endpoint)
 
 
-async def test_who_asks_at_the_same_time_waits_for_one_reading() -> None:
+async def test_concurrent_metric_requests_share_one_read() -> None:
     count = 0
     now = 0.0
 

@@ -1,4 +1,4 @@
-"""Ways to a real API server: the logins that kubeconfigs have."""
+"""Tests for the kubeconfig authentication methods against a real API server."""
 
 import asyncio
 import base64
@@ -22,8 +22,8 @@ from eventonight_operator.kube.client import Kube, KubeError
 from eventonight_operator.process import watches
 
 pytestmark = pytest.mark.apiserver
-# Counts how often it was run, as the clouds' login programs would ask somebody each time.
-LOGIN = """
+# An exec credential plugin that counts its runs.
+EXEC_PLUGIN = """
 import json, os, sys
 with open(os.environ["RUNS"], "a") as runs:
     runs.write("x")
@@ -43,8 +43,8 @@ def kubeconfig(api: ApiServer, folder: Path, user: dict[str, Any], server: str =
     return str(path)
 
 
-def program(folder: Path, status: dict[str, str], script: str = LOGIN) -> dict[str, Any]:
-    """Return a user whom a program logs in."""
+def exec_user(folder: Path, status: dict[str, str], script: str = EXEC_PLUGIN) -> dict[str, Any]:
+    """Return a kubeconfig user that authenticates with an exec plugin."""
     return {
         "exec": {
             "apiVersion": "client.authentication.k8s.io/v1",
@@ -60,31 +60,31 @@ def content(name: str | None) -> bytes:
     return Path(name or "").read_bytes()
 
 
-async def reads(way: access.Access) -> None:
-    async with Kube(way) as kube:
-        found = await kube.get("Namespace", "kube-system")
-        assert found is not None
-        assert found["metadata"]["name"] == kube.namespace == "kube-system"
+async def assert_can_read(cluster_access: access.Access) -> None:
+    async with Kube(cluster_access) as kube:
+        namespace = await kube.get("Namespace", "kube-system")
+        assert namespace is not None
+        assert namespace["metadata"]["name"] == kube.namespace == "kube-system"
 
 
 @pytest.mark.parametrize(("year", "runs"), [("2999", "x"), ("2001", "xx")])
-async def test_login_program_is_run_again_only_when_its_token_has_ended(
+async def test_exec_plugin_runs_again_only_after_token_expires(
     api: ApiServer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, year: str, runs: str
 ) -> None:
     monkeypatch.setattr(access, "RENEW_SECONDS", 0.0)
     login = {"token": TOKEN, "expirationTimestamp": f"{year}-01-01T00:00:00Z"}
-    path = kubeconfig(api, tmp_path, program(tmp_path, login))
-    await reads(await find({"KUBECONFIG": path}))
+    path = kubeconfig(api, tmp_path, exec_user(tmp_path, login))
+    await assert_can_read(await find({"KUBECONFIG": path}))
     assert (tmp_path / "runs").read_text() == runs
 
 
-async def test_login_program_that_fails_is_told_of(api: ApiServer, tmp_path: Path) -> None:
-    path = kubeconfig(api, tmp_path, program(tmp_path, {}, "raise SystemExit('sign in first')"))
+async def test_failing_exec_plugin_raises_access_error(api: ApiServer, tmp_path: Path) -> None:
+    path = kubeconfig(api, tmp_path, exec_user(tmp_path, {}, "raise SystemExit('sign in first')"))
     with pytest.raises(AccessError, match="returned no credentials"):
         await find({"KUBECONFIG": path})
 
 
-async def test_pod_is_known_by_its_own_account(
+async def test_in_cluster_config_uses_service_account(
     api: ApiServer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "token").write_text(TOKEN)
@@ -95,10 +95,10 @@ async def test_pod_is_known_by_its_own_account(
     host, port = api.url.removeprefix("https://").split(":")
     monkeypatch.setenv("KUBERNETES_SERVICE_HOST", host)
     monkeypatch.setenv("KUBERNETES_SERVICE_PORT", port)
-    await reads(await find({"KUBERNETES_SERVICE_HOST": host}))
+    await assert_can_read(await find({"KUBERNETES_SERVICE_HOST": host}))
 
 
-async def test_client_certificate_is_a_login(api: ApiServer, tmp_path: Path) -> None:
+async def test_client_certificate_is_loaded_from_kubeconfig(api: ApiServer, tmp_path: Path) -> None:
     certificate, key = ((api.folder / name).read_bytes() for name in ("certificate", "key"))
     user = {
         "client-certificate-data": base64.b64encode(certificate).decode(),
@@ -109,51 +109,57 @@ async def test_client_certificate_is_a_login(api: ApiServer, tmp_path: Path) -> 
     assert content(configuration.key_file) == key
 
 
-async def test_token_file_and_files_joined_as_kubectl_joins_them(
+async def test_kubeconfig_path_list_and_token_file_are_supported(
     api: ApiServer, tmp_path: Path
 ) -> None:
     (tmp_path / "token").write_text(TOKEN)
     path = kubeconfig(api, tmp_path, {"tokenFile": "token"})
-    await reads(await find({"KUBECONFIG": os.pathsep.join([str(tmp_path / "none"), path])}))
+    await assert_can_read(
+        await find({"KUBECONFIG": os.pathsep.join([str(tmp_path / "none"), path])})
+    )
 
 
-async def test_server_that_is_away_or_refuses_is_told_of_in_words(
+async def test_unauthorized_and_unreachable_errors_have_readable_messages(
     api: ApiServer, tmp_path: Path
 ) -> None:
     path = kubeconfig(api, tmp_path, {"token": "stranger"})
     async with Kube(await find({"KUBECONFIG": path})) as kube:
-        with pytest.raises(KubeError, match=r"^get Lease: Unauthorized$") as refused:
+        with pytest.raises(KubeError, match=r"^get Lease: Unauthorized$") as rejected:
             await kube.get("Lease", "x")
-    assert refused.value.status == 401
+    assert rejected.value.status == 401
     path = kubeconfig(api, tmp_path, {"token": TOKEN}, "https://127.0.0.1:1")
     async with Kube(await find({"KUBECONFIG": path})) as kube:
-        with pytest.raises(KubeError, match=r"^get Lease: https://127\.0\.0\.1:1: Conn") as away:
+        with pytest.raises(
+            KubeError, match=r"^get Lease: https://127\.0\.0\.1:1: Conn"
+        ) as unreachable:
             await kube.get("Lease", "x")
-    assert (away.value.status, away.value.reason) == (0, "DependencyTimeout")
+    assert (unreachable.value.status, unreachable.value.reason) == (0, "DependencyTimeout")
 
 
-async def test_missing_kubeconfig_is_told_of(tmp_path: Path) -> None:
+async def test_missing_kubeconfig_raises_access_error(tmp_path: Path) -> None:
     with pytest.raises(AccessError, match="none: "):
         await find({"KUBECONFIG": str(tmp_path / "none")})
 
 
-async def test_a_login_goes_on_when_its_caller_gives_up(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_credential_renewal_continues_after_caller_times_out(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(access, "RENEW_SECONDS", 0.0)
-    answered = asyncio.Event()
-    done = asyncio.Event()
+    proceed = asyncio.Event()
+    finished = asyncio.Event()
 
     async def log_in(_: object) -> None:
-        await answered.wait()
-        done.set()
+        await proceed.wait()
+        finished.set()
 
     renewal = access._Renewal(log_in)
     with pytest.raises(TimeoutError):
         await asyncio.wait_for(renewal.run(Configuration()), 0.05)
-    answered.set()
-    await asyncio.wait_for(done.wait(), 5)
+    proceed.set()
+    await asyncio.wait_for(finished.wait(), 5)
 
 
-async def test_login_program_that_gives_a_new_certificate_has_it_used(
+async def test_renewed_certificate_from_exec_plugin_is_used(
     api: ApiServer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(access, "RENEW_SECONDS", 0.0)
@@ -164,43 +170,43 @@ async def test_login_program_that_gives_a_new_certificate_has_it_used(
         status.write_text(json.dumps({"clientCertificateData": pem, "clientKeyData": pem}))
 
     issue("ada")
-    login = program(tmp_path, {}, LOGIN.replace("sys.argv[1]", f"open('{status}').read()"))
-    way = await find({"KUBECONFIG": kubeconfig(api, tmp_path, login)})
-    async with Kube(way) as kube, access.session_of(way) as session:
+    login = exec_user(tmp_path, {}, EXEC_PLUGIN.replace("sys.argv[1]", f"open('{status}').read()"))
+    cluster_access = await find({"KUBECONFIG": kubeconfig(api, tmp_path, login)})
+    async with Kube(cluster_access) as kube, access.session_of(cluster_access) as session:
         for user in ("ada", "bea"):
             issue(user)
-            refusal = await (await session.get(f"{api.url}/api/v1/pods")).json()
-            assert f'User "{user}" cannot' in refusal["message"]
+            error = await (await session.get(f"{api.url}/api/v1/pods")).json()
+            assert f'User "{user}" cannot' in error["message"]
             with pytest.raises(KubeError, match=f'User "{user}" cannot'):
                 await kube.get("Lease", "x")
 
 
-async def test_watches_expect_the_server_name_of_the_kubeconfig(
+async def test_watch_session_verifies_configured_tls_server_name(
     api: ApiServer, tmp_path: Path
 ) -> None:
     path = kubeconfig(api, tmp_path, {"token": TOKEN}, api.url.replace("127.0.0.1", "localhost"))
-    way = await find({"KUBECONFIG": path})
-    way.configuration.tls_server_name = "127.0.0.1"
-    url = f"{way.configuration.host}/api"
-    async with access.session_of(way) as session:
+    cluster_access = await find({"KUBECONFIG": path})
+    cluster_access.configuration.tls_server_name = "127.0.0.1"
+    url = f"{cluster_access.configuration.host}/api"
+    async with access.session_of(cluster_access) as session:
         assert (await session.get(url)).status == 200
         with pytest.raises(aiohttp.ClientConnectorCertificateError):
             await session.get(url, middlewares=())
 
 
-async def test_watches_take_a_new_token_without_a_new_session(
+async def test_watch_session_picks_up_new_token(
     api: ApiServer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(access, "RENEW_SECONDS", 0.0)
     (tmp_path / "token").write_text("stranger")
-    way = await find({"KUBECONFIG": kubeconfig(api, tmp_path, {"tokenFile": "token"})})
-    async with access.session_of(way) as session:
+    cluster_access = await find({"KUBECONFIG": kubeconfig(api, tmp_path, {"tokenFile": "token"})})
+    async with access.session_of(cluster_access) as session:
         assert (await session.get(f"{api.url}/api")).status == 401
         (tmp_path / "token").write_text(TOKEN)
         assert (await session.get(f"{api.url}/api")).status == 200
 
 
-async def test_a_watcher_that_swallows_its_cancellation_holds_up_no_handover() -> None:
+async def test_watcher_that_swallows_cancellation_is_still_stopped() -> None:
     async def watcher() -> None:
         with suppress(asyncio.CancelledError):
             await asyncio.Event().wait()

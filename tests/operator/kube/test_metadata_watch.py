@@ -1,4 +1,4 @@
-"""The watch of Secrets in front of a real API server."""
+"""Tests for the metadata-only Secret watch against a real API server."""
 
 import asyncio
 
@@ -15,22 +15,24 @@ MERGE = {"Content-Type": "application/merge-patch+json"}
 SECONDS = 10
 
 
-async def test_watch_tells_of_every_change_and_never_reads_a_value(api: ApiServer) -> None:
-    told: list[Change] = []
-    body = {"metadata": {"name": "given"}, "stringData": {"password": "hunter2"}}
+async def test_secret_watch_reports_every_change_without_reading_data(api: ApiServer) -> None:
+    received: list[Change] = []
+    body = {"metadata": {"name": "watched"}, "stringData": {"password": "hunter2"}}
     api.http.post(PATH, json=body).raise_for_status()
     async with Kube(await from_kubeconfig(str(api.kubeconfig))) as kube, asyncio.timeout(SECONDS):
         async for change in changes(kube, "Secret"):
-            told.append(change)
-            if len(told) == 1:
+            received.append(change)
+            if len(received) == 1:
                 edit = {"stringData": {"password": "another"}}
-                api.http.patch(f"{PATH}/given", json=edit, headers=MERGE).raise_for_status()
-            elif len(told) == 2:
-                api.http.delete(f"{PATH}/given").raise_for_status()
+                api.http.patch(f"{PATH}/watched", json=edit, headers=MERGE).raise_for_status()
+            elif len(received) == 2:
+                api.http.delete(f"{PATH}/watched").raise_for_status()
             else:
                 break
-        event = await anext(kube.watch_metadata("Secret", told[0].version))
-    assert [(one.name, one.gone) for one in told] == [("given", False)] * 2 + [("given", True)]
-    assert len({one.version for one in told}) == 3
+        event = await anext(kube.watch_metadata("Secret", received[0].version))
+    assert [(change.name, change.gone) for change in received] == [("watched", False)] * 2 + [
+        ("watched", True)
+    ]
+    assert len({change.version for change in received}) == 3
     assert event["object"]["kind"] == "PartialObjectMetadata"
     assert "data" not in event["object"]

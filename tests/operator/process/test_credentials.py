@@ -1,4 +1,4 @@
-"""Credentials in front of a real API server and the real systems."""
+"""Tests for credential sync and rotation against a real API server and real backends."""
 
 import base64
 from functools import partial
@@ -16,58 +16,60 @@ pytestmark = pytest.mark.apiserver
 CHECKSUM = "eventonight.io/credentials"
 
 
-async def ready(installation: Installation) -> None:
+async def start_installation(installation: Installation) -> None:
     installation.document["spec"]["reconciliation"] = {"interval": "300s"}
     await installation.create()
     installation.operator()
-    await installation.holds("Ready", "True")
+    await installation.wait_for_condition("Ready", "True")
 
 
 async def values(installation: Installation, name: str) -> dict[str, str]:
-    found = await installation.get("secrets", name)
-    assert found is not None
-    return {key: base64.b64decode(one).decode() for key, one in found["data"].items()}
+    secret = await installation.get("secrets", name)
+    assert secret is not None
+    return {key: base64.b64decode(item).decode() for key, item in secret["data"].items()}
 
 
-async def broker_accepts(installation: Installation, keys: dict[str, str]) -> bool:
+async def broker_accepts(installation: Installation, credentials: dict[str, str]) -> bool:
     port = installation.servers.setup.paths.ports["rabbitmq"]
-    login = f"{keys['username']}:{keys['password']}"
+    login = f"{credentials['username']}:{credentials['password']}"
     try:
         async with await aio_pika.connect(
-            f"amqp://{login}@127.0.0.1:{port}/{installation.mark}", timeout=10
+            f"amqp://{login}@127.0.0.1:{port}/{installation.unique_name}", timeout=10
         ):
             return True
     except aio_pika.exceptions.AMQPError:
         return False
 
 
-async def database_accepts(installation: Installation, keys: dict[str, str]) -> bool:
+async def database_accepts(installation: Installation, credentials: dict[str, str]) -> bool:
     port = installation.servers.setup.paths.ports["mongod"]
     client: AsyncMongoClient[dict[str, Any]] = AsyncMongoClient(
         f"127.0.0.1:{port}",
-        username=keys["username"],
-        password=keys["password"],
-        authSource=f"{installation.mark}_users_db",
+        username=credentials["username"],
+        password=credentials["password"],
+        authSource=f"{installation.unique_name}_users_db",
         directConnection=True,
     )
     async with client:
         try:
-            await client[f"{installation.mark}_users_db"].command("connectionStatus")
+            await client[f"{installation.unique_name}_users_db"].command("connectionStatus")
         except OperationFailure:
             return False
     return True
 
 
-async def mark_of(installation: Installation, name: str) -> str:
-    found = await installation.get("deployments", name)
-    assert found is not None
-    return str(found["spec"]["template"]["metadata"]["annotations"][CHECKSUM])
+async def credentials_checksum(installation: Installation, name: str) -> str:
+    deployment = await installation.get("deployments", name)
+    assert deployment is not None
+    return str(deployment["spec"]["template"]["metadata"]["annotations"][CHECKSUM])
 
 
-async def test_an_edited_secret_is_passed_on_and_pods_roll(installation: Installation) -> None:
-    await ready(installation)
+async def test_edited_secret_updates_broker_and_restarts_pods(installation: Installation) -> None:
+    await start_installation(installation)
     old = await values(installation, "users-rabbitmq")
-    marks = {name: await mark_of(installation, name) for name in ("users", "events")}
+    checksums = {
+        name: await credentials_checksum(installation, name) for name in ("users", "events")
+    }
     assert await broker_accepts(installation, old)
     await installation.patch(
         "secrets", "users-rabbitmq", {"stringData": {"password": "another-one"}}
@@ -77,48 +79,52 @@ async def test_an_edited_secret_is_passed_on_and_pods_roll(installation: Install
     assert not await broker_accepts(installation, old)
 
     async def rolled() -> bool:
-        return await mark_of(installation, "users") != marks["users"]
+        return await credentials_checksum(installation, "users") != checksums["users"]
 
     await eventually(rolled, seconds=60)
-    assert await mark_of(installation, "events") == marks["events"]
-    await installation.holds("Ready", "True")
-    # Passing on what the Secret's keeper desired is no drift.
+    assert await credentials_checksum(installation, "events") == checksums["events"]
+    await installation.wait_for_condition("Ready", "True")
+    # Applying a changed Secret does not count as drift.
     assert (await installation.resource())["status"]["drift"]["corrections"] == 0
 
 
-async def test_a_deleted_secret_is_back_and_logs_in(installation: Installation) -> None:
-    await ready(installation)
+async def test_deleted_secret_is_recreated_with_working_password(
+    installation: Installation,
+) -> None:
+    await start_installation(installation)
     old = await values(installation, "users-mongodb")
     assert await database_accepts(installation, old)
     await installation.delete("secrets", "users-mongodb")
 
-    async def back() -> bool:
-        found = await installation.get("secrets", "users-mongodb")
-        return found is not None
+    async def is_recreated() -> bool:
+        secret = await installation.get("secrets", "users-mongodb")
+        return secret is not None
 
-    await eventually(back, seconds=30)
+    await eventually(is_recreated, seconds=30)
     new = await values(installation, "users-mongodb")
     assert new["password"] != old["password"]
     await eventually(lambda: database_accepts(installation, new), seconds=60)
     assert not await database_accepts(installation, old)
 
 
-async def realm_accepts(installation: Installation, keys: dict[str, str]) -> bool:
-    form = {"grant_type": "client_credentials", "client_id": keys["clientId"]}
+async def realm_accepts(installation: Installation, credentials: dict[str, str]) -> bool:
+    form = {"grant_type": "client_credentials", "client_id": credentials["clientId"]}
     async with installation.keycloak() as http:
-        path = f"/realms/{installation.mark}/protocol/openid-connect/token"
-        answer = await http.post(path, data={**form, "client_secret": keys["clientSecret"]})
-    return answer.is_success
+        path = f"/realms/{installation.unique_name}/protocol/openid-connect/token"
+        response = await http.post(
+            path, data={**form, "client_secret": credentials["clientSecret"]}
+        )
+    return response.is_success
 
 
 async def add_pod(installation: Installation, service: str) -> None:
-    """Make a pod as the service's Deployment would now; it stays until it is deleted."""
-    found = await installation.get("deployments", service)
-    assert found is not None
-    template = found["spec"]["template"]
+    """Create a pod from the current template of the service's Deployment."""
+    deployment = await installation.get("deployments", service)
+    assert deployment is not None
+    template = deployment["spec"]["template"]
     container = {"name": service, "image": "eventonight:test"}
-    # As a ReplicaSet of that Deployment made it: pods of others do not count.
-    made = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": f"{service}-1", "uid": "1"}
+    # The operator counts only pods owned by a ReplicaSet of the Deployment.
+    owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": f"{service}-1", "uid": "1"}
     metadata = template["metadata"]
     labels = {**metadata["labels"], "pod-template-hash": "1"}
     body = {
@@ -126,12 +132,12 @@ async def add_pod(installation: Installation, service: str) -> None:
             **metadata,
             "name": f"{service}-old",
             "labels": labels,
-            "ownerReferences": [made],
+            "ownerReferences": [owner],
         },
         "spec": {"containers": [container], "automountServiceAccountToken": False},
     }
-    answer = await installation.http.post(installation.path("pods"), json=body)
-    assert answer.status_code == 201, answer.text
+    response = await installation.http.post(installation.path("pods"), json=body)
+    assert response.status_code == 201, response.text
 
 
 ACCEPTS = {
@@ -141,26 +147,26 @@ ACCEPTS = {
 }
 
 
-async def test_rotated_credentials_are_good_until_no_pod_has_them(
+async def test_old_credentials_stay_valid_until_no_pod_uses_them(
     installation: Installation,
 ) -> None:
-    await ready(installation)
+    await start_installation(installation)
     await add_pod(installation, "users")
     old = {name: await values(installation, name) for name in ACCEPTS}
-    mark = await mark_of(installation, "users")
+    checksum = await credentials_checksum(installation, "users")
     await installation.annotate(rotate="all")
 
     async def rolled() -> bool:
-        return await mark_of(installation, "users") != mark
+        return await credentials_checksum(installation, "users") != checksum
 
     await eventually(rolled, seconds=60)
     new = {name: await values(installation, name) for name in ACCEPTS}
     for name in ("users-rabbitmq", "users-mongodb"):
         await eventually(partial(ACCEPTS[name], installation, new[name]), seconds=60)
-    # The next rotation waits for the end of this one, also when the resource is looked at anew.
+    # A second rotation waits for the first to finish, even after a spec change.
     await installation.annotate(rotate="messaging")
     await installation.edit({"gateway": {"burst": 300}})
-    await installation.holds("IdentityReady", "False", "Progressing")
+    await installation.wait_for_condition("IdentityReady", "False", "Progressing")
     assert await values(installation, "users-rabbitmq") == new["users-rabbitmq"]
     for name, accepts in ACCEPTS.items():
         assert await accepts(installation, old[name]), name
@@ -173,7 +179,7 @@ async def test_rotated_credentials_are_good_until_no_pod_has_them(
         return await values(installation, "users-rabbitmq") != new["users-rabbitmq"]
 
     await eventually(rotated_again, seconds=60)
-    await installation.holds("IdentityReady", "True")
+    await installation.wait_for_condition("IdentityReady", "True")
     for name, accepts in ACCEPTS.items():
         latest = await values(installation, name)
         await eventually(partial(accepts, installation, latest), seconds=60)
@@ -181,20 +187,20 @@ async def test_rotated_credentials_are_good_until_no_pod_has_them(
     assert (await installation.resource())["status"]["drift"]["corrections"] == 0
 
 
-async def test_rotation_changes_one_group_and_takes_the_annotation_off(
+async def test_rotation_changes_only_requested_group_and_removes_annotation(
     installation: Installation,
 ) -> None:
-    await ready(installation)
+    await start_installation(installation)
     names = ("users-rabbitmq", "media-rabbitmq", "users-mongodb", "users-client")
     old = {name: await values(installation, name) for name in names}
     await installation.annotate(rotate="messaging")
 
-    async def taken_off() -> bool:
+    async def is_annotation_removed() -> bool:
         annotations = (await installation.resource())["metadata"].get("annotations") or {}
         return "eventonight.io/rotate" not in annotations
 
-    await eventually(taken_off, seconds=30, every=0.02)
-    await installation.holds("Ready", "True")
+    await eventually(is_annotation_removed, seconds=30, every=0.02)
+    await installation.wait_for_condition("Ready", "True")
     new = {name: await values(installation, name) for name in names}
     assert new["users-rabbitmq"] != old["users-rabbitmq"]
     assert new["media-rabbitmq"] != old["media-rabbitmq"]
@@ -202,13 +208,13 @@ async def test_rotation_changes_one_group_and_takes_the_annotation_off(
     assert new["users-client"] == old["users-client"]
     assert not await broker_accepts(installation, old["users-rabbitmq"])
     assert await broker_accepts(installation, new["users-rabbitmq"])
-    await installation.records("CredentialsRotated")
+    await installation.wait_for_event("CredentialsRotated")
     await installation.annotate(rotate="everything")
-    await eventually(taken_off, seconds=30)
-    await installation.records("InvalidReference")
+    await eventually(is_annotation_removed, seconds=30)
+    await installation.wait_for_event("InvalidReference")
 
 
-WRONG = [
+INVALID_SECRETS = [
     ("users-rabbitmq", {"password": "trailing\n"}, "stray whitespace"),
     ("users-rabbitmq", {"password": "pass/word@"}, "letters, digits"),
     ("users-mongodb", {"username": "somebody"}, "must be users"),
@@ -216,40 +222,46 @@ WRONG = [
 ]
 
 
-@pytest.mark.parametrize(("name", "data", "words"), WRONG, ids=[one[2] for one in WRONG])
-async def test_a_secret_that_cannot_be_used_is_told_of_and_left(
-    installation: Installation, name: str, data: dict[str, str], words: str
+@pytest.mark.parametrize(
+    ("name", "data", "expected"), INVALID_SECRETS, ids=[case[2] for case in INVALID_SECRETS]
+)
+async def test_invalid_secret_is_reported_and_not_modified(
+    installation: Installation, name: str, data: dict[str, str], expected: str
 ) -> None:
-    await ready(installation)
+    await start_installation(installation)
     await installation.patch("secrets", name, {"stringData": data})
-    await installation.holds("CredentialsSynced", "False", "SecretInvalid", seconds=30)
-    said = (await installation.resource())["status"]["conditions"]
-    (found,) = [one["message"] for one in said if one["type"] == "CredentialsSynced"]
-    assert words in found
-    assert next(iter(data.values())) not in found or not next(iter(data.values()))
+    await installation.wait_for_condition("CredentialsSynced", "False", "SecretInvalid", seconds=30)
+    conditions = (await installation.resource())["status"]["conditions"]
+    (message,) = [
+        condition["message"] for condition in conditions if condition["type"] == "CredentialsSynced"
+    ]
+    assert expected in message
+    assert next(iter(data.values())) not in message or not next(iter(data.values()))
     assert data.items() <= (await values(installation, name)).items()
 
 
-async def test_a_changed_secret_of_an_administrator_is_noticed_at_once(
+async def test_changed_admin_secret_is_detected_immediately(
     installation: Installation,
 ) -> None:
-    await ready(installation)  # looks by itself every 300 s only
+    await start_installation(installation)  # The periodic pass runs only every 300 s.
     right = await values(installation, "rabbitmq-admin")
     wrong = {"stringData": {"password": "changed-by-hand"}}
     await installation.patch("secrets", "rabbitmq-admin", wrong)
-    await installation.holds("MessagingReady", "False", "BrokerUnauthorized", seconds=10)
+    await installation.wait_for_condition(
+        "MessagingReady", "False", "BrokerUnauthorized", seconds=10
+    )
     await installation.patch("secrets", "rabbitmq-admin", {"stringData": right})
-    await installation.holds("Ready", "True", seconds=10)
+    await installation.wait_for_condition("Ready", "True", seconds=10)
 
 
-async def test_a_missing_administrator_is_told_of(installation: Installation) -> None:
+async def test_missing_admin_secret_is_reported(installation: Installation) -> None:
     installation.document["spec"]["reconciliation"] = {"interval": "2s"}
     await installation.delete("secrets", "rabbitmq-admin")
     await installation.create()
     installation.operator()
-    await installation.holds("CredentialsSynced", "False", "SecretMissing")
-    await installation.holds("MessagingReady", "False", "SecretMissing")
-    await installation.holds("IdentityReady", "True")
-    keys = installation.servers.setup.paths.secrets.read("rabbitmq-admin") or {}
-    await installation.secret("rabbitmq-admin", keys)
-    await installation.holds("Ready", "True", seconds=100)
+    await installation.wait_for_condition("CredentialsSynced", "False", "SecretMissing")
+    await installation.wait_for_condition("MessagingReady", "False", "SecretMissing")
+    await installation.wait_for_condition("IdentityReady", "True")
+    credentials = installation.servers.setup.paths.secrets.read("rabbitmq-admin") or {}
+    await installation.secret("rabbitmq-admin", credentials)
+    await installation.wait_for_condition("Ready", "True", seconds=100)

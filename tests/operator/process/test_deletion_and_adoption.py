@@ -1,4 +1,4 @@
-"""Taking over what was there, and leaving: in front of a real API server and the real systems."""
+"""Tests for deletion and adoption against a real API server and real backends."""
 
 import asyncio
 import signal
@@ -7,19 +7,19 @@ import time
 import pytest
 
 from client import eventually
-from cluster.installation import GIVEN, NAME, Door, Installation
+from cluster.installation import NAME, PROVIDED_SECRETS, Installation, TcpProxy
 from eventonight_operator.systems.rabbitmq import owner_markers
 
 pytestmark = pytest.mark.apiserver
 
 
-async def ready(installation: Installation) -> None:
+async def start_installation(installation: Installation) -> None:
     await installation.create()
     installation.operator()
-    await installation.holds("Ready", "True")
+    await installation.wait_for_condition("Ready", "True")
 
 
-async def gone(installation: Installation, seconds: float) -> float:
+async def wait_until_deleted(installation: Installation, seconds: float) -> float:
     """Wait until the resource is gone, and return how long that took."""
     started = time.monotonic()
 
@@ -32,166 +32,174 @@ async def gone(installation: Installation, seconds: float) -> float:
 
 async def vhosts(installation: Installation) -> list[str]:
     async with await installation.servers.rabbitmq() as broker:
-        return [one["name"] for one in (await broker.get("vhosts")).json()]
+        return [vhost["name"] for vhost in (await broker.get("vhosts")).json()]
 
 
 async def realm_status(installation: Installation) -> int:
     async with installation.keycloak() as realms:
-        return (await realms.get(f"/admin/realms/{installation.mark}")).status_code
+        return (await realms.get(f"/admin/realms/{installation.unique_name}")).status_code
 
 
-async def test_what_is_kept_is_taken_up_again(installation: Installation) -> None:
+async def test_recreated_resource_adopts_retained_objects(installation: Installation) -> None:
     installation.document["spec"]["deletionPolicy"] = "Retain"
-    await ready(installation)
-    found = await installation.resource()
-    assert "finalizers" not in found["metadata"]
+    await start_installation(installation)
+    resource = await installation.resource()
+    assert "finalizers" not in resource["metadata"]
     await installation.delete("eventonights", NAME)
-    await gone(installation, 10)
-    assert installation.mark in await vhosts(installation)
+    await wait_until_deleted(installation, 10)
+    assert installation.unique_name in await vhosts(installation)
     assert await realm_status(installation) == 200
-    await installation.records("Retained")
+    await installation.wait_for_event("Retained")
     await installation.create()
-    await installation.holds("Ready", "True")
-    await installation.records("Adopted")
+    await installation.wait_for_condition("Ready", "True")
+    await installation.wait_for_event("Adopted")
 
 
-async def test_what_is_to_go_goes_whole(installation: Installation) -> None:
-    await ready(installation)
-    await installation.annotate(paused="true")
-    await installation.holds("Paused", "True")
-    await installation.delete("eventonights", NAME)
-    assert await gone(installation, 60) < 60
-    assert installation.mark not in await vhosts(installation)
-    assert await realm_status(installation) == 404
-    assert await installation.items("deployments") == []
-    left = {one["metadata"]["name"] for one in await installation.items("secrets")}
-    assert left == set(GIVEN)
-    async with await installation.servers.rabbitmq() as broker:
-        users = {one["name"] for one in (await broker.get("users")).json()}
-    assert f"{installation.mark}-users" not in users
-
-
-async def test_a_realm_that_stays_for_an_adopted_role_is_told_of(
+async def test_delete_policy_removes_managed_objects_even_when_paused(
     installation: Installation,
 ) -> None:
-    await ready(installation)
+    await start_installation(installation)
+    await installation.annotate(paused="true")
+    await installation.wait_for_condition("Paused", "True")
+    await installation.delete("eventonights", NAME)
+    assert await wait_until_deleted(installation, 60) < 60
+    assert installation.unique_name not in await vhosts(installation)
+    assert await realm_status(installation) == 404
+    assert await installation.items("deployments") == []
+    remaining = {secret["metadata"]["name"] for secret in await installation.items("secrets")}
+    assert remaining == set(PROVIDED_SECRETS)
+    async with await installation.servers.rabbitmq() as broker:
+        users = {user["name"] for user in (await broker.get("users")).json()}
+    assert f"{installation.unique_name}-users" not in users
+
+
+async def test_realm_with_adopted_role_is_retained_and_reported(
+    installation: Installation,
+) -> None:
+    await start_installation(installation)
     role = {"name": "theirs"}
     async with installation.keycloak() as realms:
         (
-            await realms.post(f"/admin/realms/{installation.mark}/roles", json=role)
+            await realms.post(f"/admin/realms/{installation.unique_name}/roles", json=role)
         ).raise_for_status()
     roles = [*installation.document["spec"]["identity"]["roles"], role["name"]]
     await installation.edit({"identity": {"roles": roles}})
-    await installation.records("Adopted")
+    await installation.wait_for_event("Adopted")
     await installation.delete("eventonights", NAME)
-    await gone(installation, 60)
+    await wait_until_deleted(installation, 60)
     assert await realm_status(installation) == 200
-    await installation.records("Retained")
+    await installation.wait_for_event("Retained")
 
 
-async def test_each_part_may_have_its_own_policy(installation: Installation) -> None:
+async def test_deletion_policy_can_be_overridden_per_system(installation: Installation) -> None:
     spec = installation.document["spec"]
     spec["deletionPolicy"] = "Retain"
     spec["identity"]["deletionPolicy"] = "Delete"
-    await ready(installation)
+    await start_installation(installation)
     await installation.delete("eventonights", NAME)
-    await gone(installation, 60)
-    assert installation.mark in await vhosts(installation)
+    await wait_until_deleted(installation, 60)
+    assert installation.unique_name in await vhosts(installation)
     assert await realm_status(installation) == 404
-    left = {one["metadata"]["name"] for one in await installation.items("secrets")}
-    assert "users-rabbitmq" in left
-    assert "users-client" not in left
+    remaining = {secret["metadata"]["name"] for secret in await installation.items("secrets")}
+    assert "users-rabbitmq" in remaining
+    assert "users-client" not in remaining
 
 
-async def test_a_queue_that_holds_messages_blocks_until_somebody_decides(
+async def test_non_empty_queue_blocks_deletion_until_allowed(
     installation: Installation,
 ) -> None:
-    await ready(installation)
-    vhost = installation.mark
+    await start_installation(installation)
+    vhost = installation.unique_name
     async with await installation.servers.rabbitmq() as broker:
         await installation.publish(broker)
         await installation.delete("eventonights", NAME)
-        await installation.holds("DeletionBlocked", "True", "QueueNotEmpty")
+        await installation.wait_for_condition("DeletionBlocked", "True", "QueueNotEmpty")
         await asyncio.sleep(5)
-        found = (await broker.get(f"queues/{vhost}/users_queue")).json()
-        assert found["messages"] == 1
-    await installation.records("QueueNotEmpty")
+        queue = (await broker.get(f"queues/{vhost}/users_queue")).json()
+        assert queue["messages"] == 1
+    await installation.wait_for_event("QueueNotEmpty")
     await installation.edit({"unsafe": {"allowNonEmptyQueueDeletion": True}})
-    await gone(installation, 60)
+    await wait_until_deleted(installation, 60)
     assert vhost not in await vhosts(installation)
 
 
-async def test_a_deletion_goes_on_after_a_restart(installation: Installation) -> None:
-    await ready(installation)
+async def test_deletion_resumes_after_operator_restart(installation: Installation) -> None:
+    await start_installation(installation)
     installation.operators[0].stop(signal.SIGKILL)
     await installation.delete("eventonights", NAME)
     installation.operator()
-    await gone(installation, 90)
-    assert installation.mark not in await vhosts(installation)
+    await wait_until_deleted(installation, 90)
+    assert installation.unique_name not in await vhosts(installation)
     assert await realm_status(installation) == 404
 
 
-async def test_backends_that_are_gone_are_given_up(installation: Installation) -> None:
+async def test_deletion_orphans_objects_on_unreachable_backends(installation: Installation) -> None:
     ports = installation.servers.setup.paths.ports
     spec = installation.document["spec"]
-    doors = [Door(ports["keycloak"]), Door(ports["rabbitmq_management"])]
-    for door in doors:
-        await door.open()
-    spec["identity"]["keycloak"]["url"] = f"http://127.0.0.1:{doors[0].port}"
-    spec["messaging"]["connection"]["managementURL"] = f"http://127.0.0.1:{doors[1].port}"
-    await ready(installation)
-    for door in doors:
-        await door.shut()
+    proxies = [TcpProxy(ports["keycloak"]), TcpProxy(ports["rabbitmq_management"])]
+    for proxy in proxies:
+        await proxy.open()
+    spec["identity"]["keycloak"]["url"] = f"http://127.0.0.1:{proxies[0].port}"
+    spec["messaging"]["connection"]["managementURL"] = f"http://127.0.0.1:{proxies[1].port}"
+    await start_installation(installation)
+    for proxy in proxies:
+        await proxy.block()
     await installation.delete("eventonights", NAME)
-    assert 90 < await gone(installation, 150) < 150
+    assert 90 < await wait_until_deleted(installation, 150) < 150
     notes = [
-        one["note"] for one in await installation.items("events") if one["reason"] == "Orphaned"
+        event["note"]
+        for event in await installation.items("events")
+        if event["reason"] == "Orphaned"
     ]
-    assert f"rabbitmq/vhost/{installation.mark}" in notes[0]
-    assert f"keycloak/realm/{installation.mark}" in notes[0]
-    for door in doors:
-        await door.close()
+    assert f"rabbitmq/vhost/{installation.unique_name}" in notes[0]
+    assert f"keycloak/realm/{installation.unique_name}" in notes[0]
+    for proxy in proxies:
+        await proxy.close()
 
 
-async def test_a_namespace_that_ends_waits_for_nobody(installation: Installation) -> None:
-    """No controller empties the namespace here, so the pods' end is played: SIGTERM."""
-    door = Door(installation.servers.setup.paths.ports["keycloak"])
-    await door.open()
-    installation.document["spec"]["identity"]["keycloak"]["url"] = f"http://127.0.0.1:{door.port}"
-    await ready(installation)
-    await door.shut()
+async def test_operator_removes_finalizer_when_namespace_terminates(
+    installation: Installation,
+) -> None:
+    """No namespace controller is running, so the test sends SIGTERM to the operator itself."""
+    proxy = TcpProxy(installation.servers.setup.paths.ports["keycloak"])
+    await proxy.open()
+    installation.document["spec"]["identity"]["keycloak"]["url"] = f"http://127.0.0.1:{proxy.port}"
+    await start_installation(installation)
+    await proxy.block()
     await installation.delete_namespace()
     assert installation.operators[0].stop() == 0
     assert "finalizers" not in (await installation.resource())["metadata"]
-    await door.close()
+    await proxy.close()
 
 
-async def test_a_realm_that_differs_is_not_touched_unless_that_is_wished(
+async def test_differing_realm_is_adopted_only_with_policy_always(
     installation: Installation,
 ) -> None:
     async with installation.keycloak() as realms:
-        body = {"realm": installation.mark, "enabled": True, "accessTokenLifespan": 77}
+        body = {"realm": installation.unique_name, "enabled": True, "accessTokenLifespan": 77}
         (await realms.post("/admin/realms", json=body)).raise_for_status()
     await installation.create()
     installation.operator()
-    await installation.holds("IdentityReady", "False", "AdoptionConflict")
-    await installation.holds("MessagingReady", "True")
-    said = (await installation.resource())["status"]["conditions"]
-    (message,) = [one["message"] for one in said if one["type"] == "IdentityReady"]
+    await installation.wait_for_condition("IdentityReady", "False", "AdoptionConflict")
+    await installation.wait_for_condition("MessagingReady", "True")
+    conditions = (await installation.resource())["status"]["conditions"]
+    (message,) = [
+        condition["message"] for condition in conditions if condition["type"] == "IdentityReady"
+    ]
     assert "accessTokenLifespan: 77 -> 3600" in message
     async with installation.keycloak() as realms:
-        found = (await realms.get(f"/admin/realms/{installation.mark}")).json()
-        assert found["accessTokenLifespan"] == 77
+        realm = (await realms.get(f"/admin/realms/{installation.unique_name}")).json()
+        assert realm["accessTokenLifespan"] == 77
         await installation.edit({"reconciliation": {"adoptionPolicy": "Always"}})
-        await installation.holds("Ready", "True")
+        await installation.wait_for_condition("Ready", "True")
     async with installation.keycloak() as realms:
-        found = (await realms.get(f"/admin/realms/{installation.mark}")).json()
-        assert found["accessTokenLifespan"] == 3600
-    await installation.records("Adopted")
+        realm = (await realms.get(f"/admin/realms/{installation.unique_name}")).json()
+        assert realm["accessTokenLifespan"] == 3600
+    await installation.wait_for_event("Adopted")
 
 
-async def test_a_deployment_of_somebody_else_is_left_alone(installation: Installation) -> None:
-    theirs = {
+async def test_unowned_deployment_is_not_modified(installation: Installation) -> None:
+    foreign = {
         "metadata": {"name": "users"},
         "spec": {
             "selector": {"matchLabels": {"app": "theirs"}},
@@ -201,24 +209,24 @@ async def test_a_deployment_of_somebody_else_is_left_alone(installation: Install
             },
         },
     }
-    answer = await installation.http.post(installation.path("deployments"), json=theirs)
-    assert answer.is_success, answer.text
+    response = await installation.http.post(installation.path("deployments"), json=foreign)
+    assert response.is_success, response.text
     await installation.create()
     installation.operator()
-    await installation.holds("ServicesAvailable", "False", "AdoptionConflict")
-    found = await installation.get("deployments", "users")
-    assert found is not None
-    assert found["spec"]["template"]["spec"]["containers"][0]["image"] == "theirs"
+    await installation.wait_for_condition("ServicesAvailable", "False", "AdoptionConflict")
+    deployment = await installation.get("deployments", "users")
+    assert deployment is not None
+    assert deployment["spec"]["template"]["spec"]["containers"][0]["image"] == "theirs"
 
 
 @pytest.mark.parametrize("is_ours", [True, False])
-async def test_at_another_address_only_what_is_marked_as_ours_goes(
+async def test_vhost_at_new_broker_url_is_deleted_only_with_owner_marker(
     installation: Installation, *, is_ours: bool
 ) -> None:
-    await ready(installation)
+    await start_installation(installation)
     installation.operators[0].stop(signal.SIGTERM)
-    vhost = installation.mark
-    if not is_ours:  # as on another broker, which has a vhost of this name
+    vhost = installation.unique_name
+    if not is_ours:  # Simulate a different broker that has a vhost of the same name.
         async with await installation.servers.rabbitmq() as broker:
             (await broker.delete(owner_markers.path(f"vhost/{vhost}"))).raise_for_status()
     url = installation.document["spec"]["messaging"]["connection"]["managementURL"]
@@ -228,10 +236,10 @@ async def test_at_another_address_only_what_is_marked_as_ours_goes(
 
     async def has_arrived() -> bool:
         status = (await installation.resource())["status"]
-        is_checked = any("localhost" in one for one in status["servers"])
+        is_checked = any("localhost" in server for server in status["servers"])
         return is_checked and f"rabbitmq/vhost/{vhost}" in status["inventory"]
 
     await eventually(has_arrived, seconds=60)
     await installation.delete("eventonights", NAME)
-    await gone(installation, 60)
+    await wait_until_deleted(installation, 60)
     assert (vhost not in await vhosts(installation)) is is_ours

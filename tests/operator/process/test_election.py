@@ -1,4 +1,4 @@
-"""Two replicas, one writer."""
+"""Tests that only one of two operator replicas writes at a time."""
 
 import asyncio
 import signal
@@ -15,11 +15,11 @@ TAKEOVER_SECONDS = 20.0
 
 
 async def holder(installation: Installation) -> str:
-    found = await installation.get("leases", "eventonight-operator")
-    return str((found or {"spec": {}})["spec"].get("holderIdentity", ""))
+    lease = await installation.get("leases", "eventonight-operator")
+    return str((lease or {"spec": {}})["spec"].get("holderIdentity", ""))
 
 
-async def two(installation: Installation) -> None:
+async def start_two_operators(installation: Installation) -> None:
     await installation.create()
     installation.operator("operator-0")
 
@@ -28,11 +28,11 @@ async def two(installation: Installation) -> None:
 
     await eventually(leads, seconds=30)
     installation.operator("operator-1")
-    await installation.holds("Ready", "True")
-    await installation.records("AllReady")
+    await installation.wait_for_condition("Ready", "True")
+    await installation.wait_for_event("AllReady")
 
 
-async def changes_hands(installation: Installation) -> float:
+async def wait_for_takeover(installation: Installation) -> float:
     started = time.monotonic()
 
     async def taken() -> bool:
@@ -43,45 +43,47 @@ async def changes_hands(installation: Installation) -> float:
 
 
 def writers(writes: list[dict[str, Any]]) -> list[str]:
-    """Return who wrote, in order, repetitions left out."""
-    found: list[str] = []
-    for one in writes:
-        who = one["userAgent"].rpartition("/")[2]
-        if not found or found[-1] != who:
-            found.append(who)
-    return found
+    """Return the pods that made the writes, in order, without consecutive duplicates."""
+    pods: list[str] = []
+    for entry in writes:
+        pod = entry["userAgent"].rpartition("/")[2]
+        if not pods or pods[-1] != pod:
+            pods.append(pod)
+    return pods
 
 
-async def test_a_killed_leader_is_followed_and_never_two_write(installation: Installation) -> None:
-    await two(installation)
+async def test_standby_replaces_killed_leader_without_overlapping_writes(
+    installation: Installation,
+) -> None:
+    await start_two_operators(installation)
     first = installation.operators[0]
     first.stop(signal.SIGKILL)
     await installation.edit({"services": _scaled(installation, 3)})
-    assert await changes_hands(installation) < TAKEOVER_SECONDS
-    await installation.holds("Ready", "True")
-    found = await installation.get("deployments", "users")
-    assert found is not None
-    assert found["spec"]["replicas"] == 3
+    assert await wait_for_takeover(installation) < TAKEOVER_SECONDS
+    await installation.wait_for_condition("Ready", "True")
+    deployment = await installation.get("deployments", "users")
+    assert deployment is not None
+    assert deployment["spec"]["replicas"] == 3
     assert writers(installation.writes(0)) == ["operator-0", "operator-1"]
 
 
-async def test_a_leader_that_stops_hands_over_at_once(installation: Installation) -> None:
-    await two(installation)
+async def test_stopping_leader_releases_lease_immediately(installation: Installation) -> None:
+    await start_two_operators(installation)
     assert installation.operators[0].stop() == 0
-    assert await changes_hands(installation) < 6
+    assert await wait_for_takeover(installation) < 6
 
 
-async def test_a_leader_that_was_frozen_does_not_write_when_it_wakes(
+async def test_frozen_leader_does_not_write_after_resuming(
     installation: Installation,
 ) -> None:
-    await two(installation)
+    await start_two_operators(installation)
     first = installation.operators[0].process
     first.send_signal(signal.SIGSTOP)
-    await changes_hands(installation)
-    # A change meets both at once: the one that leads now, and the one that wakes up.
+    await wait_for_takeover(installation)
+    # Both the new leader and the resumed former leader will see this change.
     await installation.edit({"services": _scaled(installation, 2)})
     first.send_signal(signal.SIGCONT)
-    await installation.holds("Ready", "True")
+    await installation.wait_for_condition("Ready", "True")
     await asyncio.sleep(5)
     assert writers(installation.writes(0)) == ["operator-0", "operator-1"]
     assert first.poll() is None

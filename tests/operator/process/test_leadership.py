@@ -1,4 +1,4 @@
-"""At most one operator writes: leases that are held here, no API server needed."""
+"""Tests for leader election and write fencing with an in-memory Lease."""
 
 import copy
 import inspect
@@ -14,7 +14,7 @@ from eventonight_operator.process.watches import WATCHER
 
 
 class FakeLeases:
-    """One Lease in memory, with the API's rule that only the newest may be replaced."""
+    """An in-memory Lease API with optimistic locking on ``resourceVersion``."""
 
     def __init__(self) -> None:
         self.lease: dict[str, Any] | None = None
@@ -22,7 +22,7 @@ class FakeLeases:
 
     async def get(self, *_: str) -> dict[str, Any] | None:
         if self.down:
-            raise KubeError(0, "away")
+            raise KubeError(0, "unreachable")
         return copy.deepcopy(self.lease)
 
     async def create(self, document: dict[str, Any]) -> bool:
@@ -34,55 +34,55 @@ class FakeLeases:
         assert self.lease is not None
         version = document["metadata"]["resourceVersion"]
         if version != self.lease["metadata"]["resourceVersion"]:
-            raise KubeError(409, "not the newest")
+            raise KubeError(409, "conflict")
         document["metadata"]["resourceVersion"] = version + 1
         self.lease = copy.deepcopy(document)
 
 
-async def test_writing_ends_before_another_may_begin() -> None:
+async def test_leader_is_fenced_before_standby_can_acquire_lease() -> None:
     now = [0.0]
     leases = FakeLeases()
 
     def replica(name: str) -> Election:
         return Election(cast("Kube", leases), "lease", name, lambda: now[0])
 
-    one = replica("one")
-    other = replica("other")
-    gate = WriteFence()
-    gate.set_fence(one.check)
+    leader = replica("one")
+    standby = replica("other")
+    fence = WriteFence()
+    fence.set_fence(leader.check)
     with pytest.raises(LeadershipLostError):
-        gate.check("x")
-    assert await one._try_acquire_or_renew()
-    assert not await other._try_acquire_or_renew()
-    gate.check("x")
+        fence.check("x")
+    assert await leader._try_acquire_or_renew()
+    assert not await standby._try_acquire_or_renew()
+    fence.check("x")
     leases.down = True
     now[0] = RENEW_SECONDS - 0.1
-    await one._try_acquire_or_renew()
-    gate.check("x")
+    await leader._try_acquire_or_renew()
+    fence.check("x")
     now[0] = RENEW_SECONDS + 0.1
     with pytest.raises(LeadershipLostError):
-        gate.check("x")
+        fence.check("x")
     leases.down = False
-    assert not await other._try_acquire_or_renew()
+    assert not await standby._try_acquire_or_renew()
     now[0] = LEASE_SECONDS + 0.1
-    assert await other._try_acquire_or_renew()
-    assert not await one._try_acquire_or_renew()
-    # Without the fence, the first would write on: that is what it is for.
+    assert await standby._try_acquire_or_renew()
+    assert not await leader._try_acquire_or_renew()
+    # Without a fence, the former leader could still write.
     WriteFence().check("x")
 
 
-async def test_a_restart_in_place_need_not_wait_and_a_release_is_taken_at_once() -> None:
+async def test_lease_is_acquired_immediately_after_restart_or_release() -> None:
     now = [0.0]
     leases = FakeLeases()
-    one = Election(cast("Kube", leases), "lease", "one", lambda: now[0])
-    assert await one._try_acquire_or_renew()
-    again = Election(cast("Kube", leases), "lease", "one", lambda: now[0])
-    assert await again._try_acquire_or_renew()
-    other = Election(cast("Kube", leases), "lease", "other", lambda: now[0])
-    assert not await other._try_acquire_or_renew()
-    await again.release()
-    assert await other._try_acquire_or_renew()
+    leader = Election(cast("Kube", leases), "lease", "one", lambda: now[0])
+    assert await leader._try_acquire_or_renew()
+    restarted = Election(cast("Kube", leases), "lease", "one", lambda: now[0])
+    assert await restarted._try_acquire_or_renew()
+    standby = Election(cast("Kube", leases), "lease", "other", lambda: now[0])
+    assert not await standby._try_acquire_or_renew()
+    await restarted.release()
+    assert await standby._try_acquire_or_renew()
 
 
-def test_kopf_names_its_watches_as_they_are_counted() -> None:
+def test_kopf_watcher_tasks_have_expected_name_prefix() -> None:
     assert f'name=f"{WATCHER}' in inspect.getsource(orchestration)

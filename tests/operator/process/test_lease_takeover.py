@@ -1,4 +1,4 @@
-"""Who waits for another's Lease is there when it ends."""
+"""Tests that a standby polls the Lease at the moment it expires."""
 
 from typing import Any, cast
 from unittest.mock import AsyncMock
@@ -15,11 +15,11 @@ HELD: dict[str, Any] = {"spec": {"holderIdentity": "one", "renewTime": "then"}}
     ("after", "pause"),
     [(0.0, POLL_SECONDS), (14.5, 0.5), (12.5, POLL_SECONDS), (LEASE_SECONDS + 1, POLL_SECONDS)],
 )
-async def test_the_last_pause_ends_with_the_lease(after: float, pause: float) -> None:
+async def test_standby_poll_delay_is_capped_at_lease_expiry(after: float, pause: float) -> None:
     now = [100.0]
     kube = AsyncMock()
     kube.get.return_value = HELD
-    other = Election(cast("Kube", kube), "lease", "other", lambda: now[0])
-    assert not await other._try_acquire_or_renew()
+    standby = Election(cast("Kube", kube), "lease", "other", lambda: now[0])
+    assert not await standby._try_acquire_or_renew()
     now[0] += after
-    assert other._pause() == pytest.approx(pause)
+    assert standby._pause() == pytest.approx(pause)

@@ -1,4 +1,4 @@
-"""What is told to stop does, also where a library loses the cancellation."""
+"""Tests that operator tasks stop even if a library swallows their cancellation."""
 
 import asyncio
 import time
@@ -15,42 +15,42 @@ from eventonight_operator.reconcile import Outcome
 RESOURCE = {"metadata": {"name": "dev"}}
 
 
-async def lose_a_cancellation(begun: asyncio.Event) -> tuple[Outcome, bool]:
-    begun.set()
+async def swallow_cancellation(started: asyncio.Event) -> tuple[Outcome, bool]:
+    started.set()
     with suppress(asyncio.CancelledError):
         await asyncio.Event().wait()
     await asyncio.sleep(5)
-    raise AssertionError("it went on")
+    raise AssertionError("the task was not cancelled again")
 
 
-async def test_a_run_ends_with_a_pause() -> None:
+async def test_stopping_runs_cancels_task_that_swallows_cancellation() -> None:
     runs = SystemRuns(time.monotonic, AsyncMock())
-    begun = asyncio.Event()
-    task = asyncio.create_task(lose_a_cancellation(begun))
+    started = asyncio.Event()
+    task = asyncio.create_task(swallow_cancellation(started))
     runs._runs["mongodb"] = Run(1, settled=False, reporting=False, task=task)
-    await begun.wait()
+    await started.wait()
     await runs.stop()
     assert task.cancelled()
 
 
-async def test_a_reconciler_ends_with_its_leader(monkeypatch: pytest.MonkeyPatch) -> None:
-    begun = asyncio.Event()
-    monkeypatch.setattr(Reconciler, "run", lambda _: lose_a_cancellation(begun))
+async def test_cancelling_leader_stops_its_reconcilers(monkeypatch: pytest.MonkeyPatch) -> None:
+    started = asyncio.Event()
+    monkeypatch.setattr(Reconciler, "run", lambda _: swallow_cancellation(started))
     leader = Leader(AsyncMock(items=AsyncMock(return_value=[RESOURCE])), "1")
     leading = asyncio.create_task(leader.run())
-    await begun.wait()
+    await started.wait()
     leading.cancel()
     await asyncio.wait({leading})
     assert leading.cancelled()
-    leader.resource_event(RESOURCE)  # the watches end later
+    leader.resource_event(RESOURCE)  # Watches can still deliver events after the leader stops.
     assert not leader.heartbeats
 
 
-async def test_a_rest_loses_no_cancellation_at_any_step() -> None:
+async def test_reconciler_wait_never_swallows_cancellation() -> None:
     for steps in range(10):
-        resting = asyncio.create_task(Reconciler(AsyncMock(), "dev", "1")._wait(0))
+        waiting = asyncio.create_task(Reconciler(AsyncMock(), "dev", "1")._wait(0))
         for _ in range(steps):
             await asyncio.sleep(0)
-        was_running = resting.cancel()
-        await asyncio.wait({resting})
-        assert resting.cancelled() == was_running, steps
+        was_running = waiting.cancel()
+        await asyncio.wait({waiting})
+        assert waiting.cancelled() == was_running, steps

@@ -1,4 +1,4 @@
-"""The CRD in front of a real API server: it is accepted, its rules hold, it explains itself."""
+"""Tests for the CRD's schema, validation rules and descriptions against a real API server."""
 
 import subprocess
 from typing import Any
@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from cluster.apiserver import ApiServer
-from cluster.resource_samples import DOCUMENT, RIGHT, ROOT, WRONG, changed
+from cluster.resource_samples import DOCUMENT, INVALID_EDITS, ROOT, VALID_EDITS, changed
 from eventonight_operator.spec import rules
 
 pytestmark = [pytest.mark.apiserver, pytest.mark.smoke]
@@ -16,46 +16,44 @@ PATH = "/apis/eventonight.io/v1alpha1/namespaces/default/eventonights"
 
 @pytest.fixture(scope="module")
 def stored(api: ApiServer) -> dict[str, Any]:
-    made = api.http.post(PATH, json=DOCUMENT)
-    assert made.status_code == 201, made.text
-    found: dict[str, Any] = made.json()
-    return found
+    response = api.http.post(PATH, json=DOCUMENT)
+    assert response.status_code == 201, response.text
+    resource: dict[str, Any] = response.json()
+    return resource
 
 
-def messages(answer: dict[str, Any]) -> str:
-    return "\n".join(one["message"] for one in answer.get("details", {}).get("causes", []))
+def messages(response: dict[str, Any]) -> str:
+    return "\n".join(cause["message"] for cause in response.get("details", {}).get("causes", []))
 
 
 @pytest.mark.parametrize(
-    ("path", "value", "word"), WRONG, ids=[f"{w[0]} {w[1]}"[:60] for w in WRONG]
+    ("path", "value", "message"), INVALID_EDITS, ids=[f"{w[0]} {w[1]}"[:60] for w in INVALID_EDITS]
 )
-def test_the_server_refuses_what_the_rules_refuse(
-    api: ApiServer, path: str, value: Any, word: str
+def test_api_server_rejects_invalid_resource(
+    api: ApiServer, path: str, value: Any, message: str
 ) -> None:
     document = changed(path, value)
     if not path.startswith("metadata"):
         document["metadata"]["name"] = "wrong"
-    answer = api.http.post(f"{PATH}?fieldValidation=Strict", json=document)
-    assert answer.status_code in {400, 422}, answer.text
-    said = messages(answer.json())
-    # Of what is too long, the server says nothing further.
-    if "rules were not checked" not in said:
-        for broken in rules.violations(document):
-            assert broken.partition(": ")[2] in said
-    assert word in answer.text
+    response = api.http.post(f"{PATH}?fieldValidation=Strict", json=document)
+    assert response.status_code in {400, 422}, response.text
+    causes = messages(response.json())
+    # The API server skips the CEL rules if a value exceeds its maximum length.
+    if "rules were not checked" not in causes:
+        for violation in rules.violations(document):
+            assert violation.partition(": ")[2] in causes
+    assert message in response.text
 
 
-@pytest.mark.parametrize(("path", "value"), RIGHT, ids=[str(one[1]) for one in RIGHT])
-def test_the_server_takes_what_looks_odd_and_is_right(
-    api: ApiServer, path: str, value: Any
-) -> None:
+@pytest.mark.parametrize(("path", "value"), VALID_EDITS, ids=[str(case[1]) for case in VALID_EDITS])
+def test_api_server_accepts_unusual_valid_values(api: ApiServer, path: str, value: Any) -> None:
     document = changed(path, value)
     document["metadata"]["name"] = "odd"
-    answer = api.http.post(f"{PATH}?fieldValidation=Strict&dryRun=All", json=document)
-    assert answer.status_code == 201, answer.text
+    response = api.http.post(f"{PATH}?fieldValidation=Strict&dryRun=All", json=document)
+    assert response.status_code == 201, response.text
 
 
-NAMED = [
+OFFENDING_ITEMS = [
     ("spec/services/1/resources", {"limits": {"cpu": "1m"}}, "events"),
     ("spec/services/2/podDisruptionBudget", {"minAvailable": 5}, "media"),
     ("spec/services/1/port", 9000, '["users", "events"]'),
@@ -67,30 +65,34 @@ NAMED = [
 ]
 
 
-@pytest.mark.parametrize(("path", "value", "item"), NAMED, ids=[one[2] for one in NAMED])
-def test_the_server_names_what_is_wrong(api: ApiServer, path: str, value: Any, item: str) -> None:
+@pytest.mark.parametrize(
+    ("path", "value", "item"), OFFENDING_ITEMS, ids=[case[2] for case in OFFENDING_ITEMS]
+)
+def test_validation_error_names_offending_item(
+    api: ApiServer, path: str, value: Any, item: str
+) -> None:
     document = changed(path, value)
     document["metadata"]["name"] = "wrong"
-    answer = api.http.post(PATH, json=document)
-    assert answer.status_code == 422
-    assert item in answer.json()["message"]
+    response = api.http.post(PATH, json=document)
+    assert response.status_code == 422
+    assert item in response.json()["message"]
 
 
-def test_the_local_resource_is_stored_as_it_is(stored: dict[str, Any]) -> None:
+def test_local_manifest_is_accepted(stored: dict[str, Any]) -> None:
     assert stored["spec"]["deletionPolicy"] == "Delete"
     assert stored["spec"]["reconciliation"]["driftPolicy"] == "Enforce"
 
 
-def test_the_sample_of_a_cluster_is_stored_too(api: ApiServer) -> None:
+def test_ha_manifest_is_accepted(api: ApiServer) -> None:
     document = yaml.safe_load((ROOT / "manifests/ha.yaml").read_text())
-    made = api.http.post(f"{PATH}?fieldValidation=Strict", json=document)
-    assert made.status_code == 201, made.text
-    spec = made.json()["spec"]
+    response = api.http.post(f"{PATH}?fieldValidation=Strict", json=document)
+    assert response.status_code == 201, response.text
+    spec = response.json()["spec"]
     assert spec["services"][1]["autoscaling"]["maxReplicas"] == 6
     assert spec["mongodb"]["replicaSets"][0]["statefulSet"]["port"] == 27_017
 
 
-MOVES = [
+IMMUTABLE_EDITS = [
     (("messaging", "vhost"), "other", "vhost is immutable"),
     (("objectStore", "bucket"), "other", "bucket is immutable"),
     (("identity", "realm", "name"), "other", "realm.name is immutable"),
@@ -99,24 +101,28 @@ MOVES = [
 ]
 
 
-@pytest.mark.parametrize(("path", "value", "message"), MOVES, ids=[one[2] for one in MOVES])
-def test_what_is_immutable_stays(
+@pytest.mark.parametrize(
+    ("path", "value", "message"), IMMUTABLE_EDITS, ids=[case[2] for case in IMMUTABLE_EDITS]
+)
+def test_changing_immutable_field_is_rejected(
     api: ApiServer, stored: dict[str, Any], path: tuple[Any, ...], value: str, message: str
 ) -> None:
     document = api.http.get(f"{PATH}/{stored['metadata']['name']}").json()
-    place: Any = document["spec"]
+    parent: Any = document["spec"]
     for step in path[:-1]:
-        place = place[step]
-    place[path[-1]] = value
-    answer = api.http.put(f"{PATH}/local", json=document)
-    assert answer.status_code == 422
-    assert message in messages(answer.json())
+        parent = parent[step]
+    parent[path[-1]] = value
+    response = api.http.put(f"{PATH}/local", json=document)
+    assert response.status_code == 422
+    assert message in messages(response.json())
 
 
-def test_every_rule_was_broken_in_front_of_the_server() -> None:
-    broken = {m for *_, m in MOVES}
-    for path, value, _ in WRONG:
-        broken |= {one.partition(": ")[2] for one in rules.violations(changed(path, value))}
+def test_every_validation_rule_has_a_rejection_case() -> None:
+    broken = {m for *_, m in IMMUTABLE_EDITS}
+    for path, value, _ in INVALID_EDITS:
+        broken |= {
+            violation.partition(": ")[2] for violation in rules.violations(changed(path, value))
+        }
     assert {rule.message for rule in rules.RULES} == broken
 
 
@@ -128,11 +134,11 @@ def test_scale_is_a_subresource(api: ApiServer, stored: dict[str, Any]) -> None:
     assert api.http.get(f"{PATH}/local").json()["spec"]["defaults"]["replicas"] == 4
 
 
-def test_explain_reads_like_documentation(api: ApiServer) -> None:
-    words = [api.kubectl, "--kubeconfig", str(api.kubeconfig), "explain", "etn.spec", "--recursive"]
-    done = subprocess.run(words, check=True, capture_output=True, text=True, timeout=60)
+def test_kubectl_explain_shows_fields_and_descriptions(api: ApiServer) -> None:
+    args = [api.kubectl, "--kubeconfig", str(api.kubeconfig), "explain", "etn.spec", "--recursive"]
+    result = subprocess.run(args, check=True, capture_output=True, text=True, timeout=60)
     for field in ("deletionPolicy", "statefulSet", "groupSize", "targetCPUUtilizationPercentage"):
-        assert field in done.stdout
-    words[-2:] = ["etn.spec.mongodb.replicaSets.members"]
-    done = subprocess.run(words, check=True, capture_output=True, text=True, timeout=60)
-    assert "1, 3, 5 or 7 members" in done.stdout
+        assert field in result.stdout
+    args[-2:] = ["etn.spec.mongodb.replicaSets.members"]
+    result = subprocess.run(args, check=True, capture_output=True, text=True, timeout=60)
+    assert "members: 1, 3, 5 or 7" in result.stdout

@@ -1,4 +1,4 @@
-"""A change of the status is the least that makes it true, and what counts as a repair."""
+"""Tests for status merge patches and drift accounting."""
 
 from typing import Any
 
@@ -20,37 +20,37 @@ def applied(old: Any, change: Any) -> Any:
     """Return a document with a merge patch applied, as RFC 7386 says."""
     if not isinstance(change, dict):
         return change
-    found = dict(old) if isinstance(old, dict) else {}
+    patched = dict(old) if isinstance(old, dict) else {}
     for key, value in change.items():
         if value is None:
-            found.pop(key, None)
+            patched.pop(key, None)
         else:
-            found[key] = applied(found.get(key), value)
-    return found
+            patched[key] = applied(patched.get(key), value)
+    return patched
 
 
 @given(
     st.dictionaries(st.text("ab", max_size=2), documents, max_size=4),
     st.dictionaries(st.text("ab", max_size=2), documents, max_size=4),
 )
-def test_a_status_change_is_exact_and_empty_for_equals(old: Any, new: Any) -> None:
+def test_merge_patch_reproduces_new_status_and_is_empty_if_unchanged(old: Any, new: Any) -> None:
     change = status_fields.merge_patch(old, new)
     assert (change == {}) == (old == new)
     assert applied(old, change) == new
 
 
-def test_passing_credentials_on_is_no_repair() -> None:
+def test_credential_spec_and_scaling_changes_are_not_drift_repairs() -> None:
     password = Action("x", "update", "user", "a", ("password: (hidden) -> (hidden)",))
     assert not status_fields.is_repair(password, secret_changed=True)
     assert status_fields.is_repair(password, secret_changed=False)
-    wish = f"{status_fields.APPLIED_HASH}: a -> b"
+    hash_change = f"{status_fields.APPLIED_HASH}: a -> b"
     assert not status_fields.is_repair(
-        Action("x", "update", "Deployment", "a", (wish,)), secret_changed=False
+        Action("x", "update", "Deployment", "a", (hash_change,)), secret_changed=False
     )
     assert not status_fields.is_repair(Action("x", "create", "member", "a"), secret_changed=False)
 
 
-def test_drift_names_the_newest_first_and_each_once() -> None:
+def test_drift_lists_objects_newest_first_without_duplicates() -> None:
     drift = Drift()
     for name in "abcdb":
         repair = Action("x", "create", "queue", name)

@@ -1,4 +1,4 @@
-"""Whatever is changed at the broker by hand and has an effect on ours is repaired, or told of."""
+"""Tests that manual RabbitMQ changes affecting the installation are repaired or reported."""
 
 import asyncio
 import base64
@@ -42,7 +42,7 @@ def system(servers: Servers) -> RabbitMQ:
     return RabbitMQ(spec.messaging, spec.unsafe, servers.setup.paths.secrets)
 
 
-async def passed(servers: Servers, *, apply: bool = True) -> Outcome:
+async def run_pass(servers: Servers, *, apply: bool = True) -> Outcome:
     outcome = await attempt(
         system(servers), ReconcileContext(InMemoryInventory(), OWNER), apply=apply
     )
@@ -50,15 +50,17 @@ async def passed(servers: Servers, *, apply: bool = True) -> Outcome:
     return outcome
 
 
-async def told(servers: Servers) -> list[str]:
-    return [str(one) for one in (await passed(servers, apply=False)).remaining]
+async def pending_actions(servers: Servers) -> list[str]:
+    return [str(action) for action in (await run_pass(servers, apply=False)).remaining]
 
 
-async def by_hand(broker: httpx.AsyncClient, method: str, path: str, body: Any = None) -> None:
+async def admin_request(
+    broker: httpx.AsyncClient, method: str, path: str, body: Any = None
+) -> None:
     (await broker.request(method, path, json=body)).raise_for_status()
 
 
-REPAIRED = [
+DRIFT_CASES = [
     (
         "PUT",
         "user-limits/events/max-connections",
@@ -119,66 +121,66 @@ REPAIRED = [
 
 
 @pytest.mark.parametrize(
-    ("method", "path", "body", "named"), REPAIRED, ids=[r[3] for r in REPAIRED]
+    ("method", "path", "body", "expected"), DRIFT_CASES, ids=[r[3] for r in DRIFT_CASES]
 )
-async def test_broker_pass_repairs_exactly_what_was_changed(
-    servers: Servers, broker: httpx.AsyncClient, method: str, path: str, body: Any, named: str
+async def test_broker_drift_is_repaired_with_one_action(
+    servers: Servers, broker: httpx.AsyncClient, method: str, path: str, body: Any, expected: str
 ) -> None:
-    await by_hand(broker, method, path, body)
-    # A pass looks again after its repairs: what it leaves is what still differs.
-    outcome = await passed(servers)
+    await admin_request(broker, method, path, body)
+    # A pass observes again after its repairs, so `remaining` lists any unrepaired drift.
+    outcome = await run_pass(servers)
     (line,) = map(str, outcome.done)
-    assert line.startswith(f"rabbitmq: {named}")
+    assert line.startswith(f"rabbitmq: {expected}")
     assert outcome.remaining == ()
 
 
-async def test_a_limit_that_forbids_a_missing_queue_goes_first(
+async def test_queue_limit_is_removed_before_missing_queue_is_created(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
-    await by_hand(broker, "PUT", "vhost-limits/eventonight/max-queues", {"value": 1})
-    await by_hand(broker, "DELETE", "queues/eventonight/media_queue.dlq", None)
-    assert (await passed(servers)).remaining == ()
+    await admin_request(broker, "PUT", "vhost-limits/eventonight/max-queues", {"value": 1})
+    await admin_request(broker, "DELETE", "queues/eventonight/media_queue.dlq", None)
+    assert (await run_pass(servers)).remaining == ()
 
 
 @pytest.mark.usefixtures("broker")
-async def test_an_alarm_that_holds_back_publishers_is_told_of(servers: Servers) -> None:
+async def test_broker_memory_alarm_is_reported(servers: Servers) -> None:
     node = servers.supervisor.components["rabbitmq"]
     control = str(Path(node.command[0]).with_name("rabbitmqctl"))
     environment = {"PATH": os.environ["PATH"], **node.environment}
     for share, expected in (("0.00001", "BrokerUnreachable"), ("0.6", "AllReady")):
 
-        async def told(expected: str = expected) -> bool:
-            health = (await passed(servers)).health
+        async def is_reported(expected: str = expected) -> bool:
+            health = (await run_pass(servers)).health
             return health is not None and health.reason == expected
 
-        words = (control, "set_vm_memory_high_watermark", share)
-        process = await asyncio.create_subprocess_exec(*words, env=environment)
+        args = (control, "set_vm_memory_high_watermark", share)
+        process = await asyncio.create_subprocess_exec(*args, env=environment)
         assert await process.wait() == 0
-        await eventually(told)
+        await eventually(is_reported)
 
 
 @pytest.mark.parametrize("tag", ["administrator", "policymaker", "monitoring,management"])
-async def test_broker_user_with_tags_set_by_hand_loses_them(
+async def test_manually_added_user_tags_are_removed(
     servers: Servers, broker: httpx.AsyncClient, tag: str
 ) -> None:
     stored = (await broker.get("users/events")).json()
-    await by_hand(
+    await admin_request(
         broker, "PUT", "users/events", {"password_hash": stored["password_hash"], "tags": tag}
     )
-    (line,) = await told(servers)
+    (line,) = await pending_actions(servers)
     assert line.startswith("rabbitmq: update user events (tags: [")
-    assert [str(one) for one in (await passed(servers)).done] == [line]
+    assert [str(action) for action in (await run_pass(servers)).done] == [line]
     assert (await broker.get("users/events")).json()["tags"] == []
-    assert await told(servers) == []
+    assert await pending_actions(servers) == []
 
 
 @pytest.mark.parametrize("body", [{"password": "other"}, {"password_hash": ""}])
-async def test_broker_user_gets_the_password_of_its_secret_again(
+async def test_changed_broker_password_is_reset_from_secret(
     servers: Servers, broker: httpx.AsyncClient, body: dict[str, str]
 ) -> None:
-    await by_hand(broker, "PUT", "users/events", {**body, "tags": ""})
-    await passed(servers)
-    assert await told(servers) == []
+    await admin_request(broker, "PUT", "users/events", {**body, "tags": ""})
+    await run_pass(servers)
+    assert await pending_actions(servers) == []
 
 
 async def test_passwords_of_every_hashing_algorithm_are_recognised(
@@ -193,8 +195,8 @@ async def test_passwords_of_every_hashing_algorithm_are_recognised(
             "hashing_algorithm": f"rabbit_password_hashing_{name}",
             "tags": "",
         }
-        await by_hand(broker, "PUT", "users/events", body)
-        assert await told(servers) == []
+        await admin_request(broker, "PUT", "users/events", body)
+        assert await pending_actions(servers) == []
 
 
 def _declared(queue: Queue) -> dict[str, Any]:
@@ -212,7 +214,7 @@ QUEUES = catalogue.queues()
 DECLARED = {name: _declared(queue) for queue in QUEUES for name in queue.physical_names}
 DECLARED |= {f"{queue.name}.dlq": {"delivery-limit": topology.UNLIMITED} for queue in QUEUES}
 DROPS = {"max-length": 1, "overflow": "drop-head"}
-RIVALS = [
+FOREIGN_POLICIES = [
     ("policies", {"pattern": ".*", "priority": 100, "apply-to": "all", "definition": DROPS}),
     ("policies", {"pattern": "", "priority": 10, "apply-to": "queues", "definition": DROPS}),
     (
@@ -240,169 +242,171 @@ RIVALS = [
 
 
 @pytest.mark.parametrize(
-    ("kind", "rival"), RIVALS, ids=[f"{r[0]} {r[1]['pattern']}" for r in RIVALS]
+    ("kind", "foreign_policy"),
+    FOREIGN_POLICIES,
+    ids=[f"{r[0]} {r[1]['pattern']}" for r in FOREIGN_POLICIES],
 )
-async def test_policies_of_others_never_reach_a_declared_queue(
-    servers: Servers, broker: httpx.AsyncClient, kind: str, rival: dict[str, Any]
+async def test_foreign_policy_is_overridden_on_declared_queues(
+    servers: Servers, broker: httpx.AsyncClient, kind: str, foreign_policy: dict[str, Any]
 ) -> None:
     async def undisturbed() -> bool:
         return await effects(broker) == DECLARED
 
     await eventually(undisturbed)
-    await by_hand(broker, "PUT", f"{kind}/eventonight/rival", rival)
+    await admin_request(broker, "PUT", f"{kind}/eventonight/rival", foreign_policy)
     try:
-        assert (await passed(servers)).done
+        assert (await run_pass(servers)).done
         await eventually(undisturbed)
-        outcome = await passed(servers)
+        outcome = await run_pass(servers)
         assert outcome.done == ()
-        assert ["rival" in str(one) for one in outcome.remaining] == [True]
+        assert ["rival" in str(action) for action in outcome.remaining] == [True]
         assert (await broker.get(f"{kind}/eventonight/rival")).is_success
     finally:
-        await by_hand(broker, "DELETE", f"{kind}/eventonight/rival")
-    await passed(servers)
-    assert await told(servers) == []
+        await admin_request(broker, "DELETE", f"{kind}/eventonight/rival")
+    await run_pass(servers)
+    assert await pending_actions(servers) == []
     own = (await broker.get("policies/eventonight")).json()
-    assert [one["priority"] for one in own] == [10] * 2 * len(QUEUES)
+    assert [policy["priority"] for policy in own] == [10] * 2 * len(QUEUES)
     assert (await broker.get("operator-policies/eventonight")).json() == []
 
 
 async def effects(broker: httpx.AsyncClient) -> dict[str, Any]:
-    """Return what policies do to each queue; what a guard says does nothing."""
+    """Return each queue's effective policy, without the no-op keys of the guard policy."""
     queues = (await broker.get("queues/eventonight")).json()
     return {
-        one["name"]: {
+        queue["name"]: {
             key: value
-            for key, value in (one.get("effective_policy_definition") or {}).items()
+            for key, value in (queue.get("effective_policy_definition") or {}).items()
             if key not in policies.NO_EFFECT
         }
-        for one in queues
+        for queue in queues
     }
 
 
-async def test_policy_of_others_never_reaches_a_declared_exchange(
+async def test_foreign_policy_is_overridden_on_declared_exchange(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
-    rival = {
+    foreign_policy = {
         "pattern": "^eventonight$",
         "apply-to": "exchanges",
         "priority": 0,
         "definition": {"alternate-exchange": "amq.fanout"},
     }
-    await by_hand(broker, "PUT", "policies/eventonight/rival", rival)
+    await admin_request(broker, "PUT", "policies/eventonight/rival", foreign_policy)
     try:
-        await passed(servers)
+        await run_pass(servers)
         exchange = (await broker.get("exchanges/eventonight/eventonight")).json()
         assert exchange["policy"] == policies.GUARD
     finally:
-        await by_hand(broker, "DELETE", "policies/eventonight/rival")
-    await passed(servers)
+        await admin_request(broker, "DELETE", "policies/eventonight/rival")
+    await run_pass(servers)
     assert (await broker.get("policies/eventonight/eventonight-guard")).status_code == 404
 
 
-async def test_policies_of_others_for_other_queues_change_nothing(
+async def test_foreign_policy_for_unrelated_queues_is_ignored(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
-    rival = {"pattern": "^theirs", "apply-to": "all", "priority": 99, "definition": DROPS}
-    await by_hand(broker, "PUT", "policies/eventonight/theirs", rival)
+    foreign_policy = {"pattern": "^theirs", "apply-to": "all", "priority": 99, "definition": DROPS}
+    await admin_request(broker, "PUT", "policies/eventonight/theirs", foreign_policy)
     try:
-        assert await told(servers) == []
+        assert await pending_actions(servers) == []
     finally:
-        await by_hand(broker, "DELETE", "policies/eventonight/theirs")
+        await admin_request(broker, "DELETE", "policies/eventonight/theirs")
 
 
-async def test_rights_of_people_that_nobody_declared_are_told_of(
+async def test_undeclared_privileged_broker_users_are_reported(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
-    await by_hand(broker, "PUT", "users/mallory", {"password": "m", "tags": "administrator"})
-    await by_hand(broker, "PUT", "users/eve", {"password": "m", "tags": ""})
-    await by_hand(broker, "PUT", "users/spy", {"password": "m", "tags": "monitoring"})
-    await by_hand(broker, "PUT", "permissions/eventonight/eve", CONFIGURES)
+    await admin_request(broker, "PUT", "users/mallory", {"password": "m", "tags": "administrator"})
+    await admin_request(broker, "PUT", "users/eve", {"password": "m", "tags": ""})
+    await admin_request(broker, "PUT", "users/spy", {"password": "m", "tags": "monitoring"})
+    await admin_request(broker, "PUT", "permissions/eventonight/eve", CONFIGURES)
     try:
-        lines = sorted(await told(servers))
+        lines = sorted(await pending_actions(servers))
         assert lines == [
             "rabbitmq: notice user eve (is not declared; may use vhost eventonight: configure .*)",
             "rabbitmq: notice user mallory (is not declared; administers the whole broker)",
             "rabbitmq: notice user spy (is not declared; sees the connections of the whole broker)",
         ]
-        outcome = await passed(servers)
+        outcome = await run_pass(servers)
         assert outcome.ready
         assert outcome.done == ()
     finally:
         for name in ("mallory", "eve", "spy"):
-            await by_hand(broker, "DELETE", f"users/{name}")
-    assert await told(servers) == []
+            await admin_request(broker, "DELETE", f"users/{name}")
+    assert await pending_actions(servers) == []
 
 
-async def test_a_second_account_that_no_rotation_made_is_told_of(
+async def test_alternate_account_not_created_by_rotation_is_reported(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
-    await by_hand(broker, "PUT", "users/chat~2", {"password": "m", "tags": "administrator"})
+    await admin_request(broker, "PUT", "users/chat~2", {"password": "m", "tags": "administrator"})
     try:
-        assert await told(servers) == [
+        assert await pending_actions(servers) == [
             "rabbitmq: notice user chat~2 (is not declared; administers the whole broker)"
         ]
     finally:
-        await by_hand(broker, "DELETE", "users/chat~2")
+        await admin_request(broker, "DELETE", "users/chat~2")
 
 
 @pytest.mark.parametrize(("kind", "target"), [("q", "spy"), ("e", "amq.fanout")])
-async def test_broker_bindings_that_copy_messages_away_are_told_of(
+async def test_undeclared_binding_from_managed_exchange_is_reported(
     servers: Servers, broker: httpx.AsyncClient, kind: str, target: str
 ) -> None:
     path = f"bindings/eventonight/e/eventonight/{kind}/{target}"
     if kind == "q":
-        await by_hand(broker, "PUT", f"queues/eventonight/{target}", {"durable": True})
-    await by_hand(broker, "POST", path, {"routing_key": "#"})
+        await admin_request(broker, "PUT", f"queues/eventonight/{target}", {"durable": True})
+    await admin_request(broker, "POST", path, {"routing_key": "#"})
     try:
-        outcome = await passed(servers)
+        outcome = await run_pass(servers)
         assert outcome.done == ()
         (line,) = map(str, outcome.remaining)
         assert line.startswith(f"rabbitmq: notice binding eventonight -> {target} [#] (is not")
     finally:
-        await by_hand(broker, "DELETE", f"{path}/%23")
+        await admin_request(broker, "DELETE", f"{path}/%23")
         if kind == "q":
-            await by_hand(broker, "DELETE", f"queues/eventonight/{target}")
-    assert await told(servers) == []
+            await admin_request(broker, "DELETE", f"queues/eventonight/{target}")
+    assert await pending_actions(servers) == []
 
 
-async def test_broker_binding_that_brings_messages_in_is_told_of(
+async def test_undeclared_binding_to_managed_exchange_is_reported(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
     path = "bindings/eventonight/e/amq.topic/e/eventonight"
-    await by_hand(broker, "POST", path, {"routing_key": "#"})
+    await admin_request(broker, "POST", path, {"routing_key": "#"})
     try:
-        (line,) = await told(servers)
+        (line,) = await pending_actions(servers)
         assert line.endswith(
             "amq.topic -> eventonight [#] (is not declared and routes messages to a managed object)"
         )
     finally:
-        await by_hand(broker, "DELETE", f"{path}/%23")
+        await admin_request(broker, "DELETE", f"{path}/%23")
 
 
-async def test_description_of_the_vhost_outlives_a_repair(
+async def test_vhost_repair_preserves_description_and_tags(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
     body = {"description": "of the nights", "tags": "a,b", "tracing": True}
-    await by_hand(broker, "PUT", "vhosts/eventonight", body)
-    await passed(servers)
+    await admin_request(broker, "PUT", "vhosts/eventonight", body)
+    await run_pass(servers)
     vhost = (await broker.get("vhosts/eventonight")).json()
     assert vhost["tracing"] is False
     assert (vhost["description"], vhost["tags"]) == ("of the nights", ["a", "b"])
-    await by_hand(broker, "PUT", "vhosts/eventonight", {"description": ""})
+    await admin_request(broker, "PUT", "vhosts/eventonight", {"description": ""})
 
 
-async def test_a_user_called_like_the_administrator_holds_up_no_repair(
+async def test_user_with_admin_name_is_rejected_without_blocking_repairs(
     servers: Servers, broker: httpx.AsyncClient
 ) -> None:
     spec = servers.setup.resource.spec
-    site = servers.setup.paths
-    name = site.secret("rabbitmq-admin")["username"]
+    paths = servers.setup.paths
+    name = paths.secret("rabbitmq-admin")["username"]
     namesake = msgspec.structs.replace(spec.messaging.users[0], name=name)
-    wanted = msgspec.structs.replace(spec.messaging, users=[namesake, *spec.messaging.users])
-    await by_hand(broker, "PUT", "permissions/eventonight/events", EVERYTHING)
-    terms = ReconcileContext(InMemoryInventory(), OWNER)
-    outcome = await attempt(RabbitMQ(wanted, spec.unsafe, site.secrets), terms)
+    declared_spec = msgspec.structs.replace(spec.messaging, users=[namesake, *spec.messaging.users])
+    await admin_request(broker, "PUT", "permissions/eventonight/events", EVERYTHING)
+    context = ReconcileContext(InMemoryInventory(), OWNER)
+    outcome = await attempt(RabbitMQ(declared_spec, spec.unsafe, paths.secrets), context)
     assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
     assert f"user {name}" in outcome.message
-    assert [(one.kind, one.name) for one in outcome.done] == [("permission", "events")]
+    assert [(action.kind, action.name) for action in outcome.done] == [("permission", "events")]
     assert (await broker.get("whoami")).json()["tags"] == ["administrator"]

@@ -1,4 +1,4 @@
-"""A user of the broker or a database is rotated while pods still have the account of before."""
+"""Tests for rotating RabbitMQ and MongoDB accounts while pods still use the old credentials."""
 
 import uuid
 from collections.abc import Mapping
@@ -26,21 +26,21 @@ SECRET = "rotating"
 
 
 class Store:
-    """The stack's Secrets, and one of the test's own."""
+    """The test stack's Secrets plus one Secret that the test controls."""
 
     def __init__(self, servers: Servers) -> None:
-        self._given = servers.setup.paths.secrets
+        self._stack_secrets = servers.setup.paths.secrets
         self.own: Mapping[str, str] = {}
 
     async def get(self, name: str) -> Mapping[str, str] | None:
-        return self.own if name == SECRET else self._given.read(name)
+        return self.own if name == SECRET else self._stack_secrets.read(name)
 
     async def put(self, name: str, data: Mapping[str, str]) -> None:
         raise AssertionError((name, data))
 
 
 class Pods:
-    """Pods that have the credentials of before until they are rolled."""
+    """Fake pods that use the old credentials while ``current`` is False."""
 
     current = True
 
@@ -51,7 +51,7 @@ class Pods:
 class Broker:
     """A vhost with one user."""
 
-    part = "rabbitmq"
+    component = "rabbitmq"
 
     def __init__(self, servers: Servers) -> None:
         self.name = f"rotation-{uuid.uuid4().hex[:8]}"
@@ -69,10 +69,10 @@ class Broker:
         user = msgspec.structs.replace(
             spec.messaging.users[0], name=self.name + suffix, secret_ref=SecretRef(name=SECRET)
         )
-        wanted = msgspec.structs.replace(
+        declared_spec = msgspec.structs.replace(
             spec.messaging, vhost=self.name, users=[user], exchanges=[], queues=[], bindings=[]
         )
-        return RabbitMQ(wanted, spec.unsafe, store, pods=pods)
+        return RabbitMQ(declared_spec, spec.unsafe, store, pods=pods)
 
     async def accepts(self, login: Mapping[str, str]) -> bool:
         port = self._servers.setup.paths.ports["rabbitmq"]
@@ -87,7 +87,7 @@ class Broker:
 class Database:
     """A database with one user."""
 
-    part = "mongod"
+    component = "mongod"
 
     def __init__(self, servers: Servers) -> None:
         self.name = f"rotation_{uuid.uuid4().hex[:8]}"
@@ -103,16 +103,16 @@ class Database:
             user=f"users{suffix}",
             secret_ref=SecretRef(name=SECRET),
         )
-        wanted = msgspec.structs.replace(replica_set, databases=[database])
+        declared_spec = msgspec.structs.replace(replica_set, databases=[database])
         mongodb = msgspec.structs.replace(
-            self._servers.setup.resource.spec.mongodb, replica_sets=[wanted]
+            self._servers.setup.resource.spec.mongodb, replica_sets=[declared_spec]
         )
         return Mongo(mongodb, store, pods=pods)
 
     async def accepts(self, login: Mapping[str, str]) -> bool:
-        place = f"127.0.0.1:{self._servers.setup.paths.ports['mongod']}"
+        host = f"127.0.0.1:{self._servers.setup.paths.ports['mongod']}"
         client: AsyncMongoClient[dict[str, Any]] = AsyncMongoClient(
-            place,
+            host,
             username=login["username"],
             password=login["password"],
             authSource=self.name,
@@ -126,106 +126,106 @@ class Database:
         return True
 
 
-async def passed(system: System, terms: ReconcileContext) -> Outcome:
-    outcome = await attempt(system, terms)
+async def run_pass(system: System, context: ReconcileContext) -> Outcome:
+    outcome = await attempt(system, context)
     assert not outcome.fault, outcome
     return outcome
 
 
 @pytest.mark.parametrize("overlap", [True, False])
 @pytest.mark.parametrize("kind", [Broker, Database])
-async def test_account_of_before_is_good_until_no_pod_has_it(
+async def test_old_account_stays_valid_until_no_pod_uses_it(
     servers: Servers, kind: type[Broker | Database], *, overlap: bool
 ) -> None:
     server = kind(servers)
     store = Store(servers)
     pods = Pods()
-    await servers.need(server.part)
+    await servers.need(server.component)
     await servers.provision("mongodb" if kind is Database else "rabbitmq")
     system = server.system(store, pods if overlap else None)
-    terms = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
+    context = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
     store.own = server.account.fresh()
-    assert (await passed(system, terms)).settled
+    assert (await run_pass(system, context)).settled
     for _ in range(2):
         before = store.own
         store.own = server.account.rotated(store.own)
         pods.current = False
-        outcome = await passed(system, terms)
+        outcome = await run_pass(system, context)
         assert outcome.settled is not overlap
         assert await server.accepts(store.own)
         assert await server.accepts(before) is overlap
         pods.current = True
-        assert (await passed(system, terms)).settled
+        assert (await run_pass(system, context)).settled
         assert await server.accepts(store.own)
         assert not await server.accepts(before)
     assert store.own["username"] == server.account.identity[1]
-    assert (await passed(system, terms)).done == ()
+    assert (await run_pass(system, context)).done == ()
 
 
 @pytest.mark.parametrize("kind", [Broker, Database])
-async def test_a_secret_that_names_somebody_else_changes_nothing(
+async def test_secret_with_wrong_username_changes_no_account(
     servers: Servers, kind: type[Broker | Database]
 ) -> None:
     server = kind(servers)
     store = Store(servers)
     pods = Pods()
-    await servers.need(server.part)
+    await servers.need(server.component)
     await servers.provision("mongodb" if kind is Database else "rabbitmq")
     system = server.system(store, pods)
-    terms = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
+    context = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
     store.own = server.account.fresh()
-    await passed(system, terms)
+    await run_pass(system, context)
     for _ in range(2):
         right = store.own
         store.own = {**store.own, "username": "somebody"}
-        # Nobody can tell whether pods have what was in force before.
+        # With an invalid Secret, the operator cannot determine whether the pods are up to date.
         pods.current = False
-        foreseen = await attempt(system, terms, apply=False)
-        assert [one for one in foreseen.remaining if one.verb == "blocked"]
-        assert not [one for one in foreseen.remaining if one.is_executable]
-        outcome = await passed(system, terms)
+        dry_run = await attempt(system, context, apply=False)
+        assert [action for action in dry_run.remaining if action.verb == "blocked"]
+        assert not [action for action in dry_run.remaining if action.is_executable]
+        outcome = await run_pass(system, context)
         assert outcome.done == ()
         assert await server.accepts(right)
         store.own = server.account.rotated(right)
         pods.current = True
-        assert (await passed(system, terms)).settled
+        assert (await run_pass(system, context)).settled
     assert outcome.reason == "SecretInvalid"
     assert "username must be" in outcome.message
 
 
-async def test_a_user_that_is_no_longer_declared_is_let_in_no_more(servers: Servers) -> None:
+async def test_broker_user_removed_from_spec_cannot_connect(servers: Servers) -> None:
     server = Broker(servers)
     store = Store(servers)
-    await servers.need(server.part)
+    await servers.need(server.component)
     await servers.provision("rabbitmq")
-    terms = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
+    context = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
     store.own = server.account.fresh()
     system = server.system(store, None)
     assert isinstance(system, RabbitMQ)
-    await passed(system, terms)
+    await run_pass(system, context)
     assert await server.accepts(store.own)
     fewer = msgspec.structs.replace(system._declared, users=[])
-    outcome = await passed(RabbitMQ(fewer, system._unsafe, store), terms)
-    assert [one.name for one in outcome.done if one.kind == "user"] == [server.name]
+    outcome = await run_pass(RabbitMQ(fewer, system._unsafe, store), context)
+    assert [action.name for action in outcome.done if action.kind == "user"] == [server.name]
     assert not await server.accepts(store.own)
 
 
 @pytest.mark.parametrize("kind", [Broker, Database])
-async def test_a_renamed_account_stays_while_its_secret_names_it(
+async def test_renamed_account_is_retained_while_secret_has_old_username(
     servers: Servers, kind: type[Broker | Database]
 ) -> None:
     server = kind(servers)
     store = Store(servers)
-    await servers.need(server.part)
+    await servers.need(server.component)
     await servers.provision("mongodb" if kind is Database else "rabbitmq")
-    terms = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
+    context = ReconcileContext(InMemoryInventory(), Ownership(f"default/{server.name}"))
     store.own = old = server.account.rotated({})
-    await passed(server.system(store, None), terms)
+    await run_pass(server.system(store, None), context)
     renamed = server.system(store, None, "x")
     for _ in range(2):
-        assert (await passed(renamed, terms)).reason == "SecretInvalid"
+        assert (await run_pass(renamed, context)).reason == "SecretInvalid"
         assert await server.accepts(old)
     store.own = {**old, "username": f"{server.account.identity[1]}x"}
-    assert (await passed(renamed, terms)).settled
+    assert (await run_pass(renamed, context)).settled
     assert await server.accepts(store.own)
     assert not await server.accepts(old)

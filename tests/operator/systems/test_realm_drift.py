@@ -1,4 +1,4 @@
-"""Whatever gives rights in the realm and is changed by hand is repaired, or told of."""
+"""Tests that security-relevant manual changes to the Keycloak realm are repaired or reported."""
 
 import base64
 import re
@@ -53,7 +53,7 @@ async def realm(with_realm: Servers) -> AsyncIterator[Admin]:
         yield admin
 
 
-async def passed(servers: Servers, *, apply: bool = True) -> Outcome:
+async def run_pass(servers: Servers, *, apply: bool = True) -> Outcome:
     outcome = await attempt(
         system(servers), ReconcileContext(InMemoryInventory(), OWNER), apply=apply
     )
@@ -61,23 +61,23 @@ async def passed(servers: Servers, *, apply: bool = True) -> Outcome:
     return outcome
 
 
-async def told(servers: Servers) -> list[str]:
-    return [str(one) for one in (await passed(servers, apply=False)).remaining]
+async def pending_actions(servers: Servers) -> list[str]:
+    return [str(action) for action in (await run_pass(servers, apply=False)).remaining]
 
 
 async def client(realm: Admin, client_id: str = "events-service") -> str:
-    found = await realm.client(client_id)
-    assert found
-    return f"clients/{found['id']}"
+    match = await realm.client(client_id)
+    assert match
+    return f"clients/{match['id']}"
 
 
 async def scope(realm: Admin, name: str) -> str:
-    found = await realm.a_get_client_scope_by_name(name)
-    assert found
-    return f"client-scopes/{found['id']}"
+    match = await realm.a_get_client_scope_by_name(name)
+    assert match
+    return f"client-scopes/{match['id']}"
 
 
-async def make(realm: Admin, path: str, body: object) -> None:
+async def create_if_missing(realm: Admin, path: str, body: object) -> None:
     with suppress(ExistsError):
         await realm.call("POST", path, body)
 
@@ -141,25 +141,25 @@ def scope_mapper(name: str, **changed: Any) -> Callable[[Admin], Awaitable[None]
 
 async def no_client_roles(realm: Admin) -> None:
     base = f"{await scope(realm, 'roles')}/protocol-mappers/models"
-    (found,) = [one for one in await realm.read(base) if one["name"] == "client roles"]
-    await realm.call("DELETE", f"{base}/{found['id']}")
+    (match,) = [mapper for mapper in await realm.read(base) if mapper["name"] == "client roles"]
+    await realm.call("DELETE", f"{base}/{match['id']}")
 
 
 async def roles_mapper_changed(realm: Admin) -> None:
     base = f"{await scope(realm, 'roles')}/protocol-mappers/models"
-    (mapper,) = [one for one in await realm.read(base) if one["name"] == "realm roles"]
+    (mapper,) = [mapper for mapper in await realm.read(base) if mapper["name"] == "realm roles"]
     mapper["config"]["claim.name"] = "other"
     await realm.call("PUT", f"{base}/{mapper['id']}", mapper)
 
 
 async def foreign_scope(realm: Admin) -> None:
     body = {"name": "theirs", "protocol": "openid-connect"}
-    await make(realm, "client-scopes", body)
+    await create_if_missing(realm, "client-scopes", body)
     path = (await scope(realm, "theirs")).replace("client-scopes", "default-client-scopes")
     await realm.call("PUT", f"{await client(realm)}/{path}")
 
 
-def scope_away(name: str) -> Callable[[Admin], Awaitable[None]]:
+def unassign_scope(name: str) -> Callable[[Admin], Awaitable[None]]:
     async def change(realm: Admin) -> None:
         path = (await scope(realm, name)).replace("client-scopes", "default-client-scopes")
         await realm.call("DELETE", f"{await client(realm)}/{path}")
@@ -168,13 +168,13 @@ def scope_away(name: str) -> Callable[[Admin], Awaitable[None]]:
 
 
 async def scope_optional(realm: Admin) -> None:
-    await scope_away("eventonight")(realm)
+    await unassign_scope("eventonight")(realm)
     path = (await scope(realm, "eventonight")).replace("client-scopes", "optional-client-scopes")
     await realm.call("PUT", f"{await client(realm)}/{path}")
 
 
 async def _group(realm: Admin) -> str:
-    await make(realm, "groups", {"name": "crew"})
+    await create_if_missing(realm, "groups", {"name": "crew"})
     (group,) = await realm.read("groups", search="crew")
     return str(group["id"])
 
@@ -202,10 +202,12 @@ def step(
     async def change(realm: Admin) -> None:
         path = f"authentication/flows/{quote(flow)}/executions"
         steps = await realm.read(path)
-        (found,) = [
-            one for one in steps if step_name in (one["displayName"], one.get("providerId"))
+        (match,) = [
+            action
+            for action in steps
+            if step_name in (action["displayName"], action.get("providerId"))
         ]
-        await realm.call("PUT", path, {**found, "requirement": requirement})
+        await realm.call("PUT", path, {**match, "requirement": requirement})
 
     return change
 
@@ -245,14 +247,14 @@ def account_field(**fields: Any) -> Callable[[Admin], Awaitable[None]]:
     return change
 
 
-def own_client(name: str, **fields: Any) -> Callable[[Admin], Awaitable[None]]:
+def built_in_client_field(name: str, **fields: Any) -> Callable[[Admin], Awaitable[None]]:
     async def change(realm: Admin) -> None:
         await realm.call("PUT", await client(realm, name), {"clientId": name, **fields})
 
     return change
 
 
-async def own_mapper(realm: Admin) -> None:
+async def built_in_mapper(realm: Admin) -> None:
     base = f"{await client(realm, 'admin-cli')}/protocol-mappers/models"
     await realm.call("POST", base, HARDCODED)
 
@@ -260,7 +262,7 @@ async def own_mapper(realm: Admin) -> None:
 async def _registration_policy(realm: Admin) -> dict[str, Any]:
     rows = await realm.read("components", type=POLICY_PROVIDER)
     policy: dict[str, Any]
-    (policy,) = [one for one in rows if one["providerId"] == "trusted-hosts"]
+    (policy,) = [row for row in rows if row["providerId"] == "trusted-hosts"]
     return policy
 
 
@@ -274,7 +276,7 @@ STRICT = {
     "conditions": [{"condition": "client-roles", "configuration": {"roles": ["nobody's"]}}],
     "profiles": ["fapi-2-security-profile"],
 }
-SERVES = "has service privileges: service"
+PRIVILEGED = "has service privileges: service"
 CLIENT = "update client events-service"
 REALM = "update realm eventonight"
 CHANGES = [
@@ -356,22 +358,22 @@ CHANGES = [
         f"{CLIENT} (attributes: {{'use.refresh.tokens': 'false'}}",
     ),
     (
-        own_client("admin-cli", directAccessGrantsEnabled=True),
+        built_in_client_field("admin-cli", directAccessGrantsEnabled=True),
         "update built-in-client admin-cli (directAccessGrantsEnabled: True",
     ),
     (
-        own_client("account", rootUrl="http://a.example"),
+        built_in_client_field("account", rootUrl="http://a.example"),
         "update built-in-client account (rootUrl: http://a.example",
     ),
     (
-        own_client("account-console", redirectUris=["*"]),
+        built_in_client_field("account-console", redirectUris=["*"]),
         "update built-in-client account-console (redirectUris: ['*']",
     ),
     (
-        own_client("security-admin-console", webOrigins=["*"]),
+        built_in_client_field("security-admin-console", webOrigins=["*"]),
         "update built-in-client security-admin-console (webOrigins: ['*']",
     ),
-    (own_mapper, "delete built-in-mapper admin-cli/extra"),
+    (built_in_mapper, "delete built-in-mapper admin-cli/extra"),
     (no_registration_policy, "create registration-policy trusted-hosts"),
     (realm_field(otpPolicyType="totp"), f"{REALM} (otpPolicy"),
     (realm_field(defaultSignatureAlgorithm="ES256"), f"{REALM} (defaultSignatureAlgorithm: ES256"),
@@ -405,8 +407,8 @@ CHANGES = [
     (roles_mapper_changed, "update scope-mapper roles/realm roles (claim.name: other"),
     (no_client_roles, "create scope-mapper roles/client roles"),
     (foreign_scope, "delete client-scope events-service/theirs"),
-    (scope_away("eventonight"), "create client-scope events-service/eventonight"),
-    (scope_away("roles"), "create client-scope events-service/roles"),
+    (unassign_scope("eventonight"), "create client-scope events-service/eventonight"),
+    (unassign_scope("roles"), "create client-scope events-service/roles"),
     (scope_optional, "update client-scope events-service/eventonight (assigned: optional"),
     (default_group, "delete default-group /crew"),
     (account_in_group, "delete client-group events-service/crew"),
@@ -443,117 +445,124 @@ CHANGES = [
 ]
 
 
-# A pass asks Keycloak some eighty times, so that many changes share one. Neighbours in the list are
-# about the same object, and go into different batches.
+# A pass sends about 80 requests to Keycloak, so changes are tested in batches. Adjacent entries of
+# CHANGES affect the same object and go into different batches.
 BATCHES = 8
 
 
 @pytest.mark.parametrize("batch", range(BATCHES))
-async def test_realm_pass_repairs_exactly_what_was_changed(
+async def test_realm_drift_is_repaired_without_extra_actions(
     servers: Servers, realm: Admin, batch: int
 ) -> None:
     changes = CHANGES[batch::BATCHES]
     for change, _ in changes:
         await change(realm)
-    # A pass looks again after its repairs: what it leaves is what still differs.
-    outcome = await passed(servers)
+    # A pass observes again after its repairs, so `remaining` lists any unrepaired drift.
+    outcome = await run_pass(servers)
     lines = {line.partition(" (")[0]: line for line in map(str, outcome.done)}
-    expected = [named.partition(" (") for _, named in changes]
+    expected = [description.partition(" (") for _, description in changes]
     assert set(lines) == {f"keycloak: {subject}" for subject, _, _ in expected}
     for subject, _, field in expected:
         assert field in lines[f"keycloak: {subject}"]
     assert outcome.remaining == ()
 
 
-async def test_a_client_without_its_account_holds_up_no_other_repair(
+async def test_disabled_service_account_does_not_block_other_repairs(
     servers: Servers, realm: Admin
 ) -> None:
     await client_field(serviceAccountsEnabled=False)(realm)
     await composite("member")(realm)
-    outcome = await passed(servers)
+    outcome = await run_pass(servers)
     assert outcome.remaining == ()
     lines = " ".join(map(str, outcome.done))
-    for one in (f"{CLIENT} (serviceAccountsEnabled: ", "delete composite member/realm-management"):
-        assert one in lines
+    for fragment in (
+        f"{CLIENT} (serviceAccountsEnabled: ",
+        "delete composite member/realm-management",
+    ):
+        assert fragment in lines
     assert "create client-role events-service/service" in lines
 
 
-async def test_a_scope_that_every_token_needs_is_made_anew(servers: Servers, realm: Admin) -> None:
+async def test_deleted_required_client_scopes_are_recreated(servers: Servers, realm: Admin) -> None:
     for name in ("basic", "roles"):
         await realm.call("DELETE", await scope(realm, name))
-    outcome = await passed(servers)
+    outcome = await run_pass(servers)
     assert outcome.remaining == ()
     account = servers.setup.resource.spec.identity
     secret = servers.setup.paths.secrets
     login = secret.read("events-client") or {}
-    place = f"{account.keycloak.url}/realms/eventonight/protocol/openid-connect/token"
+    url = f"{account.keycloak.url}/realms/eventonight/protocol/openid-connect/token"
     form = {"grant_type": "client_credentials", "client_id": login["clientId"]}
     async with httpx.AsyncClient(verify=ca_bundles.public()) as http:
-        answer = await http.post(place, data={**form, "client_secret": login["clientSecret"]})
-    payload = answer.json()["access_token"].split(".")[1]
+        response = await http.post(url, data={**form, "client_secret": login["clientSecret"]})
+    payload = response.json()["access_token"].split(".")[1]
     claims = msgspec.json.decode(base64.urlsafe_b64decode(payload + "=" * (-len(payload) % 4)))
     assert claims["sub"]
     assert "service" in claims["realm_access"]["roles"]
 
 
-async def test_a_realm_that_gives_services_no_token_is_not_ready(
+async def test_realm_is_not_ready_if_services_cannot_get_tokens(
     servers: Servers, realm: Admin
 ) -> None:
-    await own_client("users-service", enabled=False)(realm)
-    # Before anything is repaired, and after it.
+    await built_in_client_field("users-service", enabled=False)(realm)
+    # Check the health before the repair (dry run) and after it.
     for apply, reason in ((False, "KeycloakUnauthorized"), (True, "AllReady")):
-        health = (await passed(servers, apply=apply)).health
+        health = (await run_pass(servers, apply=apply)).health
         assert health
         assert health.reason == reason, health
 
 
-async def test_a_choice_of_ways_in_is_the_realms_own(servers: Servers, realm: Admin) -> None:
+async def test_optional_authenticator_changes_are_not_drift(servers: Servers, realm: Admin) -> None:
     await step("clients", "client-x509", "DISABLED")(realm)
     await step("browser", "webauthn-authenticator", "ALTERNATIVE")(realm)
-    assert await told(servers) == []
+    assert await pending_actions(servers) == []
 
 
-async def test_strangers_register_no_clients(servers: Servers, realm: Admin) -> None:
-    place = f"{servers.setup.resource.spec.identity.keycloak.url}/realms/eventonight"
+async def test_anonymous_client_registration_is_disabled_again(
+    servers: Servers, realm: Admin
+) -> None:
+    url = f"{servers.setup.resource.spec.identity.keycloak.url}/realms/eventonight"
     policy = await _registration_policy(realm)
     trusting = {"trusted-hosts": ["127.0.0.1", "localhost"], "client-uris-must-match": ["false"]}
     await realm.call("PUT", f"components/{policy['id']}", {**policy, "config": trusting})
-    answers = []
-    async with httpx.AsyncClient(verify=ca_bundles.public()) as stranger:
+    status_codes = []
+    async with httpx.AsyncClient(verify=ca_bundles.public()) as anonymous:
         for _ in range(2):
             body = {"client_name": "till", "redirect_uris": ["http://a.example/*"]}
-            answer = await stranger.post(f"{place}/clients-registrations/openid-connect", json=body)
-            answers.append(answer.status_code)
-            outcome = await passed(servers)
-    assert answers == [201, 403]
+            response = await anonymous.post(
+                f"{url}/clients-registrations/openid-connect", json=body
+            )
+            status_codes.append(response.status_code)
+            outcome = await run_pass(servers)
+    assert status_codes == [201, 403]
     assert outcome.done == ()
 
 
-async def test_a_role_that_is_gone_is_back_with_those_who_had_it(
+async def test_deleted_role_is_recreated_and_reassigned_to_clients(
     servers: Servers, realm: Admin
 ) -> None:
     await realm.call("DELETE", "roles/service")
-    steps = {str(one).removeprefix("keycloak: create ") for one in (await passed(servers)).done}
+    steps = {
+        str(action).removeprefix("keycloak: create ") for action in (await run_pass(servers)).done
+    }
     declared = servers.setup.resource.spec.identity.clients
-    holders = {one.client_id for one in declared if "service" in one.service_account_roles}
+    holders = {client.client_id for client in declared if "service" in client.service_account_roles}
     assert holders
-    assert steps == {"role service", *(f"client-role {one}/service" for one in holders)}
-    assert await told(servers) == []
+    assert steps == {"role service", *(f"client-role {name}/service" for name in holders)}
+    assert await pending_actions(servers) == []
 
 
-async def test_flows_of_a_client_are_those_of_the_realm_again(
-    servers: Servers, realm: Admin
-) -> None:
-    flows = {one["alias"]: one["id"] for one in await realm.read("authentication/flows")}
+async def test_client_flow_override_is_removed(servers: Servers, realm: Admin) -> None:
+    flows = {flow["alias"]: flow["id"] for flow in await realm.read("authentication/flows")}
     await client_field(authenticationFlowBindingOverrides={"direct_grant": flows["browser"]})(realm)
-    (line,) = await told(servers)
+    (line,) = await pending_actions(servers)
     assert "authenticationFlowBindingOverrides" in line
-    await passed(servers)
-    assert await told(servers) == []
+    await run_pass(servers)
+    assert await pending_actions(servers) == []
 
 
-async def test_a_role_of_administration_that_brings_others_is_repaired(servers: Servers) -> None:
-    """Newer servers let nobody change these roles, so that they are told of them here."""
+async def test_extra_composite_of_management_role_is_removed(servers: Servers) -> None:
+    """Recent Keycloak versions forbid editing management roles, so the admin API is faked."""
     management = {"id": "m", "clientRole": True, "containerId": "m"}
 
     async def roles(_: str) -> list[dict[str, Any]]:
@@ -564,49 +573,53 @@ async def test_a_role_of_administration_that_brings_others_is_repaired(servers: 
         return [{**management, "name": name, "composite": False} for name in names]
 
     admin: Any = SimpleNamespace(a_get_client_roles=roles, a_get_role_composites_by_id=composites)
-    wanted = servers.setup.resource.spec.identity
-    found = await PrivilegeReader(admin, wanted, {"realm-management": management})._management()
-    (action,) = removals({}, found)
+    declared_spec = servers.setup.resource.spec.identity
+    observed = await PrivilegeReader(
+        admin, declared_spec, {"realm-management": management}
+    )._management()
+    (action,) = removals({}, observed)
     assert action.name == "realm-management:view-users/realm-management:realm-admin"
-    assert [one["name"] for one in action.fields["body"]] == ["realm-admin"]
+    assert [role["name"] for role in action.fields["body"]] == ["realm-admin"]
 
 
-async def test_realm_outsiders_with_rights_are_told_of(servers: Servers, realm: Admin) -> None:
+async def test_undeclared_privileged_realm_objects_are_reported(
+    servers: Servers, realm: Admin
+) -> None:
     management = await client(realm, "realm-management")
     role = await realm.read(f"{management}/roles/manage-users")
     group = await _group(realm)
-    await make(realm, "users", {"username": "boss", "enabled": True})
+    await create_if_missing(realm, "users", {"username": "boss", "enabled": True})
     (boss,) = await realm.read("users", username="boss", exact="true")
-    place = f"role-mappings/{management}"
+    mappings_path = f"role-mappings/{management}"
     provider = {"alias": "theirs", "providerId": "oidc", "config": {"clientId": "x"}}
     foreign = {"clientId": "kiosk", "defaultClientScopes": ["eventonight"]}
     open_to_all = {"clientId": "till", "publicClient": True, "directAccessGrantsEnabled": True}
-    await realm.call("POST", f"users/{boss['id']}/{place}", [role])
-    await realm.call("POST", f"groups/{group}/{place}", [role])
+    await realm.call("POST", f"users/{boss['id']}/{mappings_path}", [role])
+    await realm.call("POST", f"groups/{group}/{mappings_path}", [role])
     service = await realm.read("roles/service")
     await realm.call("POST", f"users/{boss['id']}/role-mappings/realm", [service])
     await realm.call("POST", f"groups/{group}/children", {"name": "inner"})
     (inner,) = await realm.read(f"groups/{group}/children")
     await realm.call("POST", f"groups/{inner['id']}/role-mappings/realm", [service])
-    await make(realm, "roles", {"name": "chief"})
+    await create_if_missing(realm, "roles", {"name": "chief"})
     await realm.call("POST", "roles/chief/composites", [role])
-    await make(realm, "identity-provider/instances", provider)
-    await make(realm, "clients", foreign)
-    await make(realm, "clients", open_to_all)
+    await create_if_missing(realm, "identity-provider/instances", provider)
+    await create_if_missing(realm, "clients", foreign)
+    await create_if_missing(realm, "clients", open_to_all)
     try:
-        assert sorted(await told(servers)) == [
-            f"keycloak: notice {one}"
-            for one in (
+        assert sorted(await pending_actions(servers)) == [
+            f"keycloak: notice {notice}"
+            for notice in (
                 "administrating-role chief (is not declared; administers the realm: manage-users)",
                 "client kiosk (is not declared; services accept its tokens)",
                 "client till (is not declared; allows password guessing without a client secret)",
                 "group /crew (is not declared; administers the realm: manage-users)",
-                f"group /crew/inner (is not declared; {SERVES})",
+                f"group /crew/inner (is not declared; {PRIVILEGED})",
                 "identity-provider theirs (is not declared; allows users to sign in)",
-                f"user boss (is not declared; {SERVES}; administers the realm: manage-users)",
+                f"user boss (is not declared; {PRIVILEGED}; administers the realm: manage-users)",
             )
         ]
-        outcome = await passed(servers)
+        outcome = await run_pass(servers)
         assert outcome.ready
         assert outcome.done == ()
     finally:
@@ -616,11 +629,11 @@ async def test_realm_outsiders_with_rights_are_told_of(servers: Servers, realm: 
         await realm.call("DELETE", "identity-provider/instances/theirs")
         await realm.call("DELETE", await client(realm, "kiosk"))
         await realm.call("DELETE", await client(realm, "till"))
-    assert await told(servers) == []
+    assert await pending_actions(servers) == []
 
 
-async def test_a_key_that_somebody_brought_is_told_of(servers: Servers, realm: Admin) -> None:
-    """Whoever has it signs tokens that every service takes."""
+async def test_imported_signing_key_is_reported(servers: Servers, realm: Admin) -> None:
+    """The holder of an imported key could sign tokens that every service accepts."""
     pem = RSAKey.generate_key(2048).as_pem(private=True).decode()
     body = {
         "name": "theirs",
@@ -631,14 +644,14 @@ async def test_a_key_that_somebody_brought_is_told_of(servers: Servers, realm: A
     await realm.call("POST", "components", body)
     (key,) = await realm.read("components", type=KEY_PROVIDER, name="theirs")
     try:
-        (line,) = await told(servers)
+        (line,) = await pending_actions(servers)
         assert line.startswith("keycloak: notice signing-key theirs (is not declared;")
     finally:
         await realm.call("DELETE", f"components/{key['id']}")
-    assert await told(servers) == []
+    assert await pending_actions(servers) == []
 
 
-async def test_a_client_whose_secret_cannot_be_used_holds_up_no_other(
+async def test_invalid_client_secret_does_not_block_other_clients(
     servers: Servers, realm: Admin
 ) -> None:
     identity = servers.setup.resource.spec.identity
@@ -649,12 +662,12 @@ async def test_a_client_whose_secret_cannot_be_used_holds_up_no_other(
         for name, secret in (("stall", "broken"), ("booth", "booth-client"))
     )
     await secrets.put("booth-client", {"clientId": "booth", "clientSecret": "x" * 30})
-    wanted = msgspec.structs.replace(identity, clients=[*identity.clients, wrong, right])
-    terms = ReconcileContext(InMemoryInventory(), OWNER)
-    foreseen = await attempt(Keycloak(wanted, secrets), terms, apply=False)
-    verbs = {one.name: one.verb for one in foreseen.remaining if one.kind == "client"}
+    declared_spec = msgspec.structs.replace(identity, clients=[*identity.clients, wrong, right])
+    context = ReconcileContext(InMemoryInventory(), OWNER)
+    dry_run = await attempt(Keycloak(declared_spec, secrets), context, apply=False)
+    verbs = {action.name: action.verb for action in dry_run.remaining if action.kind == "client"}
     assert verbs == {"stall": "blocked", "booth": "create"}
-    outcome = await attempt(Keycloak(wanted, secrets), terms)
+    outcome = await attempt(Keycloak(declared_spec, secrets), context)
     try:
         assert (outcome.reason, outcome.fault) == ("SecretInvalid", False)
         assert "client stall" in outcome.message
@@ -663,89 +676,87 @@ async def test_a_client_whose_secret_cannot_be_used_holds_up_no_other(
         await realm.call("DELETE", await client(realm, "booth"))
 
 
-async def test_a_client_that_cannot_be_made_holds_up_no_repair(
-    servers: Servers, realm: Admin
-) -> None:
+async def test_rejected_client_does_not_block_repairs(servers: Servers, realm: Admin) -> None:
     identity = servers.setup.resource.spec.identity
     secrets = servers.setup.paths.secrets
     await secrets.put("twin-client", {"clientId": "Events-Service", "clientSecret": "x" * 30})
     twin = Client(client_id="Events-Service", secret_ref=SecretRef(name="twin-client"))
-    wanted = msgspec.structs.replace(identity, clients=[twin, *identity.clients])
+    declared_spec = msgspec.structs.replace(identity, clients=[twin, *identity.clients])
     await composite("member")(realm)
-    terms = ReconcileContext(InMemoryInventory(), OWNER)
-    outcome = await attempt(Keycloak(wanted, secrets), terms)
-    assert (await attempt(system(servers), terms)).settled
+    context = ReconcileContext(InMemoryInventory(), OWNER)
+    outcome = await attempt(Keycloak(declared_spec, secrets), context)
+    assert (await attempt(system(servers), context)).settled
     assert (outcome.reason, outcome.fault) == ("InvalidReference", False)
-    assert "composite member/realm-management:realm-admin" in [one.subject for one in outcome.done]
+    assert "composite member/realm-management:realm-admin" in [
+        action.subject for action in outcome.done
+    ]
 
 
-async def test_a_role_that_was_adopted_outlives_a_reinstallation(
+async def test_adopted_role_is_not_deleted_after_reinstallation(
     servers: Servers, realm: Admin
 ) -> None:
     identity = servers.setup.resource.spec.identity
     secrets = servers.setup.paths.secrets
-    await make(realm, "roles", {"name": "legacy"})
-    wanted = msgspec.structs.replace(identity, roles=[*identity.roles, "legacy", "ours"])
+    await create_if_missing(realm, "roles", {"name": "legacy"})
+    declared_spec = msgspec.structs.replace(identity, roles=[*identity.roles, "legacy", "ours"])
     for _ in ("installed", "installed again"):
-        terms = ReconcileContext(InMemoryInventory(), OWNER)
-        assert (await attempt(Keycloak(wanted, secrets), terms)).settled
-    assert (await attempt(system(servers), terms)).settled
-    roles = {one["name"] for one in await realm.a_get_realm_roles()}
+        context = ReconcileContext(InMemoryInventory(), OWNER)
+        assert (await attempt(Keycloak(declared_spec, secrets), context)).settled
+    assert (await attempt(system(servers), context)).settled
+    roles = {role["name"] for role in await realm.a_get_realm_roles()}
     assert roles & {"legacy", "ours"} == {"legacy"}
     await realm.call("DELETE", "roles/legacy")
 
 
-async def test_realm_superusers_beside_ours_are_told_of(servers: Servers, realm: Admin) -> None:
+async def test_additional_master_realm_admins_are_reported(servers: Servers, realm: Admin) -> None:
     master = realm.of_realm("master")
-    await make(master, "users", {"username": "mallory", "enabled": True})
+    await create_if_missing(master, "users", {"username": "mallory", "enabled": True})
     (mallory,) = await master.read("users", username="mallory", exact="true")
     role = await master.read("roles/admin")
     ours = await client(master, "eventonight-realm")
     manages = await master.read(f"{ours}/roles/manage-realm")
     await master.call("POST", f"users/{mallory['id']}/role-mappings/realm", [role])
-    await make(master, "groups", {"name": "staff"})
+    await create_if_missing(master, "groups", {"name": "staff"})
     (staff,) = await master.read("groups", search="staff")
     await master.call("POST", f"groups/{staff['id']}/role-mappings/{ours}", [manages])
     try:
-        assert sorted(await told(servers)) == [
+        assert sorted(await pending_actions(servers)) == [
             "keycloak: notice group /staff (is not declared; administers the realm: manage-realm)",
             "keycloak: notice user mallory (is not declared; administers all of Keycloak: admin)",
         ]
     finally:
         await master.call("DELETE", f"groups/{staff['id']}")
         await master.call("DELETE", f"users/{mallory['id']}")
-    assert await told(servers) == []
+    assert await pending_actions(servers) == []
 
 
-async def test_mappers_of_others_that_give_no_rights_stay(servers: Servers, realm: Admin) -> None:
+async def test_harmless_undeclared_mapper_is_ignored(servers: Servers, realm: Admin) -> None:
     config = {**HARDCODED["config"], "claim.name": "department"}
     await scope_mapper("profile", config=config)(realm)
-    assert await told(servers) == []
+    assert await pending_actions(servers) == []
     base = f"{await scope(realm, 'profile')}/protocol-mappers/models"
-    (mapper,) = [one for one in await realm.read(base) if one["name"] == "extra"]
+    (mapper,) = [mapper for mapper in await realm.read(base) if mapper["name"] == "extra"]
     await realm.call("DELETE", f"{base}/{quote(mapper['id'])}")
 
 
-async def test_mail_that_is_no_longer_declared_is_sent_no_more(
-    servers: Servers, realm: Admin
-) -> None:
+async def test_removing_mail_from_spec_clears_smtp_settings(servers: Servers, realm: Admin) -> None:
     identity = servers.setup.resource.spec.identity
     silent = msgspec.structs.replace(
         identity, realm=msgspec.structs.replace(identity.realm, mail=None)
     )
     quiet = Keycloak(silent, servers.setup.paths.secrets)
     outcome = await attempt(quiet, ReconcileContext(InMemoryInventory(), OWNER))
-    assert [one.kind for one in outcome.done] == ["realm"]
+    assert [action.kind for action in outcome.done] == ["realm"]
     assert (await realm.read(""))["smtpServer"] == {}
     outcome = await attempt(quiet, ReconcileContext(InMemoryInventory(), OWNER))
     assert outcome.done == outcome.remaining == ()
-    await passed(servers)
+    await run_pass(servers)
     assert (await realm.read(""))["smtpServer"]["host"] == "127.0.0.1"
-    assert await told(servers) == []
+    assert await pending_actions(servers) == []
 
 
 class WithMail:
-    """The secrets of the machine, and one more."""
+    """The test stack's Secrets plus an SMTP Secret that the test controls."""
 
     def __init__(self, others: SecretStore) -> None:
         self._others = others
@@ -758,20 +769,18 @@ class WithMail:
         raise NotImplementedError
 
 
-async def test_realm_logs_in_at_its_mail_server_as_its_secret_says(
-    servers: Servers, realm: Admin
-) -> None:
+async def test_realm_uses_smtp_credentials_from_secret(servers: Servers, realm: Admin) -> None:
     identity = servers.setup.resource.spec.identity
     secrets = WithMail(servers.setup.paths.secrets)
     username, password = LOGIN
 
     async def passes() -> tuple[list[str], str]:
         outcome = await attempt(sending, ReconcileContext(InMemoryInventory(), OWNER))
-        return [one.subject for one in outcome.done], outcome.reason
+        return [action.subject for action in outcome.done], outcome.reason
 
-    async with mail_server() as (port, taken):
-        place = {"host": "127.0.0.1", "port": port, "sender": "a@b.example"}
-        mail = Mail(**place, secret_ref=SecretRef(name="smtp"))  # type: ignore[arg-type]
+    async with mail_server() as (port, received):
+        smtp = {"host": "127.0.0.1", "port": port, "sender": "a@b.example"}
+        mail = Mail(**smtp, secret_ref=SecretRef(name="smtp"))  # type: ignore[arg-type]
         declared = msgspec.structs.replace(identity.realm, mail=mail)
         sending = Keycloak(msgspec.structs.replace(identity, realm=declared), secrets)
         assert await passes() == ([], "SecretMissing")
@@ -782,39 +791,41 @@ async def test_realm_logs_in_at_its_mail_server_as_its_secret_says(
             assert "mail-login: other -> as in its Secret" in step
             assert await passes() == ([], "AllReady")
         person = {"username": "written-to", "email": "c@d.example", "enabled": True}
-        await make(realm, "users", person)
-        (found,) = await realm.read("users", username="written-to", exact="true")
-        await realm.call("PUT", f"users/{found['id']}/execute-actions-email", ["UPDATE_PASSWORD"])
-        assert [one.rcpt_tos for one in taken] == [["c@d.example"]]
-        await realm.call("DELETE", f"users/{found['id']}")
-    await passed(servers)
+        await create_if_missing(realm, "users", person)
+        (user,) = await realm.read("users", username="written-to", exact="true")
+        await realm.call("PUT", f"users/{user['id']}/execute-actions-email", ["UPDATE_PASSWORD"])
+        assert [message.rcpt_tos for message in received] == [["c@d.example"]]
+        await realm.call("DELETE", f"users/{user['id']}")
+    await run_pass(servers)
     assert "user" not in (await realm.read(""))["smtpServer"]
-    assert await told(servers) == []
+    assert await pending_actions(servers) == []
 
 
-async def test_a_user_in_the_way_of_a_client_is_named(servers: Servers, realm: Admin) -> None:
+async def test_user_conflicting_with_service_account_is_reported(
+    servers: Servers, realm: Admin
+) -> None:
     identity = servers.setup.resource.spec.identity
     await servers.setup.paths.secrets.put("late", {"clientId": "late", "clientSecret": "x" * 30})
     new = Client(client_id="late", secret_ref=SecretRef(name="late"))
-    wanted = msgspec.structs.replace(identity, clients=[*identity.clients, new])
+    declared_spec = msgspec.structs.replace(identity, clients=[*identity.clients, new])
     user = await realm.a_create_user({"username": "service-account-late", "email": "l@example.com"})
     try:
         outcome = await attempt(
-            Keycloak(wanted, servers.setup.paths.secrets),
+            Keycloak(declared_spec, servers.setup.paths.secrets),
             ReconcileContext(InMemoryInventory(), OWNER),
         )
     finally:
         await realm.a_delete_user(user)
-        await passed(servers)
+        await run_pass(servers)
     assert outcome.reason == "InvalidReference"
     assert "the user service-account-late already exists" in outcome.message
 
 
-async def test_password_policy_that_keycloak_cannot_read_blocks_itself_only(
+async def test_invalid_password_policy_does_not_block_other_repairs(
     servers: Servers, realm: Admin
 ) -> None:
     identity = servers.setup.resource.spec.identity
-    for policy, words in (("sparkle(8)", "Password policy not found"), ("length(x)", "length")):
+    for policy, message in (("sparkle(8)", "Password policy not found"), ("length(x)", "length")):
         await client_field(implicitFlowEnabled=True)(realm)
         await realm.a_update_realm(identity.realm.name, {"accessTokenLifespan": 86_400})
         wrong = msgspec.structs.replace(
@@ -826,11 +837,11 @@ async def test_password_policy_that_keycloak_cannot_read_blocks_itself_only(
         )
         assert outcome.reason == "InvalidReference"
         assert re.search(r"realm eventonight \(.*passwordPolicy:", outcome.message)
-        assert words in outcome.message
-        assert await told(servers) == []
+        assert message in outcome.message
+        assert await pending_actions(servers) == []
 
 
-async def test_nothing_is_written_where_the_lease_ended_during_the_login(
+async def test_keycloak_write_is_fenced_if_lease_expires_during_login(
     realm: Admin, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def lost_once_logged_in() -> None:

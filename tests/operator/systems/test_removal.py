@@ -1,4 +1,4 @@
-"""What goes and what stays when a resource declares less, or goes: no server needed."""
+"""Tests for Secret rotation and for which objects are deleted or retained, using fakes."""
 
 import base64
 from collections.abc import Collection, Mapping
@@ -31,11 +31,11 @@ from eventonight_operator.systems.rabbitmq import RabbitMQ
 
 RESOURCE = spec.decode(DOCUMENT)
 LABELS = {"app.kubernetes.io/instance": "local"}
-ACCOUNTS = {one.secret: one for one in accounts(RESOURCE.spec)}
+ACCOUNTS = {account.secret: account for account in accounts(RESOURCE.spec)}
 
 
 class Cluster:
-    """The Secrets of a namespace, as the API server keeps them."""
+    """An in-memory Kubernetes API for the Secrets of one namespace."""
 
     def __init__(self) -> None:
         self.secrets: dict[str, dict[str, Any]] = {}
@@ -56,17 +56,17 @@ class Cluster:
 
     def changed(self) -> set[str]:
         old = {"password": base64.b64encode(b"old").decode()}
-        return {name for name, one in self.secrets.items() if one["data"] != old}
+        return {name for name, secret in self.secrets.items() if secret["data"] != old}
 
     async def get(self, kind: str, name: str) -> dict[str, Any] | None:
         return self.secrets.get(name) if kind == "Secret" else self.resources.get(name)
 
     async def items(self, _: str, label: str) -> list[dict[str, Any]]:
-        wanted = set(filter(None, label.split(",")))
+        selector = set(filter(None, label.split(",")))
         return [
-            one
-            for one in self.secrets.values()
-            if wanted <= {f"{key}={value}" for key, value in one["metadata"]["labels"].items()}
+            secret
+            for secret in self.secrets.values()
+            if selector <= {f"{key}={value}" for key, value in secret["metadata"]["labels"].items()}
         ]
 
     async def merge(self, _: str, name: str, change: dict[str, Any]) -> None:
@@ -84,7 +84,7 @@ class Cluster:
 
 
 class Rollout:
-    """Tells whether every pod has been started with what Secrets hold now."""
+    """A fake that reports whether all pods use the current credentials."""
 
     def __init__(self, *, done: bool = True) -> None:
         self.done = done
@@ -94,14 +94,14 @@ class Rollout:
 
 
 def credentials(
-    cluster: Cluster, wanted: spec.Spec = RESOURCE.spec, *, rolled: bool = True
+    cluster: Cluster, declared_spec: spec.Spec = RESOURCE.spec, *, rolled: bool = True
 ) -> Credentials:
     secrets = KubeSecrets(cast("Kube", cluster), LABELS)
-    return Credentials(wanted, secrets, Rollout(done=rolled))
+    return Credentials(declared_spec, secrets, Rollout(done=rolled))
 
 
-class Nothing:
-    """No Secrets."""
+class StaticSecrets:
+    """A read-only secret store that returns the same credentials for every name."""
 
     async def get(self, _: str) -> dict[str, str]:
         return {"username": "admin", "password": "x"}
@@ -111,37 +111,37 @@ class Nothing:
 
 
 @pytest.mark.parametrize("group", ["messaging", "identity", "mongodb", "all"])
-async def test_rotation_writes_only_secrets_that_were_made_here(group: str) -> None:
+async def test_rotation_changes_only_operator_managed_secrets(group: str) -> None:
     cluster = Cluster()
     names = sorted(credentials(cluster).of_groups(("messaging", "identity", "mongodb")))
     chosen = set(names)
     if group != "all":
         chosen = set(credentials(cluster).of_groups((group,)))
-    given, copied = sorted(chosen)[:2]
+    provided, copied = sorted(chosen)[:2]
     for name in names:
         cluster.add(name)
-    # One that somebody gives, and one on which somebody put our labels.
-    cluster.add(given, manager="kubectl", labels={})
+    # Add two user-provided Secrets. The second carries a copy of the operator's labels.
+    cluster.add(provided, manager="kubectl", labels={})
     cluster.add(copied, manager="kubectl")
     rotation = await credentials(cluster).rotate(group)
     assert sorted(rotation.skipped) == [
-        f"secret {one} is not managed by the operator" for one in (given, copied)
+        f"secret {name} is not managed by the operator" for name in (provided, copied)
     ]
-    assert cluster.changed() == set(rotation.new) == chosen - {given, copied}
+    assert cluster.changed() == set(rotation.new) == chosen - {provided, copied}
 
 
-async def test_a_secret_that_cannot_be_changed_holds_up_no_other() -> None:
+async def test_immutable_secret_does_not_block_rotation_of_others() -> None:
     cluster = Cluster()
     for name in ACCOUNTS:
         cluster.add(name)
-    fixed = next(one.secret for one in ACCOUNTS.values() if one.group == "messaging")
+    fixed = next(account.secret for account in ACCOUNTS.values() if account.group == "messaging")
     cluster.immutable = {fixed}
     rotation = await credentials(cluster).rotate("all")
     assert rotation.skipped == [f"secret {fixed}: field is immutable"]
     assert cluster.changed() == set(rotation.new) == set(ACCOUNTS) - {fixed}
 
 
-async def test_an_immutable_secret_is_told_of_before_anything_needs_to_change_it() -> None:
+async def test_immutable_secret_is_reported_before_rotation() -> None:
     cluster = Cluster()
     for name in ACCOUNTS:
         cluster.add(name)
@@ -149,49 +149,49 @@ async def test_an_immutable_secret_is_told_of_before_anything_needs_to_change_it
     fixed = next(iter(ACCOUNTS))
     cluster.secrets[fixed]["immutable"] = True
     steps = system.plan(await system.desired(), await system.observe(), ())
-    assert [one.name for one in steps if one.verb == "notice"] == [fixed]
+    assert [action.name for action in steps if action.verb == "notice"] == [fixed]
 
 
-async def test_rotation_takes_the_other_account_unless_it_was_adopted() -> None:
+async def test_rotation_switches_to_alternate_username_unless_account_is_adopted() -> None:
     cluster = Cluster()
     for name in ACCOUNTS:
         cluster.add(name)
-    adopted, made = [one for one in ACCOUNTS.values() if one.group == "messaging"][:2]
+    adopted, created = [account for account in ACCOUNTS.values() if account.group == "messaging"][
+        :2
+    ]
     system = credentials(cluster)
     await system.rotate("all", {adopted.entry})
     store = KubeSecrets(cast("Kube", cluster), LABELS)
-    logins = [(await store.get(one.secret) or {})["username"] for one in (adopted, made)]
-    assert logins == [adopted.identity[1], f"{made.identity[1]}~2"]
-    # While both accounts of a user are there, the last rotation has not ended.
-    assert system.is_rotating([made.entry, f"{made.entry}~2"])
-    assert not system.is_rotating([made.entry, f"{adopted.entry}~2"])
-    # The account of before being gone, the Secret stays with the one in force.
-    await credentials(cluster).forget(frozenset({made.entry}))
-    assert made.secret in cluster.secrets
-    await credentials(cluster).forget(frozenset({f"{made.entry}~2"}))
-    assert made.secret not in cluster.secrets
+    logins = [(await store.get(account.secret) or {})["username"] for account in (adopted, created)]
+    assert logins == [adopted.identity[1], f"{created.identity[1]}~2"]
+    # A rotation is in progress while both of a user's accounts exist.
+    assert system.is_rotating([created.entry, f"{created.entry}~2"])
+    assert not system.is_rotating([created.entry, f"{adopted.entry}~2"])
+    # Deleting the old account must not delete the Secret, which now holds the new account.
+    await credentials(cluster).forget(frozenset({created.entry}))
+    assert created.secret in cluster.secrets
+    await credentials(cluster).forget(frozenset({f"{created.entry}~2"}))
+    assert created.secret not in cluster.secrets
 
 
-async def test_the_secret_of_an_account_that_is_gone_goes_and_no_other() -> None:
+async def test_removing_account_deletes_only_its_managed_secret() -> None:
     cluster = Cluster()
     for name in ACCOUNTS:
         cluster.add(name)
-    users = [one.secret_ref.name for one in RESOURCE.spec.messaging.users]
-    gone, given = users[:2]
-    cluster.add(given, manager="kubectl")
-    lines = frozenset(ACCOUNTS[name].entry for name in (gone, given))
+    users = [user.secret_ref.name for user in RESOURCE.spec.messaging.users]
+    gone, provided = users[:2]
+    cluster.add(provided, manager="kubectl")
+    lines = frozenset(ACCOUNTS[name].entry for name in (gone, provided))
     messaging = msgspec.structs.replace(RESOURCE.spec.messaging, users=[])
-    wanted = msgspec.structs.replace(RESOURCE.spec, messaging=messaging)
-    await credentials(cluster, wanted).forget(frozenset())
+    declared_spec = msgspec.structs.replace(RESOURCE.spec, messaging=messaging)
+    await credentials(cluster, declared_spec).forget(frozenset())
     assert set(cluster.secrets) == set(ACCOUNTS)
-    await credentials(cluster, wanted).forget(lines)
+    await credentials(cluster, declared_spec).forget(lines)
     assert set(cluster.secrets) == set(ACCOUNTS) - {gone}
 
 
-@pytest.mark.parametrize("given", [False, True])
-async def test_an_account_keeps_its_password_when_its_secret_gets_another_name(
-    *, given: bool
-) -> None:
+@pytest.mark.parametrize("provided", [False, True])
+async def test_renaming_secret_ref_preserves_password(*, provided: bool) -> None:
     cluster = Cluster()
     for name in ACCOUNTS:
         cluster.add(name)
@@ -201,51 +201,55 @@ async def test_an_account_keeps_its_password_when_its_secret_gets_another_name(
     cluster.secrets[old]["data"] = {
         key: base64.b64encode(value.encode()).decode() for key, value in secret.items()
     }
-    if given:
+    if provided:
         cluster.add("moved", manager="kubectl", labels={})
     moved = msgspec.structs.replace(user, secret_ref=SecretRef(name="moved"))
     users = [moved, *RESOURCE.spec.messaging.users[1:]]
     messaging = msgspec.structs.replace(RESOURCE.spec.messaging, users=users)
-    wanted = msgspec.structs.replace(RESOURCE.spec, messaging=messaging)
+    declared_spec = msgspec.structs.replace(RESOURCE.spec, messaging=messaging)
     for rolled in (False, True):
         assert old in cluster.secrets
         for _ in range(2):
-            system = credentials(cluster, wanted, rolled=rolled)
+            system = credentials(cluster, declared_spec, rolled=rolled)
             for step in system.plan(await system.desired(), await system.observe(), ()):
                 if step.is_executable and step.name in {"moved", old}:
                     await system.apply(step)
     assert set(cluster.secrets) == {*ACCOUNTS, "moved"} - {old}
-    if not given:
+    if not provided:
         store = KubeSecrets(cast("Kube", cluster), LABELS)
         assert await store.get("moved") == secret
 
 
 @pytest.mark.parametrize("login", ["", "~2"])
-async def test_a_user_called_like_the_brokers_administrator_gets_no_secret(login: str) -> None:
+async def test_user_with_broker_admin_name_gets_no_secret(login: str) -> None:
     cluster = Cluster()
-    user = next(one for one in ACCOUNTS.values() if one.group == "messaging")
+    user = next(account for account in ACCOUNTS.values() if account.group == "messaging")
     admin = RESOURCE.spec.messaging.connection.admin_secret_ref.name
     cluster.add(admin, manager="kubectl", labels={})
     name = f"{user.identity[1]}{login}"
     cluster.secrets[admin]["data"]["username"] = base64.b64encode(name.encode()).decode()
     system = credentials(cluster)
-    made = system.plan(await system.desired(), await system.observe(), ())
-    assert {one.name for one in made if one.verb == "create"} == set(ACCOUNTS) - {user.secret}
+    steps = system.plan(await system.desired(), await system.observe(), ())
+    assert {action.name for action in steps if action.verb == "create"} == set(ACCOUNTS) - {
+        user.secret
+    }
 
 
-@pytest.mark.parametrize("living", [False, True])
-async def test_secrets_of_a_resource_that_is_gone_are_taken_over(*, living: bool) -> None:
+@pytest.mark.parametrize("owner_exists", [False, True])
+async def test_secrets_of_another_resource_are_taken_over_only_after_its_deletion(
+    *, owner_exists: bool
+) -> None:
     cluster = Cluster()
     labels = {"app.kubernetes.io/instance": "before"}
     for name in ACCOUNTS:
         cluster.add(name, labels=labels)
-    cluster.resources = {"before": {}} if living else {}
+    cluster.resources = {"before": {}} if owner_exists else {}
     rotation = await credentials(cluster).rotate("all")
-    assert set(rotation.new) == (set() if living else set(ACCOUNTS))
+    assert set(rotation.new) == (set() if owner_exists else set(ACCOUNTS))
 
 
 @pytest.mark.parametrize(("manager", "labels"), [("kubectl", LABELS), (MANAGER, {})])
-async def test_a_secret_of_somebody_else_is_neither_written_nor_deleted_though_asked_for(
+async def test_unmanaged_secret_is_never_written_or_deleted(
     manager: str, labels: Mapping[str, str]
 ) -> None:
     cluster = Cluster()
@@ -269,39 +273,39 @@ RESERVED = [
 
 
 @pytest.mark.parametrize(("kind", "name"), RESERVED)
-async def test_what_is_keycloaks_own_is_released_whatever_the_status_says(
+async def test_built_in_keycloak_objects_are_not_deleted_even_if_in_inventory(
     kind: str, name: str
 ) -> None:
-    system = Keycloak(RESOURCE.spec.identity, Nothing())
-    ours = ("role", "once-declared")
-    theirs = (kind, name)
+    system = Keycloak(RESOURCE.spec.identity, StaticSecrets())
+    managed = ("role", "once-declared")
+    built_in = (kind, name)
     desired = await system.desired()
-    observed: dict[Key, Fields] = {ours: {}, theirs: {}}
-    owned = [entry("keycloak", *ours), entry("keycloak", *theirs)]
+    observed: dict[Key, Fields] = {managed: {}, built_in: {}}
+    owned = [entry("keycloak", *managed), entry("keycloak", *built_in)]
     for steps in (system.plan(desired, observed, owned), system.removal(observed, owned)):
-        deleted = {(one.kind, one.name) for one in steps if one.verb == "delete"}
-        assert ours in deleted
-        assert theirs not in deleted
+        deleted = {(action.kind, action.name) for action in steps if action.verb == "delete"}
+        assert managed in deleted
+        assert built_in not in deleted
 
 
-def test_what_is_the_brokers_own_is_released_whatever_the_status_says() -> None:
+def test_built_in_exchange_is_not_deleted_even_if_in_inventory() -> None:
     spec_ = RESOURCE.spec
-    system = RabbitMQ(spec_.messaging, spec_.unsafe, Nothing())
+    system = RabbitMQ(spec_.messaging, spec_.unsafe, StaticSecrets())
     observed: dict[Key, Fields] = {("exchange", "amq.topic"): {}, ("exchange", "ours"): {}}
     owned = [entry("rabbitmq", *key) for key in observed]
-    assert [one.name for one in system.removal(observed, owned)] == ["ours"]
+    assert [action.name for action in system.removal(observed, owned)] == ["ours"]
 
 
-def test_what_is_the_database_servers_own_is_released_whatever_the_status_says() -> None:
-    system = Mongo(msgspec.structs.replace(RESOURCE.spec.mongodb, replica_sets=[]), Nothing())
+def test_system_databases_are_not_deleted_even_if_in_inventory() -> None:
+    system = Mongo(msgspec.structs.replace(RESOURCE.spec.mongodb, replica_sets=[]), StaticSecrets())
     names = ("rs0/admin", "rs0/Local", "rs0/config", "rs0/ours")
     observed: dict[Key, Fields] = {("database", name): {} for name in names}
     owned = [entry("mongodb", *key) for key in observed]
-    assert [one.name for one in system.removal(observed, owned)] == ["rs0/ours"]
+    assert [action.name for action in system.removal(observed, owned)] == ["rs0/ours"]
 
 
 class NoPods:
-    """A StatefulSet that somebody scaled to nothing."""
+    """A fake scaler for a StatefulSet that has no pods."""
 
     async def pods(self, _: str) -> PodCounts:
         return PodCounts(1, 0)
@@ -310,11 +314,11 @@ class NoPods:
         raise AssertionError((stateful_set, replicas))
 
 
-class Leaving:
-    """An installation of which only the databases are to go."""
+class DeletingInstallation:
+    """A fake installation that has only its databases left to delete."""
 
     def __init__(self, mongo: Mongo, credentials: Credentials) -> None:
-        # Nothing of Kubernetes is there any more.
+        # No Kubernetes workloads remain, so any system can stand in for them.
         self.workloads = credentials
         self.outside = {"mongodb": mongo}
         self.credentials = credentials
@@ -330,15 +334,15 @@ class Leaving:
 
 
 def without_members() -> Mongo:
-    (one,) = RESOURCE.spec.mongodb.replica_sets
-    under = msgspec.structs.replace(
-        one, hosts=["127.0.0.1:1"], stateful_set=StatefulSetRef(name="mongodb")
+    (replica_set,) = RESOURCE.spec.mongodb.replica_sets
+    unreachable = msgspec.structs.replace(
+        replica_set, hosts=["127.0.0.1:1"], stateful_set=StatefulSetRef(name="mongodb")
     )
-    wanted = msgspec.structs.replace(RESOURCE.spec.mongodb, replica_sets=[under])
-    return Mongo(wanted, Nothing(), scaler=NoPods())
+    declared_spec = msgspec.structs.replace(RESOURCE.spec.mongodb, replica_sets=[unreachable])
+    return Mongo(declared_spec, StaticSecrets(), scaler=NoPods())
 
 
-async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secrets() -> None:
+async def test_deletion_without_mongodb_members_orphans_databases_and_retains_secrets() -> None:
     kube = AsyncMock(merge=AsyncMock(return_value={}))
     mongo = without_members()
     cluster = Cluster()
@@ -346,21 +350,21 @@ async def test_what_a_set_without_members_holds_is_orphaned_and_keeps_its_secret
     for name in ACCOUNTS:
         cluster.add(name)
     await store.replace("mongodb", mongo.declared_entries(), frozenset())
-    place = cast("Installation", Leaving(mongo, credentials(cluster)))
-    progress = await deletion.advance(place, store, 1.0)
+    installation = cast("Installation", DeletingInstallation(mongo, credentials(cluster)))
+    progress = await deletion.advance(installation, store, 1.0)
     assert "the replica set has no active member" in progress.waiting
     assert progress.parts["mongodb"].startswith("waiting")
-    progress = await deletion.advance(place, store, deletion.ORPHAN_AFTER_SECONDS + 1)
+    progress = await deletion.advance(installation, store, deletion.ORPHAN_AFTER_SECONDS + 1)
     assert progress.done
     assert set(progress.orphans) == mongo.declared_entries()
     assert set(cluster.secrets) == set(ACCOUNTS)
     assert await store.entries() == mongo.declared_entries()
 
 
-async def test_a_deletion_that_was_blocked_for_long_has_patience_anew() -> None:
+async def test_orphan_timeout_restarts_when_deletion_is_unblocked() -> None:
     mongo = without_members()
     long_ago = "2020-01-01T00:00:00Z"
-    place = cast("Installation", Leaving(mongo, credentials(Cluster())))
+    installation = cast("Installation", DeletingInstallation(mongo, credentials(Cluster())))
     ended = []
     for status, since in (("True", long_ago), ("False", timestamp()), ("False", long_ago)):
         blocked = {"type": "DeletionBlocked", "reason": "QueueNotEmpty", "message": ""}
@@ -368,25 +372,27 @@ async def test_a_deletion_that_was_blocked_for_long_has_patience_anew() -> None:
         kube = AsyncMock(merge=AsyncMock(return_value={}))
         store = StatusStore(kube, "local", {"status": {"conditions": [blocked]}})
         await store.replace("mongodb", mongo.declared_entries(), frozenset())
-        ended.append((await deletion.advance(place, store, 3_600)).done)
+        ended.append((await deletion.advance(installation, store, 3_600)).done)
     assert ended == [False, False, True]
 
 
 @pytest.mark.parametrize("adopted", [("role", "member"), ("client", "users-service")])
-def test_a_realm_that_holds_something_adopted_stays(adopted: Key) -> None:
-    system = Keycloak(RESOURCE.spec.identity, Nothing())
-    observed: dict[Key, Fields] = {key_of(one): {} for one in system.declared_entries()}
-    assert [one.kind for one in system.removal(observed, system.declared_entries())] == ["realm"]
+def test_realm_containing_adopted_object_is_not_deleted(adopted: Key) -> None:
+    system = Keycloak(RESOURCE.spec.identity, StaticSecrets())
+    observed: dict[Key, Fields] = {key_of(entry): {} for entry in system.declared_entries()}
+    assert [action.kind for action in system.removal(observed, system.declared_entries())] == [
+        "realm"
+    ]
     steps = system.removal(observed, system.declared_entries() - {entry("keycloak", *adopted)})
-    kept = set(observed) - {(one.kind, one.name) for one in steps}
-    assert kept == {adopted, ("realm", RESOURCE.spec.identity.realm.name)}
+    retained = set(observed) - {(action.kind, action.name) for action in steps}
+    assert retained == {adopted, ("realm", RESOURCE.spec.identity.realm.name)}
 
 
-async def test_a_rotation_that_is_begun_again_leaves_the_pods_their_account() -> None:
+async def test_repeated_rotation_does_not_overwrite_account_in_use() -> None:
     cluster = Cluster()
     for name in ACCOUNTS:
         cluster.add(name)
-    user = next(one for one in ACCOUNTS.values() if one.group == "messaging")
+    user = next(account for account in ACCOUNTS.values() if account.group == "messaging")
     for _ in range(2):
         await credentials(cluster).rotate("messaging", owned={user.entry})
     secret = await KubeSecrets(cast("Kube", cluster), LABELS).get(user.secret) or {}

@@ -1,4 +1,4 @@
-"""A client secret is rotated under sign-ins, in front of the real Keycloak."""
+"""Tests for rotating a client secret in a real Keycloak during continuous token requests."""
 
 import asyncio
 from collections.abc import Mapping
@@ -26,14 +26,14 @@ FORM = {"grant_type": "client_credentials"}
 
 
 class Store:
-    """Secrets of the stack, copied, so that others keep theirs."""
+    """An in-memory overlay on the test stack's Secrets, so that writes affect no other test."""
 
     def __init__(self, servers: Servers) -> None:
-        self._given = servers.setup.paths.secrets
+        self._stack_secrets = servers.setup.paths.secrets
         self.own: dict[str, Mapping[str, str]] = {}
 
     async def get(self, name: str) -> Mapping[str, str] | None:
-        return self.own.get(name) or self._given.read(name)
+        return self.own.get(name) or self._stack_secrets.read(name)
 
     async def put(self, name: str, data: Mapping[str, str]) -> None:
         self.own[name] = data
@@ -54,7 +54,7 @@ class Store:
 
 
 class Pods:
-    """Pods that have the credentials of before until they are rolled."""
+    """Fake pods that use the old credentials while ``current`` is False."""
 
     current = True
 
@@ -63,7 +63,7 @@ class Pods:
 
 
 class Pod:
-    """A service's client, started with the Secrets as they are; signs in all the time."""
+    """A simulated pod that requests tokens in a loop with the Secrets that it started with."""
 
     def __init__(self, servers: Servers, store: Store, folder: Path) -> None:
         self._url = f"{servers.environment('events')['KEYCLOAK_URL']}/realms/eventonight"
@@ -74,37 +74,37 @@ class Pod:
         if accepted:
             (folder / "accepted").write_text(accepted["clientSecret"])
         self._client = ConfidentialClient(CLIENT, declared, str(folder))
-        self._over = asyncio.Event()
+        self._stopping = asyncio.Event()
         self._task = asyncio.create_task(self._sign_in())
-        self.accepted = self.refused = 0
+        self.accepted = self.rejected = 0
 
     async def _sign_in(self) -> None:
         async with httpx.AsyncClient() as http:
-            while not self._over.is_set():
+            while not self._stopping.is_set():
                 url = f"{self._url}/protocol/openid-connect/token"
                 try:
                     response = await http.post(url, data=FORM, auth=self._client, timeout=10)
                 except UnavailableError:
-                    self.refused += 1
+                    self.rejected += 1
                 else:
                     response.raise_for_status()
                     self.accepted += 1
 
-    async def some(self, count: int = 5) -> None:
-        """Wait until it has asked so many times more."""
-        wanted = self.accepted + self.refused + count
+    async def wait_for_requests(self, count: int = 5) -> None:
+        """Wait until the pod has completed ``count`` more token requests."""
+        target = self.accepted + self.rejected + count
 
-        async def asked() -> bool:
-            return self.accepted + self.refused >= wanted
+        async def is_reached() -> bool:
+            return self.accepted + self.rejected >= target
 
-        await eventually(asked, seconds=30)
+        await eventually(is_reached, seconds=30)
 
-    async def end(self) -> None:
-        self._over.set()
+    async def stop(self) -> None:
+        self._stopping.set()
         await self._task
 
 
-async def passed(system: Keycloak) -> Outcome:
+async def run_pass(system: Keycloak) -> Outcome:
     outcome = await attempt(
         system, ReconcileContext(InMemoryInventory(), Ownership("default/local"))
     )
@@ -114,7 +114,7 @@ async def passed(system: Keycloak) -> Outcome:
 
 @pytest.mark.usefixtures("with_realm")
 @pytest.mark.parametrize("overlap", [True, False])
-async def test_client_secret_is_rotated_without_a_refusal_only_by_the_overlap(
+async def test_client_secret_rotation_needs_overlap_to_avoid_rejections(
     servers: Servers, tmp_path: Path, *, overlap: bool
 ) -> None:
     store = Store(servers)
@@ -123,42 +123,42 @@ async def test_client_secret_is_rotated_without_a_refusal_only_by_the_overlap(
     store.own[SECRET] = first
     secrets = ClientSecrets(store, store, pods) if overlap else ClientSecrets(store)
     system = Keycloak(servers.setup.resource.spec.identity, store, secrets)
-    assert (await passed(system)).settled
+    assert (await run_pass(system)).settled
     old = Pod(servers, store, tmp_path / "old")
-    await old.some()
+    await old.wait_for_requests()
 
     store.own[SECRET] = {**first, "clientSecret": "the-next-one"}
     pods.current = False
-    outcome = await passed(system)
+    outcome = await run_pass(system)
     assert outcome.settled is not overlap
     new = Pod(servers, store, tmp_path / "new")
-    await asyncio.gather(old.some(), new.some())
-    await old.end()
+    await asyncio.gather(old.wait_for_requests(), new.wait_for_requests())
+    await old.stop()
     pods.current = True
-    assert (await passed(system)).settled
-    await new.some()
-    await new.end()
+    assert (await run_pass(system)).settled
+    await new.wait_for_requests()
+    await new.stop()
     late = Pod(servers, store, tmp_path / "late")
-    await late.some()
-    await late.end()
+    await late.wait_for_requests()
+    await late.stop()
 
     store.own[SECRET] = first
-    assert (await passed(system)).settled
-    assert (old.refused == 0) is overlap
-    assert new.refused == late.refused == 0
+    assert (await run_pass(system)).settled
+    assert (old.rejected == 0) is overlap
+    assert new.rejected == late.rejected == 0
 
 
 @pytest.mark.usefixtures("with_realm")
-async def test_a_renamed_client_stays_while_its_secret_names_it(servers: Servers) -> None:
+async def test_renamed_client_is_retained_while_secret_has_old_client_id(servers: Servers) -> None:
     store = Store(servers)
     identity = servers.setup.resource.spec.identity
-    terms = ReconcileContext(InMemoryInventory(), Ownership("default/local"))
+    context = ReconcileContext(InMemoryInventory(), Ownership("default/local"))
     store.own["extra"] = {"clientId": "old", "clientSecret": "its-secret"}
     extra = replace(identity.clients[0], secret_ref=SecretRef(name="extra"))
 
     async def declare(*names: str) -> Outcome:
-        clients = [*identity.clients, *(replace(extra, client_id=one) for one in names)]
-        return await attempt(Keycloak(replace(identity, clients=clients), store), terms)
+        clients = [*identity.clients, *(replace(extra, client_id=name) for name in names)]
+        return await attempt(Keycloak(replace(identity, clients=clients), store), context)
 
     try:
         assert (await declare("old")).settled
@@ -166,4 +166,4 @@ async def test_a_renamed_client_stays_while_its_secret_names_it(servers: Servers
         assert "clientId must be new" in renamed.message
     finally:
         removed = await declare()
-    assert [one.name for one in removed.done if one.kind == "client"] == ["old"]
+    assert [action.name for action in removed.done if action.kind == "client"] == ["old"]

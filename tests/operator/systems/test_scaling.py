@@ -1,4 +1,4 @@
-"""A replica set of real members grows and shrinks while somebody writes to it."""
+"""Tests for scaling and recovering a replica set of real mongod processes."""
 
 import asyncio
 import contextlib
@@ -33,8 +33,8 @@ MAX_MEMBERS = 5
 ADMIN = {"username": "admin", "password": "admin-of-the-test"}
 
 
-class Pods5:
-    """Stands in for a StatefulSet: starts and ends real members, one after another."""
+class FakeStatefulSet:
+    """Simulates a StatefulSet by starting and stopping mongod processes."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -56,7 +56,7 @@ class Pods5:
         if self.running[replicas:]:
             async with admin(self) as client:
                 config = (await client.admin.command("replSetGetConfig"))["config"]
-            members = {one["host"] for one in config["members"]}
+            members = {member["host"] for member in config["members"]}
             self.orphaned += members.intersection(self.hosts[replicas:])
         for process in self.running[replicas:]:
             process.terminate()
@@ -70,16 +70,16 @@ class Pods5:
         if not keyfile.exists():
             keyfile.write_text(self.key)
             keyfile.chmod(0o400)
-        words = [str(fetch.program("mongod")), "--dbpath", str(home), "--replSet", "rs0"]
-        words += ["--port", str(self.ports[number]), "--bind_ip", "127.0.0.1", "--auth"]
-        words += ["--keyFile", str(keyfile), "--nounixsocket", "--wiredTigerCacheSizeGB", "0.25"]
-        words += ["--oplogSize", "50", "--setParameter", "diagnosticDataCollectionEnabled=false"]
-        words += ["--setParameter", "enableTestCommands=1"]
+        args = [str(fetch.program("mongod")), "--dbpath", str(home), "--replSet", "rs0"]
+        args += ["--port", str(self.ports[number]), "--bind_ip", "127.0.0.1", "--auth"]
+        args += ["--keyFile", str(keyfile), "--nounixsocket", "--wiredTigerCacheSizeGB", "0.25"]
+        args += ["--oplogSize", "50", "--setParameter", "diagnosticDataCollectionEnabled=false"]
+        args += ["--setParameter", "enableTestCommands=1"]
         log = (self.folder / f"{number}.log").open("ab")
-        self.running.append(subprocess.Popen([*words, *options], stdout=log, stderr=log))
+        self.running.append(subprocess.Popen([*args, *options], stdout=log, stderr=log))
 
     def restart_unnamed(self) -> None:
-        """Start all members anew so that none knows its own name, as while DNS lags."""
+        """Restart all members unable to recognize their own host names, as when DNS lags."""
         self.stop()
         count = len(self.running)
         self.running = []
@@ -87,7 +87,7 @@ class Pods5:
             self._start(number, "--setParameter", 'failpoint.failIsSelfCheck={"mode":"alwaysOn"}')
 
     async def reinstall(self, *lost: int) -> None:
-        """Begin again with one pod, as the chart does, on the volumes that are not lost."""
+        """Simulate a reinstallation: delete the ``lost`` volumes and start a single pod."""
         self.stop()
         self.running = []
         for number in lost:
@@ -117,8 +117,8 @@ class Secrets:
         self.data[name] = dict(data)
 
 
-def system(pods: Pods5, store: Secrets, members: int, **other: Any) -> Mongo:
-    wanted = {
+def system(pods: FakeStatefulSet, store: Secrets, members: int, **other: Any) -> Mongo:
+    replica_set = {
         "name": "rs0",
         "members": members,
         "hosts": pods.hosts[:members],
@@ -127,21 +127,23 @@ def system(pods: Pods5, store: Secrets, members: int, **other: Any) -> Mongo:
         "adminSecretRef": {"name": "admin"},
         "databases": [{"name": "d", "user": "users", "secretRef": {"name": "users"}}],
     }
-    return Mongo(msgspec.convert({"replicaSets": [wanted | other]}, MongoDB), store, scaler=pods)
+    return Mongo(
+        msgspec.convert({"replicaSets": [replica_set | other]}, MongoDB), store, scaler=pods
+    )
 
 
-def admin(pods: Pods5) -> AsyncMongoClient[dict[str, Any]]:
+def admin(pods: FakeStatefulSet) -> AsyncMongoClient[dict[str, Any]]:
     return AsyncMongoClient(pods.hosts[:3], replicaSet="rs0", **ADMIN, timeoutMS=20_000)  # type: ignore[arg-type]
 
 
-async def reach(
-    pods: Pods5, store: Secrets, members: int, owner: Ownership = OWNER
+async def reconcile_until_ready(
+    pods: FakeStatefulSet, store: Secrets, members: int, owner: Ownership = OWNER
 ) -> list[Outcome]:
-    wanted = system(pods, store, members)
+    mongo = system(pods, store, members)
     outcomes = []
 
     async def settled() -> bool:
-        outcomes.append(await attempt(wanted, ReconcileContext(InMemoryInventory(), owner)))
+        outcomes.append(await attempt(mongo, ReconcileContext(InMemoryInventory(), owner)))
         return outcomes[-1].ready
 
     await eventually(settled, seconds=120, every=0.5)
@@ -149,17 +151,17 @@ async def reach(
 
 
 @pytest.fixture
-async def pods(tmp_path: Path) -> AsyncIterator[Pods5]:
+async def pods(tmp_path: Path) -> AsyncIterator[FakeStatefulSet]:
     fetch.fetch_all(lambda _: None)
-    found = Pods5(tmp_path)
-    yield found
-    found.stop()
+    stateful_set = FakeStatefulSet(tmp_path)
+    yield stateful_set
+    stateful_set.stop()
 
 
 @pytest.mark.long
-async def test_members_come_and_go_while_somebody_writes(pods: Pods5) -> None:
+async def test_scaling_under_load_loses_no_acknowledged_write(pods: FakeStatefulSet) -> None:
     store = Secrets(pods.key)
-    await reach(pods, store, 3)
+    await reconcile_until_ready(pods, store, 3)
     assert pods.desired == [3]
     acknowledged: list[int] = []
     stop = asyncio.Event()
@@ -182,61 +184,63 @@ async def test_members_come_and_go_while_somebody_writes(pods: Pods5) -> None:
                 await asyncio.sleep(0.02)
 
     writing = asyncio.create_task(write())
-    await reach(pods, store, 5)
-    await reach(pods, store, 3)
-    # The last of three leads: it has to hand over before it may go.
+    await reconcile_until_ready(pods, store, 5)
+    await reconcile_until_ready(pods, store, 3)
+    # Make the last member primary, so that it must step down before it is removed.
     async with admin(pods) as client:
         await make_primary(client, pods.hosts[2])
-    outcomes = await reach(pods, store, 1)
+    outcomes = await reconcile_until_ready(pods, store, 1)
     stop.set()
     await writing
-    done = [str(one) for outcome in outcomes for one in outcome.done]
-    step_down = next(n for n, one in enumerate(done) if "steps down" in one)
-    left = next(n for n, one in enumerate(done) if f"delete member rs0/{pods.hosts[2]}" in one)
-    assert step_down < left
+    actions = [str(action) for outcome in outcomes for action in outcome.done]
+    step_down = next(n for n, action in enumerate(actions) if "steps down" in action)
+    removal = next(
+        n for n, action in enumerate(actions) if f"delete member rs0/{pods.hosts[2]}" in action
+    )
+    assert step_down < removal
     assert pods.desired == [3, 4, 5, 4, 3, 2, 1]
-    # No pod went while its member was still configured.
+    # No pod was stopped while its member was still in the configuration.
     assert pods.orphaned == []
     async with admin(pods) as client:
-        kept = await client["d"]["rows"].count_documents({"_id": {"$in": acknowledged}})
-    assert kept == len(acknowledged) > 0
+        stored = await client["d"]["rows"].count_documents({"_id": {"$in": acknowledged}})
+    assert stored == len(acknowledged) > 0
     assert gap <= 20
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("lost", [(), (0,)], ids=["all volumes", "without the first volume"])
-async def test_three_members_come_back_after_a_reinstallation(
-    pods: Pods5, lost: tuple[int, ...]
+async def test_three_member_replica_set_recovers_after_reinstallation(
+    pods: FakeStatefulSet, lost: tuple[int, ...]
 ) -> None:
-    """The one pod has no majority, or knows of no set; the new resource has marks to write."""
+    """The first pod alone cannot elect a primary, which is needed to write new owner markers."""
     store = Secrets(pods.key)
-    await reach(pods, store, 3)
+    await reconcile_until_ready(pods, store, 3)
     async with admin(pods) as client:
         durable = WriteConcern(3, j=True)
         await client["d"].get_collection("rows", write_concern=durable).insert_one({})
     await pods.reinstall(*lost)
-    outcomes = await reach(pods, store, 3, Ownership("default/test", "another-uid"))
-    assert {one.kind for outcome in outcomes for one in outcome.done} == {"pods", "owner"}
+    outcomes = await reconcile_until_ready(pods, store, 3, Ownership("default/test", "another-uid"))
+    assert {action.kind for outcome in outcomes for action in outcome.done} == {"pods", "owner"}
     async with admin(pods) as client:
         assert await client["d"]["rows"].count_documents({}) == 1
 
 
 @pytest.mark.long
-async def test_a_member_on_an_old_volume_votes_only_once_it_has_caught_up(pods: Pods5) -> None:
-    """It is a secondary at once; with a vote, each write would wait for all that it has missed."""
+async def test_member_with_stale_volume_votes_only_after_catching_up(pods: FakeStatefulSet) -> None:
+    """If a lagging secondary could vote, majority writes would wait for it to catch up."""
     store = Secrets(pods.key)
-    await reach(pods, store, 3)
-    await reach(pods, store, 1)
+    await reconcile_until_ready(pods, store, 3)
+    await reconcile_until_ready(pods, store, 1)
     pods.options = ("--setParameter", 'failpoint.stopReplProducer={"mode":"alwaysOn"}')
-    wanted = system(pods, store, 3)
-    await asyncio.sleep(MAX_LEARNER_LAG.total_seconds() + 1)  # the age of its volume
+    mongo = system(pods, store, 3)
+    await asyncio.sleep(MAX_LEARNER_LAG.total_seconds() + 1)  # Let the volume become stale.
 
     async with admin(pods) as client:
         rows = client["d"].get_collection("rows", write_concern=WriteConcern("majority"))
 
         async def is_waited_for() -> bool:
             await rows.insert_one({})
-            outcome = await attempt(wanted, ReconcileContext(InMemoryInventory(), OWNER))
+            outcome = await attempt(mongo, ReconcileContext(InMemoryInventory(), OWNER))
             assert not outcome.ready
             return outcome.health is not None and "CATCHING_UP" in outcome.health.message
 
@@ -244,15 +248,15 @@ async def test_a_member_on_an_old_volume_votes_only_once_it_has_caught_up(pods: 
         assert await is_waited_for()
         assert pods.desired[-1] == 2
         pods.options = ()
-        only: Any = {**ADMIN, "directConnection": True}
-        async with AsyncMongoClient[Any](pods.hosts[1], **only) as late:
+        direct_options: Any = {**ADMIN, "directConnection": True}
+        async with AsyncMongoClient[Any](pods.hosts[1], **direct_options) as late:
             await late.admin.command("configureFailPoint", "stopReplProducer", mode="off")
-        await reach(pods, store, 3)
+        await reconcile_until_ready(pods, store, 3)
         assert (await client.admin.command("replSetGetStatus"))["votingMembersCount"] == 3
 
 
 async def make_primary(client: AsyncMongoClient[dict[str, Any]], host: str) -> None:
-    """Make one member preferred over the others and wait until it leads."""
+    """Raise a member's priority and wait until it becomes primary."""
     config = (await client.admin.command("replSetGetConfig"))["config"]
     for member in config["members"]:
         member["priority"] = 5 if member["host"] == host else 1
@@ -266,11 +270,11 @@ async def make_primary(client: AsyncMongoClient[dict[str, Any]], host: str) -> N
     await eventually(leads, seconds=60, every=0.5)
 
 
-async def test_a_lost_administrator_is_restored_by_the_key(pods: Pods5) -> None:
+async def test_admin_password_is_reset_using_keyfile(pods: FakeStatefulSet) -> None:
     store = Secrets(pods.key)
-    await reach(pods, store, 1)
+    await reconcile_until_ready(pods, store, 1)
     store.data["admin"] = {**ADMIN, "password": "another-one"}
-    await reach(pods, store, 1)
+    await reconcile_until_ready(pods, store, 1)
     client: AsyncMongoClient[dict[str, Any]] = AsyncMongoClient(
         pods.hosts[0], directConnection=True, username="admin", password="another-one"
     )
@@ -280,35 +284,35 @@ async def test_a_lost_administrator_is_restored_by_the_key(pods: Pods5) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("members", [1, 3])
-async def test_a_member_whose_address_was_changed_by_hand_has_it_again(
-    pods: Pods5, members: int
+async def test_manually_changed_member_host_is_restored(
+    pods: FakeStatefulSet, members: int
 ) -> None:
-    """Whoever looks for it by the new address finds nobody there, the operator among them."""
+    """A wrong host in the replica set configuration can make the member unreachable."""
     store = Secrets(pods.key)
-    await reach(pods, store, members)
-    only: Any = {**ADMIN, "directConnection": True}
-    client: AsyncMongoClient[dict[str, Any]] = AsyncMongoClient(pods.hosts[0], **only)
+    await reconcile_until_ready(pods, store, members)
+    direct_options: Any = {**ADMIN, "directConnection": True}
+    client: AsyncMongoClient[dict[str, Any]] = AsyncMongoClient(pods.hosts[0], **direct_options)
     async with client:
         config = (await client.admin.command("replSetGetConfig"))["config"]
         config["members"][0]["host"] = pods.hosts[0].replace("127.0.0.1", "localhost")
         config["version"] += 1
         await client.admin.command("replSetReconfig", config)
-        outcomes = await reach(pods, store, members)
-        done = [str(one) for outcome in outcomes for one in outcome.done]
-        assert len(done) == 1
-        assert "update member rs0/127.0.0.1" in done[0]
+        outcomes = await reconcile_until_ready(pods, store, members)
+        actions = [str(action) for outcome in outcomes for action in outcome.done]
+        assert len(actions) == 1
+        assert "update member rs0/127.0.0.1" in actions[0]
         config = (await client.admin.command("replSetGetConfig"))["config"]
-        assert [one["host"] for one in config["members"]] == pods.hosts[:members]
+        assert [member["host"] for member in config["members"]] == pods.hosts[:members]
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("members", [1, 3])
-async def test_members_that_did_not_find_themselves_go_on_with_their_data(
-    pods: Pods5, members: int
+async def test_members_that_failed_self_lookup_recover_with_their_data(
+    pods: FakeStatefulSet, members: int
 ) -> None:
-    """They answer like new servers; to make the set anew would tell of a loss, and never work."""
+    """Members that cannot find their own host look uninitialized, but must not be re-initiated."""
     store = Secrets(pods.key)
-    await reach(pods, store, members)
+    await reconcile_until_ready(pods, store, members)
     async with admin(pods) as client:
         await (
             client["d"]
@@ -317,56 +321,58 @@ async def test_members_that_did_not_find_themselves_go_on_with_their_data(
         )
     pods.restart_unnamed()
 
-    async def is_foreseen() -> bool:
+    async def is_planned() -> bool:
         inventory = InMemoryInventory()
         await inventory.replace("mongodb", frozenset({"mongodb/database/rs0/d"}), frozenset())
-        terms = ReconcileContext(inventory, OWNER)
-        outcome = await attempt(system(pods, store, members), terms, apply=False)
-        return [one.kind for one in outcome.remaining] == ["configuration"]
+        context = ReconcileContext(inventory, OWNER)
+        outcome = await attempt(system(pods, store, members), context, apply=False)
+        return [action.kind for action in outcome.remaining] == ["configuration"]
 
-    await eventually(is_foreseen, seconds=60, every=0.5)
-    only: Any = {**ADMIN, "directConnection": True}
+    await eventually(is_planned, seconds=60, every=0.5)
+    direct_options: Any = {**ADMIN, "directConnection": True}
     for host in pods.hosts[:members]:
-        async with AsyncMongoClient[dict[str, Any]](host, **only) as client:
+        async with AsyncMongoClient[dict[str, Any]](host, **direct_options) as client:
             await client.admin.command("configureFailPoint", "failIsSelfCheck", mode="off")
-    outcomes = await reach(pods, store, members)
-    assert {one.kind for outcome in outcomes for one in outcome.done} == {"configuration"}
+    outcomes = await reconcile_until_ready(pods, store, members)
+    assert {action.kind for outcome in outcomes for action in outcome.done} == {"configuration"}
     async with admin(pods) as client:
         assert await client["d"]["rows"].count_documents({}) == 1
 
 
-async def test_a_set_that_was_left_before_its_first_user_gets_one_without_a_keyfile(
-    pods: Pods5,
+async def test_initiated_replica_set_without_users_gets_admin_without_keyfile(
+    pods: FakeStatefulSet,
 ) -> None:
     await pods.scale("mongodb", 1)
     config = {"_id": "rs0", "members": [{"_id": 0, "host": pods.hosts[0]}]}
     async with AsyncMongoClient[Any](pods.hosts[0], directConnection=True) as client:
         await client.admin.command("replSetInitiate", config)
     store = Secrets(pods.key)
-    wanted = system(pods, store, 1, keyfileSecretRef=None)
+    mongo = system(pods, store, 1, keyfileSecretRef=None)
 
     async def is_ready() -> bool:
-        return (await attempt(wanted, ReconcileContext(InMemoryInventory(), OWNER))).ready
+        return (await attempt(mongo, ReconcileContext(InMemoryInventory(), OWNER))).ready
 
     await eventually(is_ready, seconds=60, every=0.5)
     store.data["admin"] = ADMIN | {"password": "another-one"}
     assert "DatabaseUnauthorized" in str(
-        await attempt(wanted, ReconcileContext(InMemoryInventory(), OWNER))
+        await attempt(mongo, ReconcileContext(InMemoryInventory(), OWNER))
     )
 
 
-async def test_a_password_that_scram_forbids_is_named_and_holds_up_nothing(pods: Pods5) -> None:
+async def test_password_rejected_by_scram_is_reported_as_invalid_secret(
+    pods: FakeStatefulSet,
+) -> None:
     store = Secrets(pods.key)
-    await reach(pods, store, 1)
+    await reconcile_until_ready(pods, store, 1)
     store.data["users"]["password"] = "party-\N{PARTY POPPER}"
     outcome = await attempt(system(pods, store, 1), ReconcileContext(InMemoryInventory(), OWNER))
     assert (outcome.reason, outcome.fault) == ("SecretInvalid", False)
     assert "secret users" in outcome.message
 
 
-async def test_a_set_whose_members_recover_is_reached_but_has_no_primary(pods: Pods5) -> None:
+async def test_recovering_replica_set_reports_no_primary(pods: FakeStatefulSet) -> None:
     store = Secrets(pods.key)
-    await reach(pods, store, 1)
+    await reconcile_until_ready(pods, store, 1)
     login = connection.Login(ADMIN)
     async with AsyncMongoClient[Any](pods.hosts[0], directConnection=True, **login) as client:
         await client.admin.command("replSetStepDown", 600, force=True)

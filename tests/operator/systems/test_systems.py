@@ -1,4 +1,4 @@
-"""Plans are pure; systems are the real ones."""
+"""Tests for the diff algorithm and for reconciling real RabbitMQ and Keycloak servers."""
 
 import asyncio
 import base64
@@ -52,9 +52,9 @@ def test_applying_a_plan_leaves_nothing_to_plan(
 
 
 @given(st.lists(names, max_size=5), st.randoms())
-def test_the_order_of_lists_does_not_count(values_: list[str], dice: Any) -> None:
+def test_diff_ignores_list_order(values_: list[str], rng: Any) -> None:
     other = list(values_)
-    dice.shuffle(other)
+    rng.shuffle(other)
     assert diff("x", {("q", "a"): {"v": values_}}, {("q", "a"): {"v": other}}) == []
 
 
@@ -65,24 +65,24 @@ def test_secrets_are_never_printed() -> None:
 
 
 @pytest.fixture(scope="module")
-async def ready(product: Client) -> Servers:
+async def provisioned(product: Client) -> Servers:
     return product.servers
 
 
-async def left(servers: Servers) -> list[str]:
-    found = await dry_run(servers.setup.resource, servers.setup.paths.secrets)
-    assert not any(one.message for one in found)
-    return [str(action) for one in found for action in one.remaining]
+async def pending_actions(servers: Servers) -> list[str]:
+    outcomes = await dry_run(servers.setup.resource, servers.setup.paths.secrets)
+    assert not any(outcome.message for outcome in outcomes)
+    return [str(action) for outcome in outcomes for action in outcome.remaining]
 
 
-async def repaired(servers: Servers) -> None:
-    found = await reconcile(servers.setup.resource, servers.setup.paths.secrets)
-    assert all(one.ready for one in found), found
-    assert await left(servers) == []
+async def repair(servers: Servers) -> None:
+    outcomes = await reconcile(servers.setup.resource, servers.setup.paths.secrets)
+    assert all(outcome.ready for outcome in outcomes), outcomes
+    assert await pending_actions(servers) == []
 
 
-async def test_a_provisioned_stack_has_nothing_left_to_do(ready: Servers) -> None:
-    assert await left(ready) == []
+async def test_provisioned_stack_has_no_pending_actions(provisioned: Servers) -> None:
+    assert await pending_actions(provisioned) == []
 
 
 BROKER = [
@@ -110,15 +110,15 @@ BROKER = [
 ]
 
 
-@pytest.mark.parametrize(("method", "path", "body", "named"), BROKER, ids=[b[3] for b in BROKER])
-async def test_a_change_at_the_broker_is_named_and_repaired(
-    ready: Servers, method: str, path: str, body: Any, named: str
+@pytest.mark.parametrize(("method", "path", "body", "expected"), BROKER, ids=[b[3] for b in BROKER])
+async def test_broker_drift_is_detected_and_repaired(
+    provisioned: Servers, method: str, path: str, body: Any, expected: str
 ) -> None:
-    async with await ready.rabbitmq() as admin:
+    async with await provisioned.rabbitmq() as admin:
         (await admin.request(method, path, json=body)).raise_for_status()
-    found = await left(ready)
-    assert any(named in one for one in found), found
-    await repaired(ready)
+    actions = await pending_actions(provisioned)
+    assert any(expected in action for action in actions), actions
+    await repair(provisioned)
 
 
 class Clock:
@@ -136,22 +136,22 @@ async def publish(admin: httpx.AsyncClient, exchange: str, **headers: str) -> An
         "payload": headers.get("key", "x"),
         "payload_encoding": "string",
     }
-    answer = await admin.post(f"exchanges/{exchange}/publish", json=body)
-    return answer.json()["routed"]
+    response = await admin.post(f"exchanges/{exchange}/publish", json=body)
+    return response.json()["routed"]
 
 
 @pytest.mark.parametrize("guarded", [True, False])
 @pytest.mark.parametrize("lost", ["vhost", "exchange", "its type"])
-async def test_nothing_is_confirmed_before_a_rebuilt_exchange_is_bound(
+async def test_publish_is_not_confirmed_until_recreated_exchange_is_bound(
     servers: Servers, vhost: str, monkeypatch: pytest.MonkeyPatch, lost: str, *, guarded: bool
 ) -> None:
-    """A service with a backlog tries to publish before each binding of the repair."""
+    """The test tries to publish before each binding is restored, like a service with a backlog."""
     if not guarded:
         monkeypatch.setattr(planning, "_grant_last", lambda _, steps, *__: steps)
     name = vhost.rpartition("/")[2]
     system = await with_account(servers, vhost)
-    terms = ReconcileContext(InMemoryInventory(), OWNER)
-    assert (await attempt(system, terms)).ready
+    context = ReconcileContext(InMemoryInventory(), OWNER)
+    assert (await attempt(system, context)).ready
     service = Broker(f"amqp://{name}:{name}@{vhost.partition('@')[2]}", service="test")
     send = partial(service.publish, "a.b", b"{}", message_id="m", key="k")
     await send()
@@ -173,7 +173,7 @@ async def test_nothing_is_confirmed_before_a_rebuilt_exchange_is_bound(
         else:
             path = f"vhosts/{name}" if lost == "vhost" else f"exchanges/{name}/eventonight"
             (await admin.delete(path, timeout=60)).raise_for_status()
-        assert (await attempt(system, terms)).ready
+        assert (await attempt(system, context)).ready
         await send()
         await service.close()
         await admin.delete(f"users/{name}")
@@ -181,39 +181,39 @@ async def test_nothing_is_confirmed_before_a_rebuilt_exchange_is_bound(
 
 
 async def with_account(servers: Servers, vhost: str) -> RabbitMQ:
-    """Return a broker with a queue and an account whose name and password are the vhost's name."""
-    wanted = messaging_of(servers, vhost, [{"name": "read", "owner": "users"}])
-    name = wanted.vhost
+    """Return a RabbitMQ system with one queue and a user whose login is the vhost name."""
+    messaging = messaging_of(servers, vhost, [{"name": "read", "owner": "users"}])
+    name = messaging.vhost
     secrets = servers.setup.paths.secrets
     await secrets.put("publisher", {"username": name, "password": name})
     model = servers.setup.resource.spec.messaging.users[0]
     user = replace(model, name=name, secret_ref=replace(model.secret_ref, name="publisher"))
-    return RabbitMQ(replace(wanted, users=[user]), SINGLE, secrets)
+    return RabbitMQ(replace(messaging, users=[user]), SINGLE, secrets)
 
 
-async def test_a_queue_goes_only_when_it_was_ours_and_is_surely_empty(
-    ready: Servers, vhost: str
+async def test_undeclared_queue_is_deleted_only_if_owned_and_empty(
+    provisioned: Servers, vhost: str
 ) -> None:
     name = vhost.rpartition("/")[2]
-    secrets = ready.setup.paths.secrets
+    secrets = provisioned.setup.paths.secrets
     clock = Clock()
     declared = [{"name": "kept", "owner": "users"}, {"name": "old", "owner": "users"}]
     store = InMemoryInventory()
-    first = RabbitMQ(messaging_of(ready, vhost, declared), SINGLE, secrets)
+    first = RabbitMQ(messaging_of(provisioned, vhost, declared), SINGLE, secrets)
     assert (await attempt(first, ReconcileContext(store, OWNER))).ready
-    async with await ready.rabbitmq() as admin:
+    async with await provisioned.rabbitmq() as admin:
         await admin.put(f"queues/{name}/foreign", json={"durable": True})
         assert await publish(admin, f"{name}/eventonight")
-        second = RabbitMQ(messaging_of(ready, vhost, declared[:1]), SINGLE, secrets, clock)
+        second = RabbitMQ(messaging_of(provisioned, vhost, declared[:1]), SINGLE, secrets, clock)
         outcome = await attempt(second, ReconcileContext(store, OWNER))
-        assert [str(one) for one in outcome.done] == [
+        assert [str(action) for action in outcome.done] == [
             "rabbitmq: delete binding eventonight -> old [#]",
             "rabbitmq: delete binding eventonight.dlx -> old.dlq [old.dlq]",
         ]
 
         async def counted() -> bool:
-            found = (await admin.get(f"queues/{name}/old")).json()
-            return bool(found.get("messages") == 1)
+            queue = (await admin.get(f"queues/{name}/old")).json()
+            return bool(queue.get("messages") == 1)
 
         assert outcome.reason == "Progressing"
         await eventually(counted)
@@ -227,16 +227,18 @@ async def test_a_queue_goes_only_when_it_was_ours_and_is_surely_empty(
             return (await attempt(second, ReconcileContext(store, OWNER))).ready
 
         await eventually(emptied, seconds=30, every=1)
-        there = {one["name"] for one in (await admin.get(f"queues/{name}")).json()}
-        assert there == {"kept", "kept.dlq", "foreign"}
+        remaining = {queue["name"] for queue in (await admin.get(f"queues/{name}")).json()}
+        assert remaining == {"kept", "kept.dlq", "foreign"}
     assert "rabbitmq/queue/old" not in await store.entries()
 
 
-async def test_an_emptied_count_is_not_trusted_at_once(ready: Servers, vhost: str) -> None:
-    wanted = messaging_of(ready, vhost, [{"name": "q", "owner": "users"}])
-    system = RabbitMQ(wanted, SINGLE, ready.setup.paths.secrets, Clock())
-    seen: dict[Key, Fields] = {("queue", "q"): {"messages": 0, "unbound": 1.0}}
-    (action,) = system.removal(seen, ["rabbitmq/queue/q"])
+async def test_queue_deletion_waits_for_reliable_message_count(
+    provisioned: Servers, vhost: str
+) -> None:
+    messaging = messaging_of(provisioned, vhost, [{"name": "q", "owner": "users"}])
+    system = RabbitMQ(messaging, SINGLE, provisioned.setup.paths.secrets, Clock())
+    observed: dict[Key, Fields] = {("queue", "q"): {"messages": 0, "unbound": 1.0}}
+    (action,) = system.removal(observed, ["rabbitmq/queue/q"])
     assert action.verb == "waiting"
     (action,) = system.removal({("queue", "q"): {"unbound": 99.0}}, ["rabbitmq/queue/q"])
     assert action.verb == "waiting"
@@ -246,41 +248,43 @@ async def test_an_emptied_count_is_not_trusted_at_once(ready: Servers, vhost: st
     assert action.verb == "delete"
 
 
-async def test_a_queue_whose_making_was_cut_short_is_made_anew(ready: Servers, vhost: str) -> None:
+async def test_partially_created_queue_is_recreated(provisioned: Servers, vhost: str) -> None:
     name = vhost.rpartition("/")[2]
     clock = Clock()
     declared = [{"name": f"q{n}", "owner": "users"} for n in range(8)]
     system = RabbitMQ(
-        messaging_of(ready, vhost, declared), SINGLE, ready.setup.paths.secrets, clock
+        messaging_of(provisioned, vhost, declared), SINGLE, provisioned.setup.paths.secrets, clock
     )
     store = InMemoryInventory()
-    async with await ready.rabbitmq() as admin:
+    async with await provisioned.rabbitmq() as admin:
 
         async def works(path: str) -> bool:
-            found = await admin.get(path)
-            return found.is_error or (
-                bool(found.json()["online"]) and await is_responsive(admin, path)
+            response = await admin.get(path)
+            return response.is_error or (
+                bool(response.json()["online"]) and await is_responsive(admin, path)
             )
 
-        paths = [f"queues/{name}/{one['name']}" for one in declared]
+        paths = [f"queues/{name}/{queue['name']}" for queue in declared]
         for pause in range(20):
             for path in paths:
-                await _cut_short(ready, path.removeprefix("queues/"), pause % 4 * 0.0005)
+                await _abort_queue_creation(
+                    provisioned, path.removeprefix("queues/"), pause % 4 * 0.0005
+                )
             await asyncio.sleep(0.5)
             if not all([await works(path) for path in paths]):
                 break
             for path in paths:
                 await admin.delete(path)
         else:
-            pytest.fail("no queue was left half made")
+            pytest.fail("no queue was left partially created")
         assert (await attempt(system, ReconcileContext(store, OWNER))).reason == "Progressing"
         clock.now += UNRESPONSIVE_SECONDS
         assert (await attempt(system, ReconcileContext(store, OWNER))).ready
         assert all([await is_responsive(admin, path) for path in paths])
 
 
-async def _cut_short(servers: Servers, path: str, seconds: float) -> None:
-    """Ask for a queue, and hang up before it can be there."""
+async def _abort_queue_creation(servers: Servers, path: str, seconds: float) -> None:
+    """Send a request to create a queue and abort the connection before it completes."""
     keys = servers.setup.paths.secret("rabbitmq-admin")
     login = base64.b64encode(f"{keys['username']}:{keys['password']}".encode()).decode()
     arguments = {"x-queue-type": "quorum", "x-single-active-consumer": True}
@@ -306,44 +310,46 @@ async def _keycloak(servers: Servers, method: str, path: str, body: Any = None) 
         return None
 
 
-async def test_a_change_in_the_realm_is_named_and_repaired(ready: Servers) -> None:
-    await _keycloak(ready, "DELETE", "roles/member")
-    clients = await _keycloak(ready, "GET", "clients")
-    ids = {one["clientId"]: one["id"] for one in clients}
+async def test_realm_drift_is_detected_and_repaired(provisioned: Servers) -> None:
+    await _keycloak(provisioned, "DELETE", "roles/member")
+    clients = await _keycloak(provisioned, "GET", "clients")
+    ids = {client["clientId"]: client["id"] for client in clients}
     changed = {"clientId": "users-service", "enabled": False, "secret": "other"}
-    await _keycloak(ready, "PUT", f"clients/{ids['users-service']}", changed)
-    await _keycloak(ready, "DELETE", f"clients/{ids['events-service']}")
-    await _keycloak(ready, "PUT", "", {"accessTokenLifespan": 60, "passwordPolicy": ""})
-    found = "\n".join(await left(ready))
-    for named in (
+    await _keycloak(provisioned, "PUT", f"clients/{ids['users-service']}", changed)
+    await _keycloak(provisioned, "DELETE", f"clients/{ids['events-service']}")
+    await _keycloak(provisioned, "PUT", "", {"accessTokenLifespan": 60, "passwordPolicy": ""})
+    actions = "\n".join(await pending_actions(provisioned))
+    for expected in (
         "create role member",
         "update client users-service",
         "enabled: False -> True",
         "create client events-service",
         "accessTokenLifespan: 60 -> 3600",
     ):
-        assert named in found, found
-    await repaired(ready)
+        assert expected in actions, actions
+    await repair(provisioned)
 
 
-async def test_two_passes_at_once_end_in_the_same_state(ready: Servers) -> None:
-    async with await ready.rabbitmq() as admin:
+async def test_concurrent_passes_converge(provisioned: Servers) -> None:
+    async with await provisioned.rabbitmq() as admin:
         await admin.delete("queues/eventonight/users_queue.dlq")
-    setup = ready.setup
+    setup = provisioned.setup
     await asyncio.gather(*(reconcile(setup.resource, setup.paths.secrets) for _ in range(2)))
-    assert await left(ready) == []
+    assert await pending_actions(provisioned) == []
 
 
-async def test_partitions_share_the_keys(ready: Servers, vhost: str) -> None:
+async def test_each_key_is_routed_to_exactly_one_partition(
+    provisioned: Servers, vhost: str
+) -> None:
     name = vhost.rpartition("/")[2]
-    messaging = messaging_of(ready, vhost, [{"name": "p", "owner": "users", "partitions": 3}])
-    system = RabbitMQ(messaging, SINGLE, ready.setup.paths.secrets)
+    messaging = messaging_of(provisioned, vhost, [{"name": "p", "owner": "users", "partitions": 3}])
+    system = RabbitMQ(messaging, SINGLE, provisioned.setup.paths.secrets)
     outcome = await attempt(system, ReconcileContext(InMemoryInventory(), OWNER))
     assert outcome.ready, outcome
-    async with await ready.rabbitmq() as admin:
+    async with await provisioned.rabbitmq() as admin:
         for n in range(90):
             assert await publish(admin, f"{name}/eventonight", key=f"k{n % 30}")
-    where: dict[str, set[int]] = {}
+    partitions_by_key: dict[str, set[int]] = {}
     async with await aio_pika.connect(vhost) as connection, connection.channel() as channel:
         arrived: asyncio.Queue[tuple[str, int]] = asyncio.Queue()
         for index in range(3):
@@ -355,45 +361,48 @@ async def test_partitions_share_the_keys(ready: Servers, vhost: str) -> None:
         for _ in range(90):
             async with asyncio.timeout(10):
                 key, index = await arrived.get()
-            where.setdefault(key, set()).add(index)
-    assert len(where) == 30
-    assert all(len(one) == 1 for one in where.values())
-    assert len(set.union(*where.values())) > 1
+            partitions_by_key.setdefault(key, set()).add(index)
+    assert len(partitions_by_key) == 30
+    assert all(len(partitions) == 1 for partitions in partitions_by_key.values())
+    assert len(set.union(*partitions_by_key.values())) > 1
 
 
-async def test_an_unreachable_system_fails_alone_and_says_why(ready: Servers) -> None:
-    resource = ready.setup.resource
+async def test_unreachable_broker_does_not_affect_other_systems(provisioned: Servers) -> None:
+    resource = provisioned.setup.resource
     document = msgspec.to_builtins(resource.spec.messaging)
     document["connection"]["managementURL"] = "http://127.0.0.1:1"
     messaging = msgspec.convert(document, Messaging)
     broken = msgspec.structs.replace(
         resource, spec=msgspec.structs.replace(resource.spec, messaging=messaging)
     )
-    found = {one.system: one for one in await dry_run(broken, ready.setup.paths.secrets)}
-    assert found["rabbitmq"].reason == "BrokerUnreachable"
-    assert found["keycloak"].ready
-    assert found["mongodb"].ready
+    outcomes = {
+        outcome.system: outcome
+        for outcome in await dry_run(broken, provisioned.setup.paths.secrets)
+    }
+    assert outcomes["rabbitmq"].reason == "BrokerUnreachable"
+    assert outcomes["keycloak"].ready
+    assert outcomes["mongodb"].ready
 
 
-async def test_a_queue_in_use_is_not_made_anew_though_it_is_empty(
-    ready: Servers, vhost: str, monkeypatch: pytest.MonkeyPatch
+async def test_empty_queue_in_use_is_not_recreated(
+    provisioned: Servers, vhost: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     name = vhost.rpartition("/")[2]
     store = InMemoryInventory()
-    secrets = ready.setup.paths.secrets
+    secrets = provisioned.setup.paths.secrets
 
     def broker(**fields: object) -> RabbitMQ:
         queues: Any = [{"name": "used", "owner": "users", **fields}]
-        return RabbitMQ(messaging_of(ready, vhost, queues), SINGLE, secrets)
+        return RabbitMQ(messaging_of(provisioned, vhost, queues), SINGLE, secrets)
 
     assert (await attempt(broker(), ReconcileContext(store, OWNER))).ready
-    async with await ready.rabbitmq() as admin:
+    async with await provisioned.rabbitmq() as admin:
         assert await publish(admin, f"{name}/eventonight")
         await admin.delete(f"queues/{name}/used/contents")
 
         async def counted() -> bool:
-            found = (await admin.get(f"queues/{name}/used")).json()
-            return found.get("messages") == 0 and "message_stats" in found
+            queue = (await admin.get(f"queues/{name}/used")).json()
+            return queue.get("messages") == 0 and "message_stats" in queue
 
         await eventually(counted)
     monkeypatch.setitem(QUEUE_ARGUMENTS, "x-single-active-consumer", value=False)

@@ -1,4 +1,4 @@
-"""Servers that prove who they are: by an authority of one's own, to the operator."""
+"""Tests for TLS connections to backends whose certificates are signed by a private CA."""
 
 import asyncio
 import contextlib
@@ -28,11 +28,11 @@ from local import fetch
 from local.ports import free_ports
 from servers import Servers
 from services.kit.storage.mongo import Mongo as Database
-from stand_ins.authority import Authority, tls_front
+from stand_ins.authority import CertificateAuthority, tls_proxy
 
 OWNER = Ownership("default/test")
 KEY = "k" * 64
-WRONG = ["another authority", "no authority", "another name"]
+UNTRUSTED_CASES = ["another authority", "no authority", "another name"]
 RESPONSE = b"HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}"
 
 
@@ -58,31 +58,31 @@ class Secrets:
 
 
 class Trust:
-    """A server's certificate, and what its operator was given to check it by."""
+    """A server certificate and the CA settings that the operator uses to verify it."""
 
     def __init__(self, folder: Path, case: str) -> None:
-        self.authority = Authority(folder / "ours")
-        other = Authority(folder / "theirs")
+        self.authority = CertificateAuthority(folder / "ours")
+        other = CertificateAuthority(folder / "theirs")
         host = "elsewhere.example" if case == "another name" else "127.0.0.1"
         self.certificate = self.authority.certificate(host)
         self.secrets = Secrets(other.pem if case == "another authority" else self.authority.pem)
-        self.given = {} if case == "no authority" else {"caSecretRef": {"name": "ca"}}
+        self.ca_settings = {} if case == "no authority" else {"caSecretRef": {"name": "ca"}}
 
 
 @pytest.fixture
-def right(tmp_path: Path) -> Trust:
+def trusted(tmp_path: Path) -> Trust:
     return Trust(tmp_path, "right")
 
 
-@pytest.fixture(params=WRONG)
-def wrong(tmp_path: Path, request: pytest.FixtureRequest) -> Trust:
+@pytest.fixture(params=UNTRUSTED_CASES)
+def untrusted(tmp_path: Path, request: pytest.FixtureRequest) -> Trust:
     return Trust(tmp_path, request.param)
 
 
-def assert_untrusted(outcome: Outcome, place: str) -> None:
+def assert_untrusted(outcome: Outcome, endpoint: str) -> None:
     assert outcome.fault
     assert outcome.reason.endswith("Unreachable")
-    assert place in outcome.message
+    assert endpoint in outcome.message
     assert "certificate is not trusted" in outcome.message
 
 
@@ -91,27 +91,27 @@ def broker(port: int, trust: Trust) -> RabbitMQ:
         **DOCUMENT["spec"]["messaging"]["connection"],
         "managementURL": f"https://127.0.0.1:{port}",
         "adminSecretRef": {"name": "admin"},
-        **trust.given,
+        **trust.ca_settings,
     }
-    wanted = {"connection": connection, "vhost": "tls", "exchanges": [], "queues": []}
-    wanted |= {"bindings": [], "users": []}
-    return RabbitMQ(msgspec.convert(wanted, Messaging), Unsafe(), trust.secrets)
+    declared_spec = {"connection": connection, "vhost": "tls", "exchanges": [], "queues": []}
+    declared_spec |= {"bindings": [], "users": []}
+    return RabbitMQ(msgspec.convert(declared_spec, Messaging), Unsafe(), trust.secrets)
 
 
 @pytest.mark.system
-async def test_broker_is_managed_if_its_authority_vouches_for_it(
-    servers: Servers, right: Trust
+async def test_broker_with_trusted_certificate_is_reachable(
+    servers: Servers, trusted: Trust
 ) -> None:
     await servers.need("rabbitmq")
-    right.secrets.data["admin"] = servers.setup.paths.secret("rabbitmq-admin")
+    trusted.secrets.data["admin"] = servers.setup.paths.secret("rabbitmq-admin")
     plain = servers.setup.paths.ports["rabbitmq_management"]
-    async with tls_front(plain, right.certificate) as port:
-        assert await broker(port, right).observe()
+    async with tls_proxy(plain, trusted.certificate) as port:
+        assert await broker(port, trusted).observe()
 
 
 @contextlib.asynccontextmanager
-async def nothing_there() -> AsyncIterator[int]:
-    """Answer every request on a free port with 404."""
+async def not_found_server() -> AsyncIterator[int]:
+    """Run an HTTP server that returns 404 for every request, and yield its port."""
 
     async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         await reader.readuntil(b"\r\n\r\n")
@@ -124,92 +124,102 @@ async def nothing_there() -> AsyncIterator[int]:
     server.close()
 
 
-async def test_broker_that_nobody_vouches_for_is_refused(wrong: Trust) -> None:
-    async with nothing_there() as plain, tls_front(plain, wrong.certificate) as port:
-        outcome = await attempt(broker(port, wrong), ReconcileContext(InMemoryInventory(), OWNER))
+async def test_broker_with_untrusted_certificate_is_rejected(untrusted: Trust) -> None:
+    async with not_found_server() as plain, tls_proxy(plain, untrusted.certificate) as port:
+        outcome = await attempt(
+            broker(port, untrusted), ReconcileContext(InMemoryInventory(), OWNER)
+        )
     assert_untrusted(outcome, f"https://127.0.0.1:{port}")
 
 
 def keycloak(port: int, trust: Trust) -> Keycloak:
-    place = {"url": f"https://127.0.0.1:{port}", "adminSecretRef": {"name": "admin"}}
-    identity = {**DOCUMENT["spec"]["identity"], "keycloak": place | trust.given, "clients": []}
+    endpoint = {"url": f"https://127.0.0.1:{port}", "adminSecretRef": {"name": "admin"}}
+    identity = {
+        **DOCUMENT["spec"]["identity"],
+        "keycloak": endpoint | trust.ca_settings,
+        "clients": [],
+    }
     return Keycloak(msgspec.convert(identity, Identity), trust.secrets)
 
 
-async def test_keycloak_is_reached_if_its_authority_vouches_for_it(right: Trust) -> None:
-    async with nothing_there() as plain, tls_front(plain, right.certificate) as port:
-        outcome = await attempt(keycloak(port, right), ReconcileContext(InMemoryInventory(), OWNER))
+async def test_keycloak_with_trusted_certificate_is_reachable(trusted: Trust) -> None:
+    async with not_found_server() as plain, tls_proxy(plain, trusted.certificate) as port:
+        outcome = await attempt(
+            keycloak(port, trusted), ReconcileContext(InMemoryInventory(), OWNER)
+        )
     assert "certificate" not in outcome.message
     assert "404" in outcome.message
 
 
-async def test_keycloak_that_nobody_vouches_for_is_refused(wrong: Trust) -> None:
-    async with nothing_there() as plain, tls_front(plain, wrong.certificate) as port:
-        outcome = await attempt(keycloak(port, wrong), ReconcileContext(InMemoryInventory(), OWNER))
+async def test_keycloak_with_untrusted_certificate_is_rejected(untrusted: Trust) -> None:
+    async with not_found_server() as plain, tls_proxy(plain, untrusted.certificate) as port:
+        outcome = await attempt(
+            keycloak(port, untrusted), ReconcileContext(InMemoryInventory(), OWNER)
+        )
     assert_untrusted(outcome, f"https://127.0.0.1:{port}")
 
 
 @contextlib.contextmanager
 def member(folder: Path, trust: Trust, port: int) -> Any:
-    """Run a member that takes nothing but TLS."""
+    """Run a mongod process that requires TLS."""
     fetch.fetch_all(lambda _: None)
     home = folder / "member"
     home.mkdir()
     keyfile = folder / "key"
     keyfile.write_text(KEY)
     keyfile.chmod(0o400)
-    words = [str(fetch.program("mongod")), "--dbpath", str(home), "--replSet", "rs0"]
-    words += ["--port", str(port), "--bind_ip", "127.0.0.1", "--keyFile", str(keyfile)]
-    words += ["--nounixsocket", "--wiredTigerCacheSizeGB", "0.25", "--oplogSize", "50"]
-    words += ["--tlsMode", "requireTLS", "--tlsCertificateKeyFile", str(trust.certificate)]
-    words += ["--tlsCAFile", str(trust.authority.file)]
-    words += ["--tlsAllowConnectionsWithoutCertificates"]
+    args = [str(fetch.program("mongod")), "--dbpath", str(home), "--replSet", "rs0"]
+    args += ["--port", str(port), "--bind_ip", "127.0.0.1", "--keyFile", str(keyfile)]
+    args += ["--nounixsocket", "--wiredTigerCacheSizeGB", "0.25", "--oplogSize", "50"]
+    args += ["--tlsMode", "requireTLS", "--tlsCertificateKeyFile", str(trust.certificate)]
+    args += ["--tlsCAFile", str(trust.authority.file)]
+    args += ["--tlsAllowConnectionsWithoutCertificates"]
     with (
         (folder / "log").open("wb") as log,
-        subprocess.Popen(words, stdout=log, stderr=log) as process,
+        subprocess.Popen(args, stdout=log, stderr=log) as process,
     ):
         yield
         process.kill()
 
 
 def database(port: int, trust: Trust, *, tls: bool = True) -> Mongo:
-    wanted = {
+    declared_spec = {
         "members": 1,
         "hosts": [f"127.0.0.1:{port}"],
         "tls": tls,
         "keyfileSecretRef": {"name": "key"},
         "adminSecretRef": {"name": "admin"},
         "databases": [{"name": "d", "user": "users", "secretRef": {"name": "users"}}],
-        **(trust.given if tls else {}),
+        **(trust.ca_settings if tls else {}),
     }
-    return Mongo(msgspec.convert({"replicaSets": [wanted]}, MongoDB), trust.secrets)
+    return Mongo(msgspec.convert({"replicaSets": [declared_spec]}, MongoDB), trust.secrets)
 
 
-async def until_told(system: Mongo, words: str) -> Outcome:
-    """Look until the member is up and the words are told, for at most a minute."""
+async def reconcile_until(system: Mongo, message: str) -> Outcome:
+    """Reconcile until the outcome contains ``message``, or is ready if ``message`` is empty."""
     async with asyncio.timeout(60):
         while True:
             outcome = await attempt(system, ReconcileContext(InMemoryInventory(), OWNER))
-            if words in outcome.message and (words or outcome.ready):
+            if message in outcome.message and (message or outcome.ready):
                 return outcome
             await asyncio.sleep(0.2)
 
 
 @pytest.mark.system
-async def test_set_is_made_and_used_by_tls_if_its_authority_vouches_for_it(
-    right: Trust, tmp_path: Path
+async def test_replica_set_with_trusted_certificate_is_provisioned_over_tls(
+    trusted: Trust, tmp_path: Path
 ) -> None:
     port = free_ports()["mongod"]
-    password = right.secrets.data["users"]["password"]
+    password = trusted.secrets.data["users"]["password"]
     login = f"users:{password}@127.0.0.1:{port}"
-    options = f"authSource=d&replicaSet=rs0&tls=true&tlsCAFile={right.authority.file}"
-    with member(tmp_path, right, port):
-        await until_told(database(port, right), "")
+    options = f"authSource=d&replicaSet=rs0&tls=true&tlsCAFile={trusted.authority.file}"
+    with member(tmp_path, trusted, port):
+        await reconcile_until(database(port, trusted), "")
         opened = Database(f"mongodb://{login}/d?{options}", service="test")
         await opened.ping()
         await opened.close()
         unencrypted = await attempt(
-            database(port, right, tls=False), ReconcileContext(InMemoryInventory(), OWNER)
+            database(port, trusted, tls=False), ReconcileContext(InMemoryInventory(), OWNER)
         )
         assert unencrypted.reason == "DatabaseUnreachable"
         assert f"127.0.0.1:{port}" in unencrypted.message
@@ -217,23 +227,25 @@ async def test_set_is_made_and_used_by_tls_if_its_authority_vouches_for_it(
 
 @pytest.mark.long
 @pytest.mark.system
-async def test_set_that_nobody_vouches_for_is_refused(wrong: Trust, tmp_path: Path) -> None:
+async def test_replica_set_with_untrusted_certificate_is_rejected(
+    untrusted: Trust, tmp_path: Path
+) -> None:
     port = free_ports()["mongod"]
-    with member(tmp_path, wrong, port):
-        outcome = await until_told(database(port, wrong), "certificate is not trusted")
+    with member(tmp_path, untrusted, port):
+        outcome = await reconcile_until(database(port, untrusted), "certificate is not trusted")
     assert_untrusted(outcome, f"127.0.0.1:{port}")
 
 
-def with_authorities() -> spec.EvenToNight:
+def resource_with_cas() -> spec.EvenToNight:
     document = msgspec.json.decode(msgspec.json.encode(DOCUMENT))
-    wanted = document["spec"]
+    declared_spec = document["spec"]
     reference = {"caSecretRef": {"name": "ca"}}
-    wanted["defaults"] = {**wanted.get("defaults", {}), "image": "product:1"}
-    wanted["messaging"]["connection"] |= {"url": "amqps://mq.example:5671", **reference}
-    wanted["identity"]["keycloak"] |= {"url": "https://id.example", **reference}
-    wanted["objectStore"] |= {"endpoint": "https://s3.example", **reference}
-    wanted["cache"] = {"url": "rediss://cache.example:6380/0", **reference}
-    wanted["mongodb"]["replicaSets"][0] |= {"tls": True, **reference}
+    declared_spec["defaults"] = {**declared_spec.get("defaults", {}), "image": "product:1"}
+    declared_spec["messaging"]["connection"] |= {"url": "amqps://mq.example:5671", **reference}
+    declared_spec["identity"]["keycloak"] |= {"url": "https://id.example", **reference}
+    declared_spec["objectStore"] |= {"endpoint": "https://s3.example", **reference}
+    declared_spec["cache"] = {"url": "rediss://cache.example:6380/0", **reference}
+    declared_spec["mongodb"]["replicaSets"][0] |= {"tls": True, **reference}
     return spec.decode(document)
 
 
@@ -244,39 +256,41 @@ def with_authorities() -> spec.EvenToNight:
         ("media", {"keycloak.crt", "rabbitmq.crt", "s3.crt", "redis.crt"}),
     ],
 )
-def test_pods_have_the_authorities_of_what_they_reach(service: str, files: set[str]) -> None:
-    resource = with_authorities()
+def test_pods_mount_ca_certificates_of_their_dependencies(service: str, files: set[str]) -> None:
+    resource = resource_with_cas()
     deployment = next(
-        one
-        for one in manifests.of_resource(resource, {})
-        if (one["kind"], one["metadata"]["name"]) == ("Deployment", service)
+        manifest
+        for manifest in manifests.of_resource(resource, {})
+        if (manifest["kind"], manifest["metadata"]["name"]) == ("Deployment", service)
     )
     pod = deployment["spec"]["template"]["spec"]
-    (volume,) = (one for one in pod["volumes"] if one["name"] == "authorities")
-    sources = [one["secret"] for one in volume["projected"]["sources"]]
-    assert {one["items"][0]["path"] for one in sources} == files
-    assert {(one["name"], one["items"][0]["key"]) for one in sources} == {("ca", "ca.crt")}
-    mounts = {one["name"]: one["mountPath"] for one in pod["containers"][0]["volumeMounts"]}
+    (volume,) = (volume for volume in pod["volumes"] if volume["name"] == "authorities")
+    sources = [source["secret"] for source in volume["projected"]["sources"]]
+    assert {source["items"][0]["path"] for source in sources} == files
+    assert {(source["name"], source["items"][0]["key"]) for source in sources} == {("ca", "ca.crt")}
+    mounts = {mount["name"]: mount["mountPath"] for mount in pod["containers"][0]["volumeMounts"]}
     assert mounts["authorities"] == CA_DIRECTORY
 
 
-def test_services_are_told_where_the_authorities_are() -> None:
-    wanted = with_authorities().spec
+def test_service_environment_points_to_ca_files() -> None:
+    declared_spec = resource_with_cas().spec
     keys = ("username", "password", "clientId", "clientSecret", "accessKey", "secretKey")
-    told: dict[str, str] = {}
+    environment: dict[str, str] = {}
     for service in ("users", "media"):
-        variables = variables_for(wanted, service, address=lambda one: f"http://{one.name}")
-        told |= resolve(variables, lambda _: dict.fromkeys(keys, "x"))
-    assert told["AMQP_URL"].endswith(
+        variables = variables_for(
+            declared_spec, service, address=lambda peer: f"http://{peer.name}"
+        )
+        environment |= resolve(variables, lambda _: dict.fromkeys(keys, "x"))
+    assert environment["AMQP_URL"].endswith(
         f"@mq.example:5671/eventonight?cafile={CA_DIRECTORY}/rabbitmq.crt"
     )
-    assert told["MONGO_URL"].endswith(f"&tls=true&tlsCAFile={CA_DIRECTORY}/mongodb.crt")
-    for part in ("keycloak", "s3", "redis"):
-        assert told[f"{part.upper()}_CA_FILE"] == f"{CA_DIRECTORY}/{part}.crt"
+    assert environment["MONGO_URL"].endswith(f"&tls=true&tlsCAFile={CA_DIRECTORY}/mongodb.crt")
+    for backend in ("keycloak", "s3", "redis"):
+        assert environment[f"{backend.upper()}_CA_FILE"] == f"{CA_DIRECTORY}/{backend}.crt"
 
 
 @pytest.mark.parametrize(
-    ("content", "words"),
+    ("content", "message"),
     [
         ({}, "key ca.crt is missing"),
         ({"ca.crt": "a certificate"}, "ca.crt: expected CA certificates"),
@@ -286,19 +300,21 @@ def test_services_are_told_where_the_authorities_are() -> None:
         ),
     ],
 )
-async def test_secret_without_authorities_is_told_of(content: dict[str, str], words: str) -> None:
+async def test_secret_without_valid_ca_certificate_is_reported(
+    content: dict[str, str], message: str
+) -> None:
     secrets: Any = Secrets("")
     secrets.data["ca"] = content
-    system = Credentials(with_authorities().spec, secrets, secrets)
+    system = Credentials(resource_with_cas().spec, secrets, secrets)
     steps = system.plan(await system.desired(), await system.observe(), ())
-    (step,) = (one for one in steps if one.name == "ca")
+    (step,) = (action for action in steps if action.name == "ca")
     assert (step.verb, step.reason) == ("blocked", "SecretInvalid")
-    assert words in step.changes[0]
+    assert message in step.changes[0]
 
 
-async def test_authorities_may_be_several_with_comments_between_them(tmp_path: Path) -> None:
-    two = [Authority(tmp_path / name).pem for name in ("a", "b")]
+async def test_ca_bundle_with_several_certificates_and_comments_is_accepted(tmp_path: Path) -> None:
+    two = [CertificateAuthority(tmp_path / name).pem for name in ("a", "b")]
     secrets: Any = Secrets("\n# Überprüft\n".join(two))
-    system = Credentials(with_authorities().spec, secrets, secrets)
+    system = Credentials(resource_with_cas().spec, secrets, secrets)
     observed = await system.observe()
     assert observed["secret", "ca"]["state"] == "usable"

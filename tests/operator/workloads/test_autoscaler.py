@@ -1,4 +1,4 @@
-"""What a service is scaled by, and how slowly: pure."""
+"""Tests for the generated HorizontalPodAutoscaler specs."""
 
 import copy
 from typing import Any
@@ -14,12 +14,14 @@ from eventonight_operator.systems.workloads import autoscaler, metrics_api
 def scaled(name: str, *metrics: dict[str, Any]) -> dict[str, Any]:
     """Return the specification of a service's autoscaler."""
     document = copy.deepcopy(DOCUMENT)
-    (service,) = [one for one in document["spec"]["services"] if one["name"] == name]
+    (service,) = [service for service in document["spec"]["services"] if service["name"] == name]
     del service["replicas"]
     service["autoscaling"] = {"maxReplicas": 4, "metrics": list(metrics)}
     document["metadata"] = {"name": "etn"}
-    (found,) = [one for one in spec.decode(document).spec.services if one.name == name]
-    return autoscaler.spec_of("etn", found)
+    (decoded,) = [
+        service for service in spec.decode(document).spec.services if service.name == name
+    ]
+    return autoscaler.spec_of("etn", decoded)
 
 
 @pytest.mark.parametrize(
@@ -30,13 +32,13 @@ def scaled(name: str, *metrics: dict[str, Any]) -> dict[str, Any]:
         ("ticketing", "holdsPerSecond", "eventonight_holds_per_second", 50),
     ],
 )
-def test_an_autoscaler_asks_for_what_its_own_service_has(
+def test_autoscaler_selects_external_metric_of_its_service(
     service: str, name: str, metric: str, target: int
 ) -> None:
-    usual = scaled(service, {"name": name})
-    own = scaled(service, {"name": name, "target": 7})
-    processor, external = usual["metrics"]
-    assert processor["resource"]["target"]["averageUtilization"] == 70
+    default = scaled(service, {"name": name})
+    custom = scaled(service, {"name": name, "target": 7})
+    cpu, external = default["metrics"]
+    assert cpu["resource"]["target"]["averageUtilization"] == 70
     assert external["external"] == {
         "metric": {
             "name": metric,
@@ -44,12 +46,12 @@ def test_an_autoscaler_asks_for_what_its_own_service_has(
         },
         "target": {"type": "AverageValue", "averageValue": str(target)},
     }
-    assert own["metrics"][1]["external"]["target"]["averageValue"] == "7"
+    assert custom["metrics"][1]["external"]["target"]["averageValue"] == "7"
 
 
-def test_pods_with_sockets_leave_one_by_one_and_others_at_once() -> None:
+def test_only_services_with_sockets_scale_down_one_pod_at_a_time() -> None:
     down = scaled("notifications")["behavior"]["scaleDown"]
-    assert [(one["value"], one["type"]) for one in down["policies"]] == [(1, "Pods")]
+    assert [(policy["value"], policy["type"]) for policy in down["policies"]] == [(1, "Pods")]
     assert down["stabilizationWindowSeconds"] >= 300
     assert "behavior" not in scaled("interactions")
     down = scaled("interactions", {"name": "queueDepth"})["behavior"]["scaleDown"]
@@ -64,17 +66,22 @@ def served_by(namespace: str, name: str, status: str = "True") -> dict[str, Any]
 
 
 @pytest.mark.parametrize(
-    ("found", "words"),
+    ("api_service", "expected"),
     [
         (None, "the external metrics API is not enabled: set externalMetrics.enabled"),
         (served_by("keda", "keda-operator-metrics-apiserver"), "keda/keda-operator-metrics"),
-        (served_by("other", external_metric_names.SERVICE), "other/eventonight-operator serves"),
+        (
+            served_by("other", external_metric_names.SERVICE),
+            "other/eventonight-operator already serves",
+        ),
         (served_by("ns", external_metric_names.SERVICE, "False"), "no route"),
         ({"spec": {}}, "a cluster can have only one"),
         (served_by("ns", external_metric_names.SERVICE), ""),
     ],
 )
-def test_who_is_asked_for_metrics_instead_of_us_is_named(found: Any, words: str) -> None:
-    said = metrics_api.problem(found, "ns")
-    assert words in said
-    assert bool(said) == bool(words)
+def test_missing_foreign_or_unavailable_metrics_api_is_reported(
+    api_service: Any, expected: str
+) -> None:
+    problem = metrics_api.problem(api_service, "ns")
+    assert expected in problem
+    assert bool(problem) == bool(expected)

@@ -1,4 +1,4 @@
-"""What is told of services whose pods do not start, and of those that shall have none."""
+"""Tests for the status of failing rollouts, services scaled to zero, and deletions."""
 
 from typing import Any, cast
 
@@ -44,7 +44,7 @@ UNSCHEDULABLE = {
     "message": "0/3 nodes are available: 3 Insufficient memory.",
 }
 OOM = {"reason": "OOMKilled", "exitCode": 137}
-TOLD = [
+POD_FAILURES = [
     (
         pod(containerStatuses=waiting("ImagePullBackOff", "no such image")),
         "ImagePullBackOff: no",
@@ -77,21 +77,27 @@ TOLD = [
 ]
 
 
-@pytest.mark.parametrize(("found", "words", "stuck"), TOLD, ids=[one[1] for one in TOLD])
-def test_a_rollout_tells_the_pods_own_reason(found: Document, words: str, *, stuck: bool) -> None:
-    told = pod_failures.of_pods([found], "users")
-    assert words in told
-    assert pod_failures.is_stuck(told) is stuck
-    health = rollout.health([rollout.of_deployment("users", None, 1, told)])
-    assert words in health.message
+@pytest.mark.parametrize(
+    ("failing_pod", "expected", "stuck"), POD_FAILURES, ids=[case[1] for case in POD_FAILURES]
+)
+def test_rollout_health_includes_pod_failure_reason(
+    failing_pod: Document, expected: str, *, stuck: bool
+) -> None:
+    failure = pod_failures.of_pods([failing_pod], "users")
+    assert expected in failure
+    assert pod_failures.is_stuck(failure) is stuck
+    health = rollout.health([rollout.of_deployment("users", None, 1, failure)])
+    assert expected in health.message
     assert health.reason == ("RolloutStalled" if stuck else "Progressing")
 
 
-def test_one_that_is_stuck_hides_no_other_and_older_pods_are_not_counted() -> None:
+def test_rollout_health_lists_all_failing_services_and_ignores_old_pods() -> None:
     status = {"replicas": 2, "updatedReplicas": 1, "availableReplicas": 1}
     rolling = {"metadata": {}, "spec": {"replicas": 1}, "status": status}
     reasons = {"frontend": "ErrImagePull", "chat": "Unschedulable"}
-    health = rollout.health(rollout.of_deployment(one, rolling, 1, reasons[one]) for one in reasons)
+    health = rollout.health(
+        rollout.of_deployment(name, rolling, 1, reasons[name]) for name in reasons
+    )
     assert health.message == "frontend: ErrImagePull; chat: Unschedulable"
     assert health.parts == (("frontend", 0, 1), ("chat", 0, 1))
 
@@ -100,10 +106,10 @@ SET = {"kind": "ReplicaSet", "name": "users-1a"}
 
 
 class Cluster:
-    """A Deployment whose rollout has ended, and pods with its labels."""
+    """A fake API with a fully rolled out Deployment and pods that have its labels."""
 
-    def __init__(self, mark: str, pods: list[Document]) -> None:
-        template = {"metadata": {"annotations": {manifests.CREDENTIALS: mark}}}
+    def __init__(self, checksum: str, pods: list[Document]) -> None:
+        template = {"metadata": {"annotations": {manifests.CREDENTIALS: checksum}}}
         count = dict.fromkeys(("replicas", "updatedReplicas", "availableReplicas"), 1)
         self._deployment = {
             "metadata": {"generation": 1},
@@ -123,7 +129,7 @@ class Cluster:
     ("owner", "phase", "current"),
     [(SET, "Running", False), (SET, "Failed", True), ({**SET, "name": "copy-1a"}, "Running", True)],
 )
-async def test_only_running_pods_of_ours_keep_a_credential_of_before(
+async def test_only_running_pods_of_deployment_count_as_using_old_credentials(
     monkeypatch: pytest.MonkeyPatch, owner: Document, phase: str, *, current: bool
 ) -> None:
     async def no_values(*_: object) -> dict[str, str]:
@@ -131,20 +137,20 @@ async def test_only_running_pods_of_ours_keep_a_credential_of_before(
 
     monkeypatch.setattr(pod_credentials, "of_service", no_values)
     resource = spec.decode(DOCUMENT)
-    before = {
+    old_pod = {
         "metadata": {
             "labels": {**LABELS, "pod-template-hash": "1a"},
             "ownerReferences": [owner],
-            "annotations": {manifests.CREDENTIALS: "of before"},
+            "annotations": {manifests.CREDENTIALS: "outdated"},
         },
         "status": {"phase": phase},
     }
-    cluster = Cluster(manifests.checksum(resource.metadata.uid, {}), [before])
+    cluster = Cluster(manifests.checksum(resource.metadata.uid, {}), [old_pod])
     credentials = PodCredentials(resource, cast("Kube", cluster), cast("SecretStore", None))
     assert await credentials._is_current(resource.spec.services[0]) is current
 
 
-def test_what_starts_as_usual_tells_nothing_and_the_newest_pod_is_told_of() -> None:
+def test_pod_failures_ignore_normal_startup_and_report_newest_pod() -> None:
     creating = pod(containerStatuses=waiting("ContainerCreating"))
     assert pod_failures.of_pods([creating, pod()], "users") == ""
     assert pod_failures.of_pods([pod(conditions=[UNSCHEDULABLE])], "events") == ""
@@ -159,7 +165,7 @@ def deployment(pods: int) -> Document:
     return {"metadata": {"generation": 1}, "spec": {"replicas": pods}, "status": status}
 
 
-def test_services_of_no_pods_are_told_and_not_counted_as_ready() -> None:
+def test_service_scaled_to_zero_is_reported_as_not_ready() -> None:
     health = rollout.health(
         [
             rollout.of_deployment("users", deployment(0), 0),
@@ -167,25 +173,25 @@ def test_services_of_no_pods_are_told_and_not_counted_as_ready() -> None:
         ]
     )
     assert (health.ready, health.wanted, health.reason) == (1, 2, "ScaledToZero")
-    fine = {
+    healthy = {
         name: LastResult(1, Outcome(name, health=SystemHealth()))
         for name in conditions.CONDITION_BY_SYSTEM
     }
-    results = {**fine, "workloads": LastResult(1, Outcome("workloads", health=health))}
-    told = {one.type: one for one in conditions.conditions_for(1, results)}
-    assert (told["Ready"].status, told["Ready"].reason) == ("False", "ScaledToZero")
-    assert "users" in told["Ready"].message
-    assert "events" not in told["Ready"].message
-    assert told["ServicesAvailable"].status == "False"
-    assert told["Reconciled"].status == "True"
-    assert told["Degraded"].status == "False"
+    results = {**healthy, "workloads": LastResult(1, Outcome("workloads", health=health))}
+    by_type = {condition.type: condition for condition in conditions.conditions_for(1, results)}
+    assert (by_type["Ready"].status, by_type["Ready"].reason) == ("False", "ScaledToZero")
+    assert "users" in by_type["Ready"].message
+    assert "events" not in by_type["Ready"].message
+    assert by_type["ServicesAvailable"].status == "False"
+    assert by_type["Reconciled"].status == "True"
+    assert by_type["Degraded"].status == "False"
 
 
 class NoKube:
     namespace = "ns"
 
 
-def test_a_deletion_says_what_it_waits_for_in_columns_and_conditions() -> None:
+def test_deletion_progress_appears_in_conditions_and_summary() -> None:
     document = changed("spec/mongodb/deletionPolicy", "Retain")
     document["spec"]["deletionPolicy"] = "Delete"
     installation = Installation(spec.decode(document), NoKube())  # type: ignore[arg-type]
@@ -196,15 +202,15 @@ def test_a_deletion_says_what_it_waits_for_in_columns_and_conditions() -> None:
         Outcome("keycloak", reason="KeycloakUnreachable", message="no answer", fault=True),
     ]
     progress = Progress(blocked=str(blocked), parts=_parts(installation, outcomes))
-    said = conditions.for_deletion(3, progress.parts, progress.blocked)
-    told = {one.type: one for one in said}
-    assert set(told) == set(CONDITION_TYPES)
-    assert (told["Ready"].status, told["Ready"].reason) == ("False", "Deleting")
+    all_conditions = conditions.for_deletion(3, progress.parts, progress.blocked)
+    by_type = {condition.type: condition for condition in all_conditions}
+    assert set(by_type) == set(CONDITION_TYPES)
+    assert (by_type["Ready"].status, by_type["Ready"].reason) == ("False", "Deleting")
     for word in ("media_queue", "no answer"):
-        assert word in told["Ready"].message
-    assert told["ServicesAvailable"].message == "removed"
-    assert told["DatabaseReady"].message == "retained"
-    assert told["DeletionBlocked"].status == "True"
+        assert word in by_type["Ready"].message
+    assert by_type["ServicesAvailable"].message == "removed"
+    assert by_type["DatabaseReady"].message == "retained"
+    assert by_type["DeletionBlocked"].status == "True"
     summary = summary_of_deletion(progress.parts)
     assert (summary.services, summary.queues, summary.realm, summary.mongo) == (
         "removed",

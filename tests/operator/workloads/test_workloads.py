@@ -1,4 +1,4 @@
-"""The services' objects in front of a real API server; nothing else is needed."""
+"""Tests for reconciling the services' Kubernetes objects against a real API server."""
 
 import copy
 import ssl
@@ -41,11 +41,13 @@ GROUPS = {
 }
 
 
-IDENTITIES = {one.secret: dict([one.identity]) for one in accounts(spec.decode(DOCUMENT).spec)}
+IDENTITIES = {
+    account.secret: dict([account.identity]) for account in accounts(spec.decode(DOCUMENT).spec)
+}
 
 
 class Secrets:
-    """Every Secret there is has every key, those apart that are missing."""
+    """A fake secret store that returns all keys for any name not listed in ``missing``."""
 
     def __init__(self) -> None:
         self.missing: set[str] = set()
@@ -68,8 +70,8 @@ class Secrets:
         raise AssertionError(name, data)
 
 
-class Place:
-    """A namespace, and the services of a resource that is not stored."""
+class Sandbox:
+    """A test namespace with the workloads of an in-memory EvenToNight resource."""
 
     def __init__(self, api: ApiServer, access: Access) -> None:
         self.api = api
@@ -103,34 +105,34 @@ class Place:
     async def patch(self, plural: str, name: str, change: Any, kind: str = MERGE) -> None:
         path = self.path(plural, name)
         headers = {"Content-Type": kind}
-        answer = await self.http.patch(
+        response = await self.http.patch(
             path, json=change, headers=headers, params={"fieldManager": "kubectl-patch"}
         )
-        assert answer.is_success, answer.text
+        assert response.is_success, response.text
 
     async def get(self, plural: str, name: str) -> Document:
-        found: Document = (await self.http.get(self.path(plural, name))).raise_for_status().json()
-        return found
+        live: Document = (await self.http.get(self.path(plural, name))).raise_for_status().json()
+        return live
 
     async def post(self, plural: str, document: Document) -> None:
-        answer = await self.http.post(self.path(plural), json=document)
-        assert answer.is_success, answer.text
+        response = await self.http.post(self.path(plural), json=document)
+        assert response.is_success, response.text
 
     async def delete(self, plural: str, name: str) -> None:
         (await self.http.delete(self.path(plural, name))).raise_for_status()
 
 
 @pytest.fixture
-async def place(api: ApiServer) -> AsyncIterator[Place]:
+async def sandbox(api: ApiServer) -> AsyncIterator[Sandbox]:
     namespace = f"w-{uuid.uuid4().hex[:8]}"
     kubeconfig = api.kubeconfig_of(TOKEN, f"kubeconfig-{namespace}", namespace)
-    found = Place(api, await from_kubeconfig(str(kubeconfig)))
-    body = {"metadata": {"name": found.namespace}}
-    (await found.http.post("/api/v1/namespaces", json=body)).raise_for_status()
-    assert (await found.attempt()).reason == "AllReady"
-    yield found
-    await found.kube.__aexit__()
-    await found.http.aclose()
+    sandbox = Sandbox(api, await from_kubeconfig(str(kubeconfig)))
+    body = {"metadata": {"name": sandbox.namespace}}
+    (await sandbox.http.post("/api/v1/namespaces", json=body)).raise_for_status()
+    assert (await sandbox.attempt()).reason == "AllReady"
+    yield sandbox
+    await sandbox.kube.__aexit__()
+    await sandbox.http.aclose()
 
 
 def pod(**fields: Any) -> Document:
@@ -177,183 +179,184 @@ FOREIGN: list[tuple[str, Any, str]] = [
 
 
 @pytest.mark.parametrize(
-    ("plural", "change", "kind"), FOREIGN, ids=[str(one[1])[:60] for one in FOREIGN]
+    ("plural", "change", "kind"), FOREIGN, ids=[str(case[1])[:60] for case in FOREIGN]
 )
-async def test_what_others_add_to_our_objects_is_taken_out(
-    place: Place, plural: str, change: Any, kind: str
+async def test_fields_added_by_other_managers_are_removed(
+    sandbox: Sandbox, plural: str, change: Any, kind: str
 ) -> None:
-    before = (await place.get(plural, "users"))["spec"]
-    await place.patch(plural, "users", change, kind)
-    assert (await place.get(plural, "users"))["spec"] != before
-    outcome = await place.attempt()
+    before = (await sandbox.get(plural, "users"))["spec"]
+    await sandbox.patch(plural, "users", change, kind)
+    assert (await sandbox.get(plural, "users"))["spec"] != before
+    outcome = await sandbox.attempt()
     assert (outcome.reason, len(outcome.done)) == ("AllReady", 1), outcome
-    assert (await place.get(plural, "users"))["spec"] == before
+    assert (await sandbox.get(plural, "users"))["spec"] == before
     assert "hunter2" not in str(outcome)
-    writes = len(list(place.api.writes()))
-    assert (await place.attempt()).done == ()
-    assert len(list(place.api.writes())) == writes
+    writes = len(list(sandbox.api.writes()))
+    assert (await sandbox.attempt()).done == ()
+    assert len(list(sandbox.api.writes())) == writes
 
 
-async def test_an_autoscaler_keeps_its_number_and_loses_what_others_added(place: Place) -> None:
-    service = place.document["spec"]["services"][0]
+async def test_drift_repair_preserves_autoscaled_replica_count(sandbox: Sandbox) -> None:
+    service = sandbox.document["spec"]["services"][0]
     service["autoscaling"] = {"minReplicas": 2, "maxReplicas": 6}
-    place.system = place.systems()
-    assert (await place.attempt()).reason == "AllReady"
-    await place.patch("deployments", "users", {"spec": {"replicas": 5}})
+    sandbox.system = sandbox.systems()
+    assert (await sandbox.attempt()).reason == "AllReady"
+    await sandbox.patch("deployments", "users", {"spec": {"replicas": 5}})
     behavior = {"scaleDown": {"selectPolicy": "Disabled"}}
-    await place.patch("horizontalpodautoscalers", "users", {"spec": {"behavior": behavior}})
-    await place.patch("deployments", "users", pod(hostNetwork=True), STRATEGIC)
-    assert {one.kind for one in (await place.attempt()).done} == {
+    await sandbox.patch("horizontalpodautoscalers", "users", {"spec": {"behavior": behavior}})
+    await sandbox.patch("deployments", "users", pod(hostNetwork=True), STRATEGIC)
+    assert {action.kind for action in (await sandbox.attempt()).done} == {
         "Deployment",
         "HorizontalPodAutoscaler",
     }
-    found = await place.get("deployments", "users")
-    assert found["spec"]["replicas"] == 5
-    assert "hostNetwork" not in found["spec"]["template"]["spec"]
-    scaler = await place.get("horizontalpodautoscalers", "users")
+    live = await sandbox.get("deployments", "users")
+    assert live["spec"]["replicas"] == 5
+    assert "hostNetwork" not in live["spec"]["template"]["spec"]
+    scaler = await sandbox.get("horizontalpodautoscalers", "users")
     assert scaler["spec"].get("behavior") != behavior
-    # Of none, an autoscaler makes none: that is no number of its choice.
-    await place.patch("deployments", "users", {"spec": {"replicas": 0}})
-    assert len((await place.attempt()).done) == 1
-    assert (await place.get("deployments", "users"))["spec"]["replicas"] == 1
+    # An autoscaler never scales up from zero replicas, so zero counts as drift.
+    await sandbox.patch("deployments", "users", {"spec": {"replicas": 0}})
+    assert len((await sandbox.attempt()).done) == 1
+    assert (await sandbox.get("deployments", "users"))["spec"]["replicas"] == 1
 
 
-async def test_an_autoscaler_of_others_sets_the_pods_and_is_told_of(place: Place) -> None:
-    """Otherwise each would undo what the other does for ever, a pod coming and going with it."""
+async def test_foreign_autoscaler_controls_replicas_and_is_reported(sandbox: Sandbox) -> None:
+    """Otherwise the operator and the autoscaler would keep reverting each other's replica count."""
     target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "events"}
     desired = {"scaleTargetRef": target, "minReplicas": 3, "maxReplicas": 5}
     scaler = {"metadata": {"name": "theirs"}, "spec": desired}
-    await place.post("horizontalpodautoscalers", scaler)
-    await place.patch("deployments", "events", {"spec": {"replicas": 4}})
-    await place.patch("deployments", "events", pod(hostNetwork=True), STRATEGIC)
-    outcome = await place.attempt()
-    assert [one.name for one in outcome.done] == ["events"]
+    await sandbox.post("horizontalpodautoscalers", scaler)
+    await sandbox.patch("deployments", "events", {"spec": {"replicas": 4}})
+    await sandbox.patch("deployments", "events", pod(hostNetwork=True), STRATEGIC)
+    outcome = await sandbox.attempt()
+    assert [action.name for action in outcome.done] == ["events"]
     (notice,) = outcome.remaining
     assert "HorizontalPodAutoscaler theirs (is not declared; it scales events" in str(notice)
-    assert (await place.get("deployments", "events"))["spec"]["replicas"] == 4
-    assert (await place.attempt()).done == ()
-    await place.delete("horizontalpodautoscalers", "theirs")
-    outcome = await place.attempt()
+    assert (await sandbox.get("deployments", "events"))["spec"]["replicas"] == 4
+    assert (await sandbox.attempt()).done == ()
+    await sandbox.delete("horizontalpodautoscalers", "theirs")
+    outcome = await sandbox.attempt()
     assert outcome.remaining == ()
-    assert (await place.get("deployments", "events"))["spec"]["replicas"] == 2
+    assert (await sandbox.get("deployments", "events"))["spec"]["replicas"] == 2
 
 
-async def test_a_pod_of_others_that_requests_reach_is_told_of(place: Place) -> None:
-    labels = (await place.get("deployments", "events"))["spec"]["template"]["metadata"]["labels"]
+async def test_foreign_pod_matching_service_selector_is_reported(sandbox: Sandbox) -> None:
+    labels = (await sandbox.get("deployments", "events"))["spec"]["template"]["metadata"]["labels"]
     copied = {"metadata": {"name": "debug", "labels": labels}}
     copied["spec"] = {"containers": [{"name": "debug", "image": "debug"}]}
-    await place.post("pods", copied)
-    (notice,) = (await place.attempt()).remaining
+    await sandbox.post("pods", copied)
+    (notice,) = (await sandbox.attempt()).remaining
     assert "Pod debug (is not declared; it has the labels of events" in str(notice)
-    await place.delete("pods", "debug")
-    assert (await place.attempt()).remaining == ()
+    await sandbox.delete("pods", "debug")
+    assert (await sandbox.attempt()).remaining == ()
 
 
 @pytest.mark.parametrize(
     ("path", "scheme"), [("payments", "http"), ("messaging.connection", "amqp")]
 )
-async def test_a_host_that_only_services_use_and_nobody_knows_is_told_of(
-    place: Place, path: str, scheme: str
+async def test_unresolvable_dependency_host_is_reported(
+    sandbox: Sandbox, path: str, scheme: str
 ) -> None:
-    part = place.document["spec"]
+    section = sandbox.document["spec"]
     for name in path.split("."):
-        part = part[name]
-    part["url"] = f"{scheme}://part.invalid:8090"
-    place.system = place.systems()
-    (notice,) = (await place.attempt()).remaining
+        section = section[name]
+    section["url"] = f"{scheme}://part.invalid:8090"
+    sandbox.system = sandbox.systems()
+    (notice,) = (await sandbox.attempt()).remaining
     assert f"{path}.url (the host name part.invalid cannot be resolved)" in str(notice)
 
 
-async def test_a_restart_and_metadata_of_others_are_nobodys_drift(place: Place) -> None:
+async def test_rollout_restart_and_foreign_metadata_are_not_drift(sandbox: Sandbox) -> None:
     restart = {"kubectl.kubernetes.io/restartedAt": "2026-01-01T00:00:00Z"}
-    await place.patch(
+    await sandbox.patch(
         "deployments", "users", {"spec": {"template": {"metadata": {"annotations": restart}}}}
     )
-    theirs = {"annotations": {"deployment.kubernetes.io/revision": "7"}, "labels": {"team": "a"}}
-    await place.patch("deployments", "users", {"metadata": theirs})
-    assert (await place.attempt()).done == ()
-    # Nor are they lost when something else is repaired.
-    await place.patch("deployments", "users", pod(hostPID=True), STRATEGIC)
-    assert len((await place.attempt()).done) == 1
-    found = await place.get("deployments", "users")
-    assert restart.items() <= found["spec"]["template"]["metadata"]["annotations"].items()
-    assert found["metadata"]["annotations"]["deployment.kubernetes.io/revision"] == "7"
-    assert found["metadata"]["labels"]["team"] == "a"
+    foreign = {"annotations": {"deployment.kubernetes.io/revision": "7"}, "labels": {"team": "a"}}
+    await sandbox.patch("deployments", "users", {"metadata": foreign})
+    assert (await sandbox.attempt()).done == ()
+    # The foreign metadata also survives the repair of other drift.
+    await sandbox.patch("deployments", "users", pod(hostPID=True), STRATEGIC)
+    assert len((await sandbox.attempt()).done) == 1
+    live = await sandbox.get("deployments", "users")
+    assert restart.items() <= live["spec"]["template"]["metadata"]["annotations"].items()
+    assert live["metadata"]["annotations"]["deployment.kubernetes.io/revision"] == "7"
+    assert live["metadata"]["labels"]["team"] == "a"
 
 
-async def test_one_refused_object_holds_up_no_other(place: Place) -> None:
-    # A selector is immutable, so these two can never be as the resource says.
+async def test_rejected_object_does_not_block_other_repairs(sandbox: Sandbox) -> None:
+    # Selectors are immutable, so the operator cannot repair these two Deployments.
     for name in ("users", "media"):
-        found = await place.get("deployments", name)
-        await place.delete("deployments", name)
-        labels = {**found["spec"]["template"]["metadata"]["labels"], "other": "label"}
-        found["spec"]["selector"]["matchLabels"] = labels
-        found["spec"]["template"]["metadata"]["labels"] = labels
-        owners = found["metadata"]["ownerReferences"]
-        found["metadata"] = {"name": name, "ownerReferences": owners}
-        found["spec"]["replicas"] = 7
-        await place.post("deployments", found)
-    await place.patch("deployments", "events", {"spec": {"replicas": 7}})
-    await place.delete("services", "users")
-    told: list[Action] = []
+        live = await sandbox.get("deployments", name)
+        await sandbox.delete("deployments", name)
+        labels = {**live["spec"]["template"]["metadata"]["labels"], "other": "label"}
+        live["spec"]["selector"]["matchLabels"] = labels
+        live["spec"]["template"]["metadata"]["labels"] = labels
+        owners = live["metadata"]["ownerReferences"]
+        live["metadata"] = {"name": name, "ownerReferences": owners}
+        live["spec"]["replicas"] = 7
+        await sandbox.post("deployments", live)
+    await sandbox.patch("deployments", "events", {"spec": {"replicas": 7}})
+    await sandbox.delete("services", "users")
+    steps: list[Action] = []
     outcome = await attempt(
-        place.system, ReconcileContext(InMemoryInventory(), OWNER, on_step=told.append)
+        sandbox.system, ReconcileContext(InMemoryInventory(), OWNER, on_step=steps.append)
     )
-    assert {(one.kind, one.name) for one in outcome.done} == {
+    assert {(action.kind, action.name) for action in outcome.done} == {
         ("Deployment", "events"),
         ("Service", "users"),
     }
-    assert (await place.get("deployments", "events"))["spec"]["replicas"] == 2
-    assert (await place.get("services", "users"))["spec"]["clusterIP"]
+    assert (await sandbox.get("deployments", "events"))["spec"]["replicas"] == 2
+    assert (await sandbox.get("services", "users"))["spec"]["clusterIP"]
     assert (outcome.reason, outcome.fault) == ("ObjectRefused", False)
     for name in ("users", "media"):
         assert f"blocked Deployment {name}" in outcome.message
     assert outcome.message.count("field is immutable") == 2
-    assert sorted(one.verb for one in told) == ["blocked", "blocked", "create", "update"]
-    told_of = {
-        one.type: one for one in conditions.conditions_for(1, {"workloads": LastResult(1, outcome)})
+    assert sorted(action.verb for action in steps) == ["blocked", "blocked", "create", "update"]
+    by_type = {
+        condition.type: condition
+        for condition in conditions.conditions_for(1, {"workloads": LastResult(1, outcome)})
     }
-    assert told_of["ServicesAvailable"].reason == "ObjectRefused"
-    assert told_of["Degraded"].status == "True"
+    assert by_type["ServicesAvailable"].reason == "ObjectRefused"
+    assert by_type["Degraded"].status == "True"
 
 
-async def test_a_name_that_is_taken_holds_up_no_other(place: Place) -> None:
-    theirs = {"metadata": {"name": "shop"}, "spec": {"ports": [{"port": 1}]}}
-    await place.post("services", theirs)
-    place.document["spec"]["services"].append({"name": "shop", "port": 9100})
-    place.system = place.systems()
-    await place.delete("deployments", "events")
-    outcome = await place.attempt()
+async def test_name_conflict_does_not_block_other_repairs(sandbox: Sandbox) -> None:
+    foreign = {"metadata": {"name": "shop"}, "spec": {"ports": [{"port": 1}]}}
+    await sandbox.post("services", foreign)
+    sandbox.document["spec"]["services"].append({"name": "shop", "port": 9100})
+    sandbox.system = sandbox.systems()
+    await sandbox.delete("deployments", "events")
+    outcome = await sandbox.attempt()
     assert ("create", "Deployment", "events") in {(o.verb, o.kind, o.name) for o in outcome.done}
     assert (outcome.reason, outcome.fault) == ("AdoptionConflict", False)
     assert "Service shop already exists" in outcome.message
-    found = await place.get("services", "shop")
-    assert (found["spec"]["ports"][0]["port"], "ownerReferences" in found["metadata"]) == (1, False)
+    live = await sandbox.get("services", "shop")
+    assert (live["spec"]["ports"][0]["port"], "ownerReferences" in live["metadata"]) == (1, False)
 
 
-async def test_a_deployment_in_conflict_holds_up_no_repair_of_its_service(place: Place) -> None:
+async def test_deployment_conflict_does_not_block_service_repair(sandbox: Sandbox) -> None:
     orphaned = {"metadata": {"ownerReferences": None}, "spec": {"replicas": 7}}
-    await place.patch("deployments", "users", orphaned)
-    await place.patch("services", "users", {"spec": {"externalIPs": ["10.9.9.9"]}})
-    assert (await place.attempt()).reason == "AdoptionConflict"
-    assert "externalIPs" not in (await place.get("services", "users"))["spec"]
-    assert (await place.get("deployments", "users"))["spec"]["replicas"] == 7
+    await sandbox.patch("deployments", "users", orphaned)
+    await sandbox.patch("services", "users", {"spec": {"externalIPs": ["10.9.9.9"]}})
+    assert (await sandbox.attempt()).reason == "AdoptionConflict"
+    assert "externalIPs" not in (await sandbox.get("services", "users"))["spec"]
+    assert (await sandbox.get("deployments", "users"))["spec"]["replicas"] == 7
 
 
-async def test_what_was_adopted_is_never_deleted(place: Place) -> None:
-    """Neither by us, nor by Kubernetes with the resource that owns it."""
+async def test_adopted_workloads_are_never_deleted(sandbox: Sandbox) -> None:
+    """Adopted objects get no owner reference, so garbage collection cannot delete them either."""
     labels = {**selector("dev"), "app.kubernetes.io/name": "shop"}
     pods = {"metadata": {"labels": labels}, "spec": {"containers": [CONTAINER]}}
-    theirs = {"selector": {"matchLabels": labels}, "template": pods}
-    await place.post("deployments", {"metadata": {"name": "shop"}, "spec": theirs})
-    await place.post("services", {"metadata": {"name": "shop"}, "spec": {"ports": [{"port": 1}]}})
-    place.document["spec"]["services"].append({"name": "shop", "port": 9100})
-    place.system = place.systems()
+    foreign = {"selector": {"matchLabels": labels}, "template": pods}
+    await sandbox.post("deployments", {"metadata": {"name": "shop"}, "spec": foreign})
+    await sandbox.post("services", {"metadata": {"name": "shop"}, "spec": {"ports": [{"port": 1}]}})
+    sandbox.document["spec"]["services"].append({"name": "shop", "port": 9100})
+    sandbox.system = sandbox.systems()
     inventory = InMemoryInventory()
-    terms = ReconcileContext(inventory, OWNER, "Always")
+    context = ReconcileContext(inventory, OWNER, "Always")
     for expected in (("shop", "shop"), ()):
-        outcome = await attempt(place.system, terms)
-        assert (outcome.reason, tuple(key_of(one)[1] for one in outcome.adopted)) == (
+        outcome = await attempt(sandbox.system, context)
+        assert (outcome.reason, tuple(key_of(entry)[1] for entry in outcome.adopted)) == (
             "AllReady",
             expected,
         )
@@ -361,85 +364,93 @@ async def test_what_was_adopted_is_never_deleted(place: Place) -> None:
             "workloads/Deployment/shop",
             "workloads/Service/shop",
         }
-    found = await place.get("services", "shop")
-    assert found["spec"]["ports"][0]["port"] == 9100
-    assert "ownerReferences" not in found["metadata"]
-    await place.patch("services", "shop", {"spec": {"sessionAffinity": "ClientIP"}})
+    live = await sandbox.get("services", "shop")
+    assert live["spec"]["ports"][0]["port"] == 9100
+    assert "ownerReferences" not in live["metadata"]
+    await sandbox.patch("services", "shop", {"spec": {"sessionAffinity": "ClientIP"}})
     assert ("Service", "shop") in {
-        (one.kind, one.name) for one in (await attempt(place.system, terms)).done
+        (action.kind, action.name) for action in (await attempt(sandbox.system, context)).done
     }
-    declared = place.document["spec"]["services"].pop()
-    place.system = place.systems()
-    assert (await attempt(place.system, terms)).reason == "AllReady"
-    place.document["spec"]["services"].append(declared)
-    place.system = place.systems()
-    assert (await attempt(place.system, terms)).reason == "AllReady"
-    assert (await removal(place.system, terms, 10)).reason == "AllReady"
-    assert await place.get("deployments", "shop")
-    assert await place.get("services", "shop")
-    assert (await place.http.get(place.path("services", "events"))).status_code == 404
+    declared = sandbox.document["spec"]["services"].pop()
+    sandbox.system = sandbox.systems()
+    assert (await attempt(sandbox.system, context)).reason == "AllReady"
+    sandbox.document["spec"]["services"].append(declared)
+    sandbox.system = sandbox.systems()
+    assert (await attempt(sandbox.system, context)).reason == "AllReady"
+    assert (await removal(sandbox.system, context, 10)).reason == "AllReady"
+    assert await sandbox.get("deployments", "shop")
+    assert await sandbox.get("services", "shop")
+    assert (await sandbox.http.get(sandbox.path("services", "events"))).status_code == 404
 
 
-async def test_a_service_whose_deployment_cannot_be_said_holds_up_no_other(place: Place) -> None:
-    place.secrets.missing.add("object-store")
-    await place.patch("deployments", "events", {"spec": {"replicas": 7}})
-    outcome = await place.attempt()
-    assert [one.name for one in outcome.done] == ["events"]
+async def test_missing_secret_of_one_service_does_not_block_others(sandbox: Sandbox) -> None:
+    sandbox.secrets.missing.add("object-store")
+    await sandbox.patch("deployments", "events", {"spec": {"replicas": 7}})
+    outcome = await sandbox.attempt()
+    assert [action.name for action in outcome.done] == ["events"]
     assert (outcome.reason, outcome.fault) == ("SecretMissing", False)
     assert "media" in outcome.message
     assert "object-store" in outcome.message
-    assert (await place.get("deployments", "media"))["spec"]["replicas"] == 2
+    assert (await sandbox.get("deployments", "media"))["spec"]["replicas"] == 2
 
 
-async def test_only_what_names_us_as_its_owner_is_deleted(place: Place) -> None:
+async def test_only_objects_with_matching_owner_reference_are_deleted(sandbox: Sandbox) -> None:
     for plural in ("deployments", "services", "poddisruptionbudgets"):
-        found = await place.get(plural, "users")
-        metadata = {"name": "users-copy", "labels": found["metadata"]["labels"]}
-        found["metadata"] = metadata
+        live = await sandbox.get(plural, "users")
+        metadata = {"name": "users-copy", "labels": live["metadata"]["labels"]}
+        live["metadata"] = metadata
         for key in ("clusterIP", "clusterIPs"):
-            found["spec"].pop(key, None)
-        await place.post(plural, found)
-    # Ours it is by its owner alone, whatever became of its labels.
-    ours = await place.get("deployments", "media")
-    await place.patch("deployments", "media", {"metadata": {"labels": None}})
-    assert ours["metadata"]["ownerReferences"][0]["uid"] == place.uid
-    services = place.document["spec"]["services"]
-    place.document["spec"]["services"] = [one for one in services if one["name"] != "media"]
-    queues = place.document["spec"]["messaging"]
-    queues["queues"] = [one for one in queues["queues"] if one["owner"] != "media"]
-    queues["bindings"] = [one for one in queues["bindings"] if one["queue"] != "media_queue"]
-    place.system = place.systems()
-    outcome = await place.attempt()
-    assert {(one.verb, one.kind, one.name) for one in outcome.done if one.verb == "delete"} == {
-        ("delete", kind, "media") for kind in ("Deployment", "Service", "PodDisruptionBudget")
-    }
+            live["spec"].pop(key, None)
+        await sandbox.post(plural, live)
+    # The owner reference alone determines ownership, even without labels.
+    ours = await sandbox.get("deployments", "media")
+    await sandbox.patch("deployments", "media", {"metadata": {"labels": None}})
+    assert ours["metadata"]["ownerReferences"][0]["uid"] == sandbox.uid
+    services = sandbox.document["spec"]["services"]
+    sandbox.document["spec"]["services"] = [
+        service for service in services if service["name"] != "media"
+    ]
+    queues = sandbox.document["spec"]["messaging"]
+    queues["queues"] = [queue for queue in queues["queues"] if queue["owner"] != "media"]
+    queues["bindings"] = [
+        binding for binding in queues["bindings"] if binding["queue"] != "media_queue"
+    ]
+    sandbox.system = sandbox.systems()
+    outcome = await sandbox.attempt()
+    assert {
+        (action.verb, action.kind, action.name)
+        for action in outcome.done
+        if action.verb == "delete"
+    } == {("delete", kind, "media") for kind in ("Deployment", "Service", "PodDisruptionBudget")}
     for plural in ("deployments", "services", "poddisruptionbudgets"):
-        assert await place.get(plural, "users-copy")
+        assert await sandbox.get(plural, "users-copy")
 
 
-async def test_what_a_resource_of_the_same_name_left_is_taken_up(place: Place) -> None:
-    place.document["spec"]["defaults"]["replicas"] = 3
-    place.system = place.systems(uid=str(uuid.uuid4()))
-    assert (await place.attempt()).reason == "AllReady"
-    found = await place.get("deployments", "users")
-    assert found["spec"]["replicas"] == 3
-    assert found["metadata"]["ownerReferences"][-1]["uid"] != place.uid
+async def test_workloads_of_previous_resource_with_same_name_are_reclaimed(
+    sandbox: Sandbox,
+) -> None:
+    sandbox.document["spec"]["defaults"]["replicas"] = 3
+    sandbox.system = sandbox.systems(uid=str(uuid.uuid4()))
+    assert (await sandbox.attempt()).reason == "AllReady"
+    live = await sandbox.get("deployments", "users")
+    assert live["spec"]["replicas"] == 3
+    assert live["metadata"]["ownerReferences"][-1]["uid"] != sandbox.uid
 
 
-async def test_pods_go_to_the_nodes_that_the_resource_names(place: Place) -> None:
+async def test_node_selector_and_tolerations_are_applied_and_removed(sandbox: Sandbox) -> None:
     none: Document = {"nodeSelector": {}, "tolerations": []}
     nodes: Document = {
         "nodeSelector": {"example.com/pool": "night"},
         "tolerations": [{"key": "night", "operator": "Exists", "effect": "NoSchedule"}],
     }
     for declared in (nodes, none):
-        place.document["spec"]["defaults"] |= declared
-        place.system = place.systems()
-        assert (await place.attempt()).settled
-        assert (await place.attempt()).done == ()
-        deployment = await place.kube.get("Deployment", "events")
+        sandbox.document["spec"]["defaults"] |= declared
+        sandbox.system = sandbox.systems()
+        assert (await sandbox.attempt()).settled
+        assert (await sandbox.attempt()).done == ()
+        deployment = await sandbox.kube.get("Deployment", "events")
         assert deployment is not None
-        there = deployment["spec"]["template"]["spec"]
-        assert {name: there[name] for name in nodes if name in there} == {
+        pod_spec = deployment["spec"]["template"]["spec"]
+        assert {name: pod_spec[name] for name in nodes if name in pod_spec} == {
             name: value for name, value in declared.items() if value
         }

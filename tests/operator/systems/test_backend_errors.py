@@ -1,4 +1,4 @@
-"""What a server refuses is told in words: its address, the object, and whether time can help."""
+"""Tests that backend errors are translated into condition reasons and readable messages."""
 
 import copy
 from collections.abc import AsyncIterator, Callable
@@ -39,12 +39,12 @@ class Secrets:
         raise AssertionError((name, data))
 
 
-def responding(status: int, **said: Any) -> Callable[[httpx.Request], httpx.Response]:
-    return lambda _: httpx.Response(status, **said)
+def responding(status: int, **content: Any) -> Callable[[httpx.Request], httpx.Response]:
+    return lambda _: httpx.Response(status, **content)
 
 
 @pytest.mark.parametrize(
-    ("method", "path", "response", "reason", "words"),
+    ("method", "path", "response", "reason", "message"),
     [
         (
             "GET",
@@ -97,24 +97,24 @@ def responding(status: int, **said: Any) -> Callable[[httpx.Request], httpx.Resp
         ),
     ],
 )
-async def test_broker_refusals_are_told_in_words(
-    method: str, path: str, response: Any, reason: str, words: str
+async def test_broker_error_maps_to_reason_and_message(
+    method: str, path: str, response: Any, reason: str, message: str
 ) -> None:
     transport = httpx.MockTransport(response)
     async with httpx.AsyncClient(base_url=f"{BROKER}/api/", transport=transport) as client:
         with pytest.raises(SystemFaultError) as caught:
             await (api.read(client, path) if method == "GET" else api.call(client, method, path))
-    assert (caught.value.reason, caught.value.message) == (reason, words)
+    assert (caught.value.reason, caught.value.message) == (reason, message)
 
 
 TOKEN = {"access_token": "t", "expires_in": 60}
 
 
-def keycloak(status: int, **said: Any) -> Callable[[httpx.Request], httpx.Response]:
+def keycloak(status: int, **content: Any) -> Callable[[httpx.Request], httpx.Response]:
     def respond(request: httpx.Request) -> httpx.Response:
         if request.url.path.endswith("/token"):
             return httpx.Response(200, json=TOKEN)
-        return httpx.Response(status, **said)
+        return httpx.Response(status, **content)
 
     return respond
 
@@ -128,7 +128,7 @@ async def administrator(response: Any) -> AsyncIterator[Admin]:
 
 
 @pytest.mark.parametrize(
-    ("response", "reason", "words"),
+    ("response", "reason", "message"),
     [
         (
             responding(401, json={"error": "invalid_grant", "error_description": "Invalid user"}),
@@ -157,14 +157,16 @@ async def administrator(response: Any) -> AsyncIterator[Admin]:
         ),
     ],
 )
-async def test_keycloak_refusals_are_told_in_words(response: Any, reason: str, words: str) -> None:
+async def test_keycloak_error_maps_to_reason_and_message(
+    response: Any, reason: str, message: str
+) -> None:
     async with administrator(response) as admin:
         with pytest.raises(SystemFaultError) as caught:
             await admin.a_update_realm("r", {})
-    assert (caught.value.reason, caught.value.message) == (reason, words)
+    assert (caught.value.reason, caught.value.message) == (reason, message)
 
 
-async def test_a_server_without_keycloak_is_not_one_without_the_realm() -> None:
+async def test_wrong_keycloak_url_is_not_mistaken_for_missing_realm() -> None:
     async with administrator(responding(404)) as admin:
         with pytest.raises(SystemFaultError, match="is this a Keycloak URL"):
             await none_if_missing(admin.a_get_realm("r"))
@@ -179,20 +181,20 @@ def resource(url: str) -> EvenToNight:
     return decode(document)
 
 
-async def both(url: str) -> list[Outcome]:
+async def dry_run_broker_and_keycloak(url: str) -> list[Outcome]:
     spec = resource(url).spec
     systems = (
         RabbitMQ(spec.messaging, spec.unsafe, Secrets()),
         Keycloak(spec.identity, Secrets()),
     )
     return [
-        await attempt(one, ReconcileContext(InMemoryInventory(), OWNER), apply=False)
-        for one in systems
+        await attempt(system, ReconcileContext(InMemoryInventory(), OWNER), apply=False)
+        for system in systems
     ]
 
 
 @pytest.mark.parametrize("login", ["users", "users~2"])
-async def test_the_administrator_is_no_service_even_after_a_rotation(login: str) -> None:
+async def test_admin_username_is_never_managed_as_service_account(login: str) -> None:
     class Rotated(Secrets):
         async def get(self, name: str) -> dict[str, str]:
             admin = name == "rabbitmq-admin"
@@ -201,65 +203,67 @@ async def test_the_administrator_is_no_service_even_after_a_rotation(login: str)
     spec = resource(BROKER).spec
     system = RabbitMQ(spec.messaging, spec.unsafe, Rotated())
     desired = await system.desired()
-    made = {"rabbitmq/user/users", "rabbitmq/user/users~2"}
+    owned = {"rabbitmq/user/users", "rabbitmq/user/users~2"}
     observed: Objects = {("user", "users"): {}, ("user", "users~2"): {}}
-    steps = system.plan(desired, observed, made)
-    about_it = [(one.verb, one.reason) for one in steps if (one.kind, one.name) in observed]
-    assert about_it == [("blocked", "InvalidReference")]
-    assert system.removal(observed, made) == []
+    steps = system.plan(desired, observed, owned)
+    user_steps = [
+        (action.verb, action.reason) for action in steps if (action.kind, action.name) in observed
+    ]
+    assert user_steps == [("blocked", "InvalidReference")]
+    assert system.removal(observed, owned) == []
 
 
 @pytest.mark.parametrize(
-    ("planned", "named", "reason"),
+    ("planned", "in_secret", "reason"),
     [
         ("users", "users~2", "Progressing"),
         ("users~2", "users", "Progressing"),
         ("users~2", "events", "SecretInvalid"),
     ],
 )
-async def test_a_rotation_amid_an_attempt_makes_no_secret_invalid(
-    planned: str, named: str, reason: str
+async def test_rotation_during_pass_is_not_reported_as_invalid_secret(
+    planned: str, in_secret: str, reason: str
 ) -> None:
     class Rotated(Secrets):
         async def get(self, name: str) -> dict[str, str]:
-            return {"username": named, "password": name}
+            return {"username": in_secret, "password": name}
 
     with pytest.raises(SystemFaultError) as caught:
         await account_password(Rotated(), "users-rabbitmq", planned)
     assert caught.value.reason == reason
 
 
-async def test_unknown_hosts_are_named() -> None:
+async def test_unresolvable_host_is_named_in_message() -> None:
     url = "http://no-such-host.invalid:9000"
-    for outcome in await both(url):
+    for outcome in await dry_run_broker_and_keycloak(url):
         assert outcome.reason in {"BrokerUnreachable", "KeycloakUnreachable"}
         assert outcome.message == f"{url}: the host name no-such-host.invalid cannot be resolved"
 
 
 @pytest.mark.system
 @pytest.mark.parametrize(
-    ("host", "words"),
+    ("host", "message"),
     [
         ("no-such-host.invalid:27017", "the host name cannot be resolved"),
         ("127.0.0.1:1", "connection refused"),
     ],
 )
-async def test_why_a_database_does_not_answer_is_told(host: str, words: str) -> None:
+async def test_unreachable_database_message_includes_cause(host: str, message: str) -> None:
     mongodb = resource(BROKER).spec.mongodb
     sets = [msgspec.structs.replace(mongodb.replica_sets[0], hosts=[host])]
     system = Mongo(msgspec.structs.replace(mongodb, replica_sets=sets), Secrets())
     outcome = await attempt(system, ReconcileContext(InMemoryInventory(), OWNER), apply=False)
     assert outcome.reason == "DatabaseUnreachable"
-    assert outcome.message.endswith(f"{host}: {words}")
+    assert outcome.message.endswith(f"{host}: {message}")
 
 
-async def test_ports_where_nothing_listens_are_named() -> None:
-    for outcome in await both("http://127.0.0.1:1"):
+async def test_refused_connection_message_includes_port() -> None:
+    for outcome in await dry_run_broker_and_keycloak("http://127.0.0.1:1"):
         assert outcome.message == ("http://127.0.0.1:1: connection refused on port 1")
 
 
 @pytest.mark.parametrize(
-    ("error", "words"),
+    ("error", "message"),
     [
         (httpx.ConnectTimeout("x"), "https://h.example: connection timed out"),
         (httpx.ReadTimeout("x"), "https://h.example: response timed out"),
@@ -270,11 +274,11 @@ async def test_ports_where_nothing_listens_are_named() -> None:
         (httpx.RemoteProtocolError("cut"), "https://h.example: RemoteProtocolError cut"),
     ],
 )
-def test_other_failures_start_with_the_address(error: httpx.HTTPError, words: str) -> None:
-    assert connection_errors.describe("https://h.example", error) == words
+def test_transport_error_message_starts_with_url(error: httpx.HTTPError, message: str) -> None:
+    assert connection_errors.describe("https://h.example", error) == message
 
 
-def test_faults_that_only_another_resource_mends_name_the_object() -> None:
+def test_only_permanent_errors_are_prefixed_with_rejected_object() -> None:
     action = Action("keycloak", "update", "realm", "r", ("passwordPolicy: a -> b",))
     with (
         pytest.raises(SystemFaultError, match=r"realm r \(passwordPolicy: a -> b\): no"),
