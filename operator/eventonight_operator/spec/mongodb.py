@@ -51,7 +51,7 @@ class ReplicaSet(Camel, frozen=True, kw_only=True, rename="camel"):
 
     name: Annotated[Name, Meta(description="Replica set name.")] = "rs0"
     members: Annotated[
-        int, Meta(ge=1, le=MAX_MEMBERS, description="Number of replica set members: 1, 3, 5 or 7.")
+        int, Meta(ge=1, le=MAX_MEMBERS, description="Replica set size: 1, 3, 5 or 7 members.")
     ] = 3
     hosts: Annotated[
         list[Endpoint],
