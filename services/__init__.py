@@ -1,6 +1,6 @@
-"""EvenToNight's services: one room per bounded context."""
+"""The EvenToNight backend services, with one package per bounded context."""
 
 import zoneinfo
 
-# The locked package tzdata tells the time: the files of the machine may be years older.
+# Use the pinned tzdata package, because the host's time zone files may be years older.
 zoneinfo.reset_tzpath(())

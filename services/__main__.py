@@ -1,4 +1,4 @@
-"""Command line of the services: ``python -m services run users``, ``topology``, ``openapi`` ..."""
+"""Run a service, print generated API documents, or perform a maintenance task."""
 
 import argparse
 import importlib
@@ -6,11 +6,6 @@ import json
 import os
 import sys
 from collections.abc import Awaitable, Callable
-
-if __name__ == "__main__":
-    from services import unused_packages
-
-    unused_packages.leave_out(sys.argv[-1])
 
 import msgspec
 import uvloop
@@ -31,31 +26,31 @@ MAX_DEAD_LETTERS = 1_000
 Command = Callable[[argparse.Namespace], Awaitable[None]]
 
 
-async def serve(given: argparse.Namespace) -> None:
-    """Serve one service, or all contexts in this process, until told to stop."""
-    served: list[tuple[Service, ServerSettings]] = []
-    for name in CONTEXTS if given.name == ALL else (given.name,):
+async def serve(args: argparse.Namespace) -> None:
+    """Run one service, or all bounded contexts in one process, until SIGTERM or SIGINT."""
+    services: list[tuple[Service, ServerSettings]] = []
+    for name in CONTEXTS if args.name == ALL else (args.name,):
         app = catalogue.app_module(name)
-        environ = _own(name) if given.name == ALL else os.environ
+        environ = _service_environment(name) if args.name == ALL else os.environ
         settings: ServerSettings = load(app.Settings, environ)
-        served.append((app.build(settings), settings))
-    first = served[0][1]
-    logs.configure(service=given.name, level=first.log_level, style=first.log_format)
-    await run(*served)
+        services.append((app.build(settings), settings))
+    log_settings = services[0][1]
+    logs.configure(service=args.name, level=log_settings.log_level, style=log_settings.log_format)
+    await run(*services)
 
 
-def _own(name: str) -> dict[str, str]:
-    """Return the environment in which what is prefixed with a context's name is its own."""
+def _service_environment(name: str) -> dict[str, str]:
+    """Return a service's environment, in which ``USERS_PORT`` overrides ``PORT`` and so on."""
     prefix = f"{name.upper()}_"
-    own = {
+    overrides = {
         key.removeprefix(prefix): os.environ[key] for key in os.environ if key.startswith(prefix)
     }
-    return {**os.environ, **own}
+    return {**os.environ, **overrides}
 
 
-async def indexes(given: argparse.Namespace) -> None:
-    """Create what is missing of a context's indexes."""
-    app = catalogue.app_module(given.name)
+async def indexes(args: argparse.Namespace) -> None:
+    """Create a service's missing MongoDB indexes."""
+    app = catalogue.app_module(args.name)
     service = app.build(load(app.Settings, os.environ))
     for prepare in service.prepare:
         await prepare()
@@ -63,74 +58,78 @@ async def indexes(given: argparse.Namespace) -> None:
         await close()
 
 
-async def document(given: argparse.Namespace) -> None:
+async def document(args: argparse.Namespace) -> None:
     """Write a generated document to standard output."""
-    sys.stdout.write(catalogue.DOCUMENTS[given.command](getattr(given, "name", "")))
+    sys.stdout.write(catalogue.DOCUMENTS[args.command](getattr(args, "name", "")))
 
 
-async def dead_letters(given: argparse.Namespace) -> None:
-    """List, show or replay dead letters; the broker is ``AMQP_URL``.
+async def dead_letters(args: argparse.Namespace) -> None:
+    """List, show or replay dead letters on the broker at ``AMQP_URL``.
 
     Raises:
-        SettingsError: there is none.
-        NotFoundError: no such queue.
+        SettingsError: ``AMQP_URL`` is not set.
+        NotFoundError: The queue does not exist.
     """
     if "AMQP_URL" not in os.environ:
-        raise SettingsError("AMQP_URL: name the broker's address; of `make up`, use `make dlq`")
+        raise SettingsError("AMQP_URL: set the RabbitMQ URL. For the local stack, run `make dlq`")
     broker = Broker(os.environ["AMQP_URL"], service="dlq")
-    if given.action == "list":
+    if args.action == "list":
         for queue in catalogue.queues():
             sys.stdout.write(f"{queue.name}\t{await dlq.depth(broker, queue.name)}\n")
-    elif given.action == "show":
-        for letter in await dlq.show(broker, given.queue, limit=given.limit):
+    elif args.action == "show":
+        for letter in await dlq.show(broker, args.queue, limit=args.limit):
             sys.stdout.write(
                 f"{letter.message_id}\t{letter.routing_key}\t{letter.reason}\t{letter.body}\n"
             )
     else:
-        count = await dlq.replay(broker, given.queue, limit=given.limit)
-        sys.stdout.write(f"{count} messages went back to {given.queue}\n")
+        count = await dlq.replay(broker, args.queue, limit=args.limit)
+        sys.stdout.write(f"replayed {count} messages to {args.queue}\n")
 
 
-async def statement(given: argparse.Namespace) -> None:
-    """Print an event's accounts; ends with 1 if they do not add up. The database is ``MONGO_URL``.
+async def statement(args: argparse.Namespace) -> None:
+    """Print an event's sales statement, and exit with status 1 if the totals do not reconcile.
 
     Raises:
-        SettingsError: there is none.
+        SettingsError: ``MONGO_URL``, the URL of the ticketing database, is not set.
     """
     if "MONGO_URL" not in os.environ:
-        raise SettingsError("MONGO_URL: name ticketing's database; of `make up`, `make statement`")
-    # Imported only here: no other service needs what ticketing is made of.
+        raise SettingsError(
+            "MONGO_URL: set the ticketing database URL. For the local stack, run `make statement`"
+        )
+    # Imported lazily so that other services do not load the ticketing code.
     ticketing = importlib.import_module("services.ticketing.__main__")
-    if await ticketing.main(given.event):
+    if await ticketing.main(args.event):
         raise SystemExit(1)
 
 
 async def tonight(_: argparse.Namespace) -> None:
-    """Print how tonight's sale goes, as JSON; the settings are those of the frontend service."""
+    """Print the health of tonight's ticket sales as JSON, using the frontend's settings."""
     logs.configure(service="tonight", level="error")
     frontend = catalogue.app_module(catalogue.FRONTEND)
     client = http_client.new_client("tonight")
-    found = await frontend.sale_nights(load(frontend.Settings, os.environ), client).look()
+    report = await frontend.build_sale_health_check(
+        load(frontend.Settings, os.environ), client
+    ).report()
     await client.aclose()
-    sys.stdout.write(f"{msgspec.json.encode(found).decode()}\n")
+    sys.stdout.write(f"{msgspec.json.encode(report).decode()}\n")
 
 
-async def demo(given: argparse.Namespace) -> None:
-    """Bring the demo in, or list its accounts; ends with 2 if the API does not take it."""
-    from services.seed import run as run_seed  # noqa: PLC0415 - 5 MiB that no service needs
+async def demo(args: argparse.Namespace) -> None:
+    """Load the demo data or list the demo accounts. Exit with status 2 if loading fails."""
+    from services.seed import run as run_seed  # noqa: PLC0415 - only this command uses it
 
-    if given.accounts:
+    if args.accounts:
         for account in run_seed.accounts():
             sys.stdout.write(json.dumps(account) + "\n")
         return
     try:
-        await run_seed.seed(given.gateway, given.wait, given.host, given.source)
+        await run_seed.seed(args.gateway, args.wait, args.host, args.source)
     except run_seed.SeedError as error:
         sys.stderr.write(f"{error}\n")
         raise SystemExit(2) from error
 
 
-def _limit(text: str) -> int:
+def _parse_limit(text: str) -> int:
     if not text.isdecimal() or not 1 <= int(text) <= MAX_DEAD_LETTERS:
         raise argparse.ArgumentTypeError(f"expected a number from 1 to {MAX_DEAD_LETTERS}")
     return int(text)
@@ -140,53 +139,61 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python -m services", description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
     for name, summary, command in (
-        ("run", "serve one, or all contexts; NAME_VARIABLE is then one's own VARIABLE", serve),
-        ("indexes", "create a context's indexes", indexes),
-        ("openapi", "print a context's OpenAPI document", document),
+        ("run", "run a service, or all (USERS_PORT then sets PORT for users, etc.)", serve),
+        ("indexes", "create a service's MongoDB indexes", indexes),
+        ("openapi", "print a service's OpenAPI document", document),
     ):
-        one = commands.add_parser(name, help=summary)
-        one.add_argument("name", choices=(*SERVICES, ALL) if command is serve else CONTEXTS)
-        one.set_defaults(handler=command)
-    for name in ("asyncapi", "topology", "needs"):
-        commands.add_parser(name, help=f"print the {name}").set_defaults(handler=document)
-    letters = commands.add_parser("dlq", help="look after dead letters")
-    letters.add_argument("action", choices=("list", "show", "replay"))
-    letters.add_argument("queue", nargs="?", default="")
-    letters.add_argument(
+        subparser = commands.add_parser(name, help=summary)
+        subparser.add_argument("name", choices=(*SERVICES, ALL) if command is serve else CONTEXTS)
+        subparser.set_defaults(handler=command)
+    for name, summary in (
+        ("asyncapi", "print the AsyncAPI document of the broker messages"),
+        ("topology", "print the RabbitMQ exchanges, queues, bindings and users"),
+        ("needs", "print the dependencies of each service"),
+    ):
+        commands.add_parser(name, help=summary).set_defaults(handler=document)
+    dlq_parser = commands.add_parser("dlq", help="list, show or replay dead letters")
+    dlq_parser.add_argument("action", choices=("list", "show", "replay"))
+    dlq_parser.add_argument("queue", nargs="?", default="")
+    dlq_parser.add_argument(
         "--limit",
-        type=_limit,
+        type=_parse_limit,
         default=100,
         metavar=f"1..{MAX_DEAD_LETTERS}",
     )
-    letters.set_defaults(handler=dead_letters)
-    accounts = commands.add_parser("statement", help="print an event's places and money")
-    accounts.add_argument("event", help="the event's id")
-    accounts.set_defaults(handler=statement)
-    sale = commands.add_parser("tonight", help="print how tonight's sale goes, beside frontend")
-    sale.set_defaults(handler=tonight)
-    filling = commands.add_parser("seed", help="bring demo people and events in")
-    filling.add_argument("--gateway", default="http://localhost:8080", help="main host's address")
-    filling.add_argument("--host", default="", help="main host, where the address has another")
-    filling.add_argument("--source", help="IP address of this machine to connect from")
-    filling.add_argument("--wait", type=float, default=60.0, help="seconds to wait for the API")
-    filling.add_argument("--accounts", action="store_true", help="only list the accounts")
-    filling.set_defaults(handler=demo)
+    dlq_parser.set_defaults(handler=dead_letters)
+    statement_parser = commands.add_parser("statement", help="print an event's sales statement")
+    statement_parser.add_argument("event", help="event ID")
+    statement_parser.set_defaults(handler=statement)
+    tonight_parser = commands.add_parser(
+        "tonight", help="print sales health (needs frontend settings)"
+    )
+    tonight_parser.set_defaults(handler=tonight)
+    seed_parser = commands.add_parser("seed", help="load demo users and events")
+    seed_parser.add_argument("--gateway", default="http://localhost:8080", help="gateway URL")
+    seed_parser.add_argument(
+        "--host", default="", help="Host header, if not the gateway URL's host"
+    )
+    seed_parser.add_argument("--source", help="local IP address to connect from")
+    seed_parser.add_argument("--wait", type=float, default=60.0, help="seconds to wait for the API")
+    seed_parser.add_argument("--accounts", action="store_true", help="only list the demo accounts")
+    seed_parser.set_defaults(handler=demo)
     return parser
 
 
 def main(arguments: list[str] | None = None) -> int:
     """Run the command line and return its exit status."""
-    given = _parser().parse_args(arguments)
-    handler: Command = given.handler
+    args = _parser().parse_args(arguments)
+    handler: Command = args.handler
     try:
-        uvloop.run(_await(handler(given)))
+        uvloop.run(_await(handler(args)))
         sys.stdout.flush()
     except BrokenPipeError:
-        # Who read has enough, as `head` has; what is left must not be flushed at the end either.
+        # The reader (`head`, for example) closed the pipe. Discard the output still buffered.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
     except NotFoundError as error:
-        known = ", ".join(queue.name for queue in catalogue.queues())
-        sys.stderr.write(f"{error}; there are {known}\n")
+        queue_names = ", ".join(queue.name for queue in catalogue.queues())
+        sys.stderr.write(f"{error}; known queues: {queue_names}\n")
         return 2
     except (SettingsError, UnavailableError) as error:
         sys.stderr.write(f"{error}\n")

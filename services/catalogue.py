@@ -1,4 +1,4 @@
-"""What the services are, as a whole: their contexts, queues and generated documents."""
+"""The list of services, and the API and topology documents generated from their code."""
 
 import importlib
 import json
@@ -10,17 +10,17 @@ import msgspec
 import yaml
 
 from services.contracts.topology import DEAD_LETTER_EXCHANGE, EXCHANGE, Queue
-from services.kit.http.api_docs import openapi as openapi_of
+from services.kit.http.api_docs import openapi as openapi_builder
 from services.kit.http.app import API_VERSION
 from services.kit.messaging import asyncapi
 from services.kit.runtime.settings import load
 
 CONTEXTS = ("users", "events", "media", "interactions", "chat", "ticketing", "notifications")
-# Serves the web app; it has no data, so it is no context.
+# The frontend serves the web app. It owns no data, so it is not a bounded context.
 FRONTEND = "frontend"
 SERVICES = (*CONTEXTS, FRONTEND)
 
-# Documents are generated from the built application; nothing of this is ever connected to.
+# Placeholder settings for building an application to generate documents. No connection is opened.
 EXAMPLE_ENVIRONMENT = {
     "PORT": "9000",
     "HOST": "localhost:8080",
@@ -41,8 +41,8 @@ EXAMPLE_ENVIRONMENT = {
     "S3_SECRET_KEY": "example",
 }
 
-# Which part of an installation each address in the settings leads to.
-ADDRESSES = {
+# Maps each URL setting to the component that the URL points to.
+COMPONENT_BY_SETTING = {
     "mongo_url": "mongodb",
     "amqp_url": "rabbitmq",
     "keycloak_url": "keycloak",
@@ -52,21 +52,21 @@ ADDRESSES = {
 
 
 def app_module(name: str) -> Any:
-    """Return the wiring module of a context: ``Settings`` and ``build(settings) -> Service``."""
+    """Import a service's app.py, which defines ``Settings`` and ``build(settings)``."""
     return importlib.import_module(f"services.{name}.app")
 
 
 def queues() -> list[Queue]:
-    """Return what every context declares to read."""
+    """Return the queues that the services consume."""
     modules = [importlib.import_module(f"services.{name}.messaging") for name in CONTEXTS]
     return [queue for module in modules for queue in module.subscriptions.queues]
 
 
 def openapi(name: str) -> str:
-    """Return a context's OpenAPI 3.1 document as JSON text."""
+    """Return a service's OpenAPI 3.1 document as JSON text."""
     app = app_module(name)
     service = app.build(load(app.Settings, EXAMPLE_ENVIRONMENT))
-    return _json(openapi_of.document(service.app))
+    return _json(openapi_builder.document(service.app))
 
 
 def asyncapi_document(_: str = "") -> str:
@@ -86,22 +86,26 @@ def topology(_: str = "") -> str:
                 for queue in declared
                 for event in queue.messages
             ],
-            "users": [_account(name, declared) for name in CONTEXTS],
+            "users": [_broker_user(name, declared) for name in CONTEXTS],
         },
         sort_keys=False,
     )
 
 
 def dependencies(_: str = "") -> str:
-    """Return what each service talks to, by the addresses in its settings, as YAML text."""
+    """Return each service's dependencies as YAML text, derived from its URL settings."""
     return yaml.safe_dump({name: _dependencies(name) for name in SERVICES})
 
 
 def _dependencies(name: str) -> list[str]:
     fields = {field.name for field in msgspec.structs.fields(app_module(name).Settings)}
-    others = {f"{other}_url": other for other in CONTEXTS}
-    found = {place for field, place in (ADDRESSES | others).items() if field in fields}
-    return sorted(found | (set(CONTEXTS) - {name} if "peers" in fields else set()))
+    service_by_setting = {f"{other}_url": other for other in CONTEXTS}
+    components = {
+        component
+        for field, component in (COMPONENT_BY_SETTING | service_by_setting).items()
+        if field in fields
+    }
+    return sorted(components | (set(CONTEXTS) - {name} if "peers" in fields else set()))
 
 
 DOCUMENTS: dict[str, Callable[[str], str]] = {
@@ -122,16 +126,16 @@ def _queue(queue: Queue) -> dict[str, object]:
     }
 
 
-def _account(name: str, declared: Sequence[Queue]) -> dict[str, object]:
-    own = "|".join(re.escape(queue.name) for queue in declared if queue.owner == name)
+def _broker_user(name: str, declared: Sequence[Queue]) -> dict[str, object]:
+    queue_pattern = "|".join(re.escape(queue.name) for queue in declared if queue.owner == name)
     return {
         "name": name,
         "permissions": {
             "configure": "^$",
-            # To count its dead letters it needs some right on them (RabbitMQ 4.2.7); by this one
-            # it can neither read nor purge them.
-            "write": rf"^({EXCHANGE}|({own})\.dlq)$",
-            "read": rf"^({own})(\.\d+)?$",
+            # Counting dead letters requires some permission on their queue (RabbitMQ 4.2.7). Write
+            # permission allows neither reading nor purging.
+            "write": rf"^({EXCHANGE}|({queue_pattern})\.dlq)$",
+            "read": rf"^({queue_pattern})(\.\d+)?$",
         },
         "secretRef": {"name": f"{name}-rabbitmq"},
     }

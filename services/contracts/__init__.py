@@ -1,1 +1,1 @@
-"""What crosses a border between services, defined once."""
+"""Message types, internal API definitions and validation rules shared between services."""

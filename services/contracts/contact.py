@@ -1,4 +1,4 @@
-"""Where a user can be written to, as users tells other services."""
+"""The users service's internal endpoint for looking up a user's email address."""
 
 import msgspec
 
@@ -6,7 +6,7 @@ PATH = "/internal/people/{user_id}/contact"
 
 
 class Contact(msgspec.Struct, frozen=True, rename="camel"):
-    """An address, whether its owner has confirmed it, and the language to write in."""
+    """A user's email address, its verification status, and the user's preferred language."""
 
     email: str
     is_verified: bool

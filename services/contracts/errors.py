@@ -1,17 +1,17 @@
-"""Refusals that a client is meant to see, without any word about HTTP.
+"""Transport-independent errors that are reported to API clients.
 
-Domain and application code raise them; the kit gives each kind its status and each service its
-body shape.
+Domain and application code raise these errors. `services.kit.http.error_responses` maps them to
+HTTP responses.
 """
 
 
 class RefusedError(Exception):
-    """A request that cannot be served, for a reason the client can act on.
+    """Base class of errors that reject a request with a message for the client.
 
     Args:
-        message: one plain sentence for a person; names the field and what was expected.
-        code: stable, machine readable, in kebab-case.
-        field: the offending field's name on the wire, where there is one.
+        message: Human-readable message that names the field and the expected value.
+        code: Stable, machine-readable error code in kebab-case.
+        field: API name of the invalid field, if any.
     """
 
     code = "refused"
@@ -25,66 +25,66 @@ class RefusedError(Exception):
 
 
 class InvalidError(RefusedError):
-    """The input breaks a rule."""
+    """The input failed validation."""
 
     code = "invalid"
 
 
 class UnauthenticatedError(RefusedError):
-    """No valid credentials."""
+    """The request has no valid credentials."""
 
     code = "unauthenticated"
 
 
 class ForbiddenError(RefusedError):
-    """Known caller, but not theirs."""
+    """The caller is authenticated but lacks permission for the operation."""
 
     code = "forbidden"
 
 
 class NotFoundError(RefusedError):
-    """No such thing, or not for this caller's eyes."""
+    """The resource does not exist or is hidden from the caller."""
 
     code = "not-found"
 
 
 class ConflictError(RefusedError):
-    """It contradicts the present state."""
+    """The request conflicts with the current state of the resource."""
 
     code = "conflict"
 
 
 class KeyReusedError(RefusedError):
-    """An idempotency key that was used for another request."""
+    """The idempotency key was already used for a different request."""
 
     code = "key-reused"
 
 
 class TooLargeError(RefusedError):
-    """The body is above the limit."""
+    """The request body exceeds the size limit."""
 
     code = "too-large"
 
 
 class TooSlowError(RefusedError):
-    """The body did not come in time."""
+    """The request body did not arrive in time."""
 
     code = "too-slow"
 
 
 class UnavailableError(RefusedError):
-    """A part we depend on does not answer; the same request may succeed later."""
+    """A dependency is unavailable. The request may succeed if it is retried later."""
 
     code = "unavailable"
 
 
 class TooManyRequestsError(RefusedError):
-    """The client asks too often.
+    """The client exceeded a rate limit or a concurrency limit.
 
     Args:
-        message: as of every refusal.
-        retry_after: seconds after which it makes sense to ask again.
-        code: as of every refusal.
+        message: Human-readable error message.
+        retry_after: Seconds that the client should wait before retrying.
+        code: Error code that replaces the default.
     """
 
     code = "too-many-requests"

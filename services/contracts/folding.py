@@ -1,4 +1,4 @@
-"""Text folding, shared by the searches for events, attendees and orders."""
+"""Case and accent folding, shared by the searches for events, attendees and orders."""
 
 import re
 import unicodedata
@@ -6,8 +6,8 @@ from typing import Final
 
 from services.contracts.texts import is_invisible
 
-# Letters that Unicode does not take apart into a letter and an accent.
-WHOLE_LETTERS: Final = str.maketrans(
+# Letters that Unicode does not decompose into a base letter and an accent.
+UNDECOMPOSABLE_LETTERS: Final = str.maketrans(
     {
         "ø": "o",
         "ł": "l",
@@ -17,11 +17,11 @@ WHOLE_LETTERS: Final = str.maketrans(
         "æ": "ae",
         "œ": "oe",
         "\N{LATIN SMALL LETTER DOTLESS I}": "i",
-        "\N{ARABIC TATWEEL}": "",  # only stretches a word
+        "\N{ARABIC TATWEEL}": "",  # A purely typographic elongation.
     }
 )
-# Unicode takes the first two, which are pictures, apart into plain marks of punctuation. The others
-# are what phones and word processors write for the keyboard's apostrophe and hyphen.
+# The first two characters are emoji that NFKD would decompose into plain punctuation. The others
+# are typographic variants of the ASCII apostrophe and hyphen.
 PUNCTUATION: Final = str.maketrans(
     "\u203c\u2049\u2018\u2019\u02bc\u00b4\u2010\u2011\u2012\u2013",
     "\u2757\u2753" + "'" * 4 + "-" * 4,
@@ -29,16 +29,16 @@ PUNCTUATION: Final = str.maketrans(
 
 
 def fold(text: str) -> str:
-    """Return a text without case, accents and what is not seen."""
+    """Lower-case the text and remove accents and invisible characters."""
     if text.isascii():
         return text.lower()
     decomposed = unicodedata.normalize("NFKD", text.casefold().translate(PUNCTUATION))
-    # Once more: capitals in the bold and script styles of posters have a case only by now.
-    letters = decomposed.casefold().translate(WHOLE_LETTERS)
-    return "".join(one for one in letters if not _is_left_out(one))
+    # Fold again: styled capitals (mathematical bold, script) have a case only after NFKD.
+    letters = decomposed.casefold().translate(UNDECOMPOSABLE_LETTERS)
+    return "".join(character for character in letters if not _is_ignored(character))
 
 
-def _is_left_out(character: str) -> bool:
+def _is_ignored(character: str) -> bool:
     return bool(unicodedata.combining(character)) or (
         not character.isascii()
         and (is_invisible(character) or unicodedata.category(character) == "Me")

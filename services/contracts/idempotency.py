@@ -1,7 +1,7 @@
-"""The `Idempotency-Key` header, by which a request that is sent again has its effect once.
+"""Helpers for the `Idempotency-Key` header, which makes a request safe to retry.
 
-As in the IETF's draft of that name: a key counts for its sender only, and with another request it
-is refused with `KeyReusedError`.
+As in the IETF draft, a key is scoped to its sender. Reusing a key for a different request is
+rejected with `KeyReusedError`.
 """
 
 import hashlib
@@ -14,14 +14,14 @@ MAX_LENGTH: Final = 255
 
 
 def scoped(user_id: str, key: str) -> str:
-    """Return a key with its sender's id before it, since two clients may choose the same.
+    """Prefix an idempotency key with the user's ID, because two users may pick the same key.
 
     Raises:
-        InvalidError: the key is blank, or longer than 255 characters.
+        InvalidError: The key is blank or longer than 255 characters.
     """
     return f"{user_id}:{texts.plain(HEADER, key, MAX_LENGTH)}"
 
 
 def digest(user_id: str, key: str) -> str:
-    """Return the SHA-256 of `scoped` in hex, to be stored where the sender must not be named."""
+    """Hash a user's idempotency key (hex SHA-256) for storage without the user's ID."""
     return hashlib.sha256(scoped(user_id, key).encode()).hexdigest()

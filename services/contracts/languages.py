@@ -1,4 +1,4 @@
-"""The languages that the product speaks."""
+"""The supported user interface languages."""
 
 from typing import Final
 
@@ -7,6 +7,6 @@ DEFAULT_LANGUAGE: Final = LANGUAGES[0]
 
 
 def first_language(accept_language: str) -> str:
-    """Return the first of our languages in an Accept-Language header, as browsers order it."""
-    wanted = (one.strip()[:2].lower() for one in accept_language.split(","))
-    return next((one for one in wanted if one in LANGUAGES), DEFAULT_LANGUAGE)
+    """Return the first supported language in an Accept-Language header, or the default."""
+    requested = (language.strip()[:2].lower() for language in accept_language.split(","))
+    return next((language for language in requested if language in LANGUAGES), DEFAULT_LANGUAGE)

@@ -1,9 +1,16 @@
-"""The messages on the broker, as types: the 19 of the contract and those of our own.
+"""The types of the messages that services exchange through RabbitMQ.
 
-A message travels as ``{"eventType": <routing key>, "occurredAt", "id", "key", "version",
-"payload"}``. ``id`` is the message's identity (and AMQP message_id), ``key`` the aggregate that
-order is kept for, ``version`` the aggregate's version when the event was emitted. Messages of
-older publishers carry neither; they decode with empty ones.
+Each message is sent in a JSON envelope with these fields:
+
+- ``eventType``: the routing key.
+- ``occurredAt``: the time of the change.
+- ``id``: the unique message ID, also sent as the AMQP ``message_id``.
+- ``key``: the aggregate's ID. Messages with the same key are published in order.
+- ``version``: the aggregate's version after the change.
+- ``payload``: the message's own fields.
+
+External publishers may omit ``id``, ``key`` and ``version``. The docstrings of the message classes
+appear in the AsyncAPI document.
 """
 
 from typing import Any, ClassVar, Final, Literal, Union, cast
@@ -11,18 +18,18 @@ from typing import Any, ClassVar, Final, Literal, Union, cast
 import msgspec
 
 EventStatus = Literal["DRAFT", "PUBLISHED", "CANCELLED", "COMPLETED"]
-# Who made an event that outlives its maker; no account has this id.
-NOBODY: Final = "00000000-0000-0000-0000-000000000000"
+# Replaces a deleted user's ID in records that outlive the account. No account has this ID.
+DELETED_USER_ID: Final = "00000000-0000-0000-0000-000000000000"
 
 
 class Message(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What happened; subclasses carry the payload's fields."""
+    """Base class of broker message payloads."""
 
     routing_key: ClassVar[str]
 
 
 class UserProfile(Message, frozen=True, kw_only=True, rename="camel"):
-    """The public face of a user, whole, so that replicas need no other source."""
+    """A user's complete profile, from which other services build their local copies."""
 
     id: str
     username: str
@@ -36,19 +43,19 @@ class UserProfile(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class UserCreated(UserProfile, frozen=True, kw_only=True, rename="camel"):
-    """Somebody registered."""
+    """A user registered."""
 
     routing_key: ClassVar[str] = "user.created"
 
 
 class UserUpdated(UserProfile, frozen=True, kw_only=True, rename="camel"):
-    """A profile changed."""
+    """A user's profile was updated."""
 
     routing_key: ClassVar[str] = "user.updated"
 
 
 class UserDeleted(Message, frozen=True, kw_only=True, rename="camel"):
-    """Somebody left; what belongs to them goes too."""
+    """A user account was deleted. Every service must erase the user's data."""
 
     routing_key: ClassVar[str] = "user.deleted"
 
@@ -56,11 +63,11 @@ class UserDeleted(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
-    """What others keep of an event.
+    """The fields of an event that other services replicate.
 
-    ``date`` and ``endDate`` are UTC without saying so, ``timeZone`` is that of the place, and
-    ``nightOf`` the day there on which the night began; ``instant`` is the creation time in epoch
-    milliseconds.
+    ``date`` and ``endDate`` are in UTC, without a zone suffix. ``timeZone`` is the venue's time
+    zone. ``nightOf`` is the local date on which the event's night begins. ``instant`` is the
+    creation time in epoch milliseconds.
     """
 
     event_id: str
@@ -78,7 +85,7 @@ class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class EventCreated(EventDetails, frozen=True, kw_only=True, rename="camel"):
-    """An event exists, perhaps as a draft."""
+    """An event was created, either as a draft or already published."""
 
     routing_key: ClassVar[str] = "event.created"
 
@@ -86,13 +93,13 @@ class EventCreated(EventDetails, frozen=True, kw_only=True, rename="camel"):
 
 
 class EventUpdated(EventDetails, frozen=True, kw_only=True, rename="camel"):
-    """An event's facts changed."""
+    """An event's details were updated."""
 
     routing_key: ClassVar[str] = "event.updated"
 
 
 class EventPublished(Message, frozen=True, kw_only=True, rename="camel"):
-    """An event can be seen by everybody."""
+    """An event was published and is now publicly visible."""
 
     routing_key: ClassVar[str] = "event.published"
 
@@ -103,13 +110,13 @@ class EventPublished(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class EventRef(Message, frozen=True, kw_only=True, rename="camel"):
-    """Only the event's id."""
+    """Base class of messages that refer to an event by ID."""
 
     event_id: str
 
 
 class EventCancelled(EventRef, frozen=True, kw_only=True, rename="camel"):
-    """A published event will not take place."""
+    """A published event was cancelled."""
 
     routing_key: ClassVar[str] = "event.cancelled"
 
@@ -121,7 +128,7 @@ class EventCompleted(EventRef, frozen=True, kw_only=True, rename="camel"):
 
 
 class EventDeleted(EventRef, frozen=True, kw_only=True, rename="camel"):
-    """An event is gone."""
+    """An event was deleted."""
 
     routing_key: ClassVar[str] = "event.deleted"
 
@@ -159,7 +166,7 @@ class TicketTypeUpdated(TicketOffer, frozen=True, kw_only=True, rename="camel"):
 
 
 class TicketTypeDeleted(Message, frozen=True, kw_only=True, rename="camel"):
-    """A ticket type is no longer for sale."""
+    """A ticket type was deleted."""
 
     routing_key: ClassVar[str] = "ticket-type.deleted"
 
@@ -167,7 +174,7 @@ class TicketTypeDeleted(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class Order(Message, frozen=True, kw_only=True, rename="camel"):
-    """An order, its buyer and its event, which had `event_name` when it was bought."""
+    """Base class of order messages. ``eventName`` is the event's name at purchase time."""
 
     order_id: str
     user_id: str
@@ -176,7 +183,7 @@ class Order(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class OrderConfirmed(Order, frozen=True, kw_only=True, rename="camel"):
-    """An order is paid; `creator_id` is whose event it is for."""
+    """An order was paid. ``creatorId`` identifies the event's organizer."""
 
     routing_key: ClassVar[str] = "payments.order.confirmed"
 
@@ -184,7 +191,10 @@ class OrderConfirmed(Order, frozen=True, kw_only=True, rename="camel"):
 
 
 class OrderRejected(Order, frozen=True, kw_only=True, rename="camel"):
-    """An order failed or expired; `payment_failed`: its buyer believes that it is paid."""
+    """An order failed or expired.
+
+    ``paymentFailed`` is true if the payment failed after the buyer completed the checkout.
+    """
 
     routing_key: ClassVar[str] = "payments.order.rejected"
 
@@ -192,10 +202,11 @@ class OrderRejected(Order, frozen=True, kw_only=True, rename="camel"):
 
 
 class OrderDisputed(Order, frozen=True, kw_only=True, rename="camel"):
-    """A buyer asks the bank for the money back; `creator_id` is whose event it was for.
+    """A buyer disputed an order's payment (chargeback), or the dispute was decided.
 
-    It is told again when the bank has decided: `outcome` is ``won`` if the payment stands, else
-    ``lost``. A payment can be disputed more than once: `dispute_id` tells these apart.
+    Once the bank has decided, ``outcome`` is ``won`` if the payment stands and ``lost`` otherwise.
+    ``disputeId`` distinguishes several disputes of one payment. ``creatorId`` identifies the
+    event's organizer.
     """
 
     routing_key: ClassVar[str] = "payments.order.disputed"
@@ -206,13 +217,13 @@ class OrderDisputed(Order, frozen=True, kw_only=True, rename="camel"):
 
 
 class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
-    """Tickets of an order were taken back, or its money came too late; it is paid back.
+    """An order was refunded, because tickets were returned or its payment arrived too late.
 
-    `keeps_tickets` says whether the buyer has others for the event, or was let in. `creator_id` is
-    whose event it is for, and only there where the refund was made at the provider: they know
-    nothing of it yet.
-    `is_whole` says that no ticket of this order is left; earlier versions did not tell.
-    `amount` is the refunded amount in major units of `currency`, and 0 for free tickets.
+    - ``keepsTickets``: the buyer has other tickets for the event, or has checked in.
+    - ``isWhole``: no ticket of this order remains.
+    - ``creatorId``: the organizer to notify. Set only for refunds issued directly at the payment
+      provider.
+    - ``amount``: the refund in major units of ``currency``, or 0 for free tickets.
     """
 
     routing_key: ClassVar[str] = "payments.order.refunded"
@@ -234,7 +245,7 @@ class OrderRefundFailed(Order, frozen=True, kw_only=True, rename="camel"):
 
 
 class LikeCreated(Message, frozen=True, kw_only=True, rename="camel"):
-    """Somebody likes an event; where it is ``hidden``, nobody may be told who."""
+    """A user liked an event. If ``hidden`` is true, the user's identity must not be shown."""
 
     routing_key: ClassVar[str] = "interactions.like.created"
 
@@ -248,7 +259,7 @@ class LikeCreated(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class LikeDeleted(Message, frozen=True, kw_only=True, rename="camel"):
-    """Somebody no longer likes an event."""
+    """A user removed their like from an event."""
 
     routing_key: ClassVar[str] = "interactions.like.deleted"
 
@@ -257,7 +268,7 @@ class LikeDeleted(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class AttendanceCreated(Message, frozen=True, kw_only=True, rename="camel"):
-    """Somebody who does not hide it goes to an event."""
+    """A user whose attendance is public is attending an event."""
 
     routing_key: ClassVar[str] = "interactions.attendance.created"
 
@@ -269,14 +280,14 @@ class AttendanceCreated(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class Follow(Message, frozen=True, kw_only=True, rename="camel"):
-    """Who follows whom."""
+    """Base class of messages about one user following another."""
 
     followed_id: str
     follower_id: str
 
 
 class FollowCreated(Follow, frozen=True, kw_only=True, rename="camel"):
-    """Somebody follows somebody."""
+    """A user followed another user."""
 
     routing_key: ClassVar[str] = "interactions.follow.created"
 
@@ -285,13 +296,13 @@ class FollowCreated(Follow, frozen=True, kw_only=True, rename="camel"):
 
 
 class FollowDeleted(Follow, frozen=True, kw_only=True, rename="camel"):
-    """Somebody no longer follows somebody."""
+    """A user unfollowed another user."""
 
     routing_key: ClassVar[str] = "interactions.follow.deleted"
 
 
 class ReviewCreated(Message, frozen=True, kw_only=True, rename="camel"):
-    """Somebody reviewed an event."""
+    """A user reviewed an event."""
 
     routing_key: ClassVar[str] = "interactions.review.created"
 
@@ -303,7 +314,7 @@ class ReviewCreated(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class ReviewAnswered(Message, frozen=True, kw_only=True, rename="camel"):
-    """An organization answered the review that a user wrote of its event."""
+    """An organization replied to a review of its event."""
 
     routing_key: ClassVar[str] = "interactions.review.answered"
 
@@ -315,7 +326,7 @@ class ReviewAnswered(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class ReviewDeleted(Message, frozen=True, kw_only=True, rename="camel"):
-    """Somebody took their review back, and the answer to it went with it."""
+    """A user deleted their review. The organization's reply was deleted with the review."""
 
     routing_key: ClassVar[str] = "interactions.review.deleted"
 
@@ -325,7 +336,7 @@ class ReviewDeleted(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class ReviewAnswerDeleted(Message, frozen=True, kw_only=True, rename="camel"):
-    """An organization took back its answer to the review that a user wrote of its event."""
+    """An organization deleted its reply to a review."""
 
     routing_key: ClassVar[str] = "interactions.review.unanswered"
 
@@ -334,26 +345,26 @@ class ReviewAnswerDeleted(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class Block(Message, frozen=True, kw_only=True, rename="camel"):
-    """Who blocks whom; nobody tells the blocked."""
+    """Base class of messages about user blocks. The blocked user is never notified."""
 
     blocker_id: str
     blocked_id: str
 
 
 class BlockCreated(Block, frozen=True, kw_only=True, rename="camel"):
-    """Somebody blocked somebody."""
+    """A user blocked another user."""
 
     routing_key: ClassVar[str] = "interactions.block.created"
 
 
 class BlockDeleted(Block, frozen=True, kw_only=True, rename="camel"):
-    """Somebody no longer blocks somebody."""
+    """A user unblocked another user."""
 
     routing_key: ClassVar[str] = "interactions.block.deleted"
 
 
 class PrivacyUpdated(Message, frozen=True, kw_only=True, rename="camel"):
-    """Somebody hides, or shows, what they like and which events they go to."""
+    """A user changed the visibility of their likes or event attendance."""
 
     routing_key: ClassVar[str] = "interactions.privacy.updated"
 
@@ -364,7 +375,7 @@ class PrivacyUpdated(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class MessageCreated(Message, frozen=True, kw_only=True, rename="camel"):
-    """A chat message was sent; ``created_at`` is an instant with Z."""
+    """A chat message was sent. ``createdAt`` is an ISO 8601 timestamp in UTC."""
 
     routing_key: ClassVar[str] = "chat.message.created"
 
@@ -380,7 +391,7 @@ class MessageCreated(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class MessageChanged(Message, frozen=True, kw_only=True, rename="camel"):
-    """Whose chat message it is, and who reads it."""
+    """Base class of messages about an edited or deleted chat message."""
 
     receiver_id: str
     conversation_id: str
@@ -389,7 +400,7 @@ class MessageChanged(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class MessageUpdated(MessageChanged, frozen=True, kw_only=True, rename="camel"):
-    """A chat message has other words, or a picture."""
+    """A chat message's text was edited, or a picture was attached."""
 
     routing_key: ClassVar[str] = "chat.message.updated"
 
@@ -398,13 +409,13 @@ class MessageUpdated(MessageChanged, frozen=True, kw_only=True, rename="camel"):
 
 
 class MessageDeleted(MessageChanged, frozen=True, kw_only=True, rename="camel"):
-    """A chat message was taken back."""
+    """A chat message was deleted."""
 
     routing_key: ClassVar[str] = "chat.message.deleted"
 
 
-class Kept(msgspec.Struct, frozen=True, kw_only=True):
-    """What stays of somebody who left, how much of it, and why."""
+class RetainedData(msgspec.Struct, frozen=True, kw_only=True):
+    """A category of records retained after an account deletion, with their count and reason."""
 
     kind: str
     count: int
@@ -412,14 +423,17 @@ class Kept(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class UserErased(Message, frozen=True, kw_only=True, rename="camel"):
-    """A service has let go of somebody who left; ``removed`` counts by kind."""
+    """A service finished erasing a deleted user's data.
+
+    ``removed`` counts the deleted records by category. ``kept`` lists the retained records.
+    """
 
     routing_key: ClassVar[str] = "user.erased"
 
     user_id: str
     service: str
     removed: dict[str, int]
-    kept: list[Kept] = []
+    kept: list[RetainedData] = []
 
 
 MESSAGES: tuple[type[Message], ...] = (
@@ -461,7 +475,7 @@ MESSAGES: tuple[type[Message], ...] = (
 
 
 class Envelope(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """An event on its way; one tagged subclass per event carries the payload."""
+    """The metadata around a message payload. Each message type has its own tagged subclass."""
 
     occurred_at: str
     payload: Any
@@ -471,13 +485,13 @@ class Envelope(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     @property
     def routing_key(self) -> str:
-        """The event's type, which is also its routing key."""
+        """The message type, which is also the AMQP routing key."""
         tag = self.__struct_config__.tag
         return str(tag)
 
 
 def _envelope_of(message: type[Message]) -> type[Envelope]:
-    kind = msgspec.defstruct(
+    envelope_type = msgspec.defstruct(
         f"{message.__name__}Envelope",
         [("payload", message)],
         bases=(Envelope,),
@@ -487,7 +501,7 @@ def _envelope_of(message: type[Message]) -> type[Envelope]:
         kw_only=True,
         rename="camel",
     )
-    return cast("type[Envelope]", kind)
+    return cast("type[Envelope]", envelope_type)
 
 
 ENVELOPES: dict[str, type[Envelope]] = {
@@ -500,8 +514,8 @@ _decoder: msgspec.json.Decoder[Envelope] = msgspec.json.Decoder(
 _encoder = msgspec.json.Encoder()
 
 
-def encode(message: Message, *, occurred_at: str, id: str, key: str, version: int) -> bytes:  # noqa: A002 - the wire's name
-    """Return the JSON bytes of an event in its envelope."""
+def encode(message: Message, *, occurred_at: str, id: str, key: str, version: int) -> bytes:  # noqa: A002 - matches the JSON field
+    """Wrap a message in its envelope and encode it as JSON."""
     envelope = ENVELOPES[message.routing_key](
         occurred_at=occurred_at, payload=message, id=id, key=key, version=version
     )
@@ -509,11 +523,11 @@ def encode(message: Message, *, occurred_at: str, id: str, key: str, version: in
 
 
 def decode(body: bytes) -> Envelope:
-    """Return the envelope of a message's bytes.
+    """Decode the body of a broker message into an envelope.
 
     Raises:
-        msgspec.DecodeError: not JSON in UTF-8, nested too deep, an unknown event, or a payload that
-            breaks its type (``msgspec.ValidationError`` names the field).
+        msgspec.DecodeError: The body is not UTF-8 JSON, is nested too deeply, has an unknown
+            message type, or has an invalid payload.
     """
     try:
         return _decoder.decode(body)

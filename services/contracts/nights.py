@@ -1,7 +1,6 @@
-"""To which day a night belongs and when it ends, for every context that knows events (ADR 21).
+"""The night-of date rule: times before 06:00 local time belong to the previous day (ADR 21).
 
-Instants are naive UTC, as events hold them. A night belongs to the day on which it began: until six
-in the morning it is still yesterday's.
+Instants are naive datetimes in UTC, like the dates of events.
 """
 
 from datetime import UTC, date, datetime, time, timedelta
@@ -13,13 +12,13 @@ MIN_LENGTH: Final = timedelta(hours=4)
 
 
 def local(moment: datetime, zone: str | None) -> datetime:
-    """Return the wall clock's time of an instant, without zone."""
+    """Convert a naive UTC instant to naive local time."""
     return moment.replace(tzinfo=UTC).astimezone(_zone(zone)).replace(tzinfo=None)
 
 
-def instant(wall: datetime, zone: str | None) -> datetime:
-    """Return the instant at which a wall clock shows a time, the first if it does so twice."""
-    return wall.replace(tzinfo=_zone(zone)).astimezone(UTC).replace(tzinfo=None)
+def instant(local_time: datetime, zone: str | None) -> datetime:
+    """Convert naive local time to naive UTC. An ambiguous time maps to its first occurrence."""
+    return local_time.replace(tzinfo=_zone(zone)).astimezone(UTC).replace(tzinfo=None)
 
 
 def _zone(name: str | None) -> ZoneInfo:
@@ -27,15 +26,15 @@ def _zone(name: str | None) -> ZoneInfo:
 
 
 def night_of(moment: datetime, zone: str | None) -> date:
-    """Return the day that the night of an instant began on."""
+    """Return an instant's night-of date: its local date, or the previous date before 06:00."""
     return (local(moment, zone) - timedelta(hours=MORNING.hour)).date()
 
 
 def morning_after(day: date, zone: str | None) -> datetime:
-    """Return when the night of a day is over."""
+    """Return 06:00 local time on the following day, as a naive UTC instant."""
     return instant(datetime.combine(day + timedelta(days=1), MORNING), zone)
 
 
 def end_of(start: datetime, end: datetime | None, zone: str | None) -> datetime:
-    """Return when something ends that may not say so itself."""
+    """Return an event's end: by default the next 06:00, at least four hours after the start."""
     return end or max(morning_after(night_of(start, zone), zone), start + MIN_LENGTH)

@@ -1,8 +1,8 @@
-"""The export of one person's data from one service: NDJSON, a line per thing.
+"""The NDJSON format in which a service exports one user's personal data.
 
-``GET /internal/people/{userId}`` answers with `Section`, its `Item` lines, further sections, the
-`File` lines in between, and one `End` at last. An answer without its end, or with another count
-than the end tells, is not whole and must not be used.
+``GET /internal/people/{userId}`` streams `Section` lines, each followed by its `Item` lines. `File`
+lines may appear between them. The last line is `End`. A response whose `End` line is missing or has
+the wrong count is incomplete and must be discarded.
 """
 
 from typing import Any
@@ -15,27 +15,27 @@ MAX_LINE_BYTES = 1_000_000
 
 
 class Section(msgspec.Struct, frozen=True, tag="section"):
-    """A kind of thing that is kept; ``about`` tells a person what it is."""
+    """Starts a category of exported data. ``about`` describes the category to the user."""
 
     name: str
     about: str
 
 
 class Item(msgspec.Struct, frozen=True, tag="item"):
-    """One thing of the section before it."""
+    """One exported record, which belongs to the preceding section."""
 
     value: dict[str, Any]
 
 
 class File(msgspec.Struct, frozen=True, tag="file"):
-    """A picture that belongs to the person, by its key at media."""
+    """One of the user's pictures, identified by its key in the media service."""
 
     key: str
     about: str
 
 
 class End(msgspec.Struct, frozen=True, tag="end"):
-    """Everything was told; ``lines`` counts the ones before this."""
+    """The last line of an export. ``lines`` is the number of preceding lines."""
 
     lines: int
 
@@ -46,14 +46,14 @@ _encoder = msgspec.json.Encoder()
 
 
 def encode(line: ExportLine | End) -> bytes:
-    """Return a line with its line break."""
+    """Encode an export line as JSON with a trailing newline."""
     return _encoder.encode(line) + b"\n"
 
 
 def decode(line: bytes) -> ExportLine | End:
-    """Return what a line says.
+    """Decode one line of a personal data export.
 
     Raises:
-        msgspec.DecodeError: it is none.
+        msgspec.DecodeError: The line is malformed.
     """
     return _decoder.decode(line)

@@ -1,26 +1,26 @@
-"""What every service says of pictures: how large they may be and by which names they are stored."""
+"""The size limit, file names and URLs of uploaded pictures."""
 
 import re
 from typing import Final
 
 MAX_PICTURE_BYTES: Final = 5_000_000
-# The stem of a file's name by the kind of its owner; each kind of owner has one picture.
+# The picture's file name, without extension, for each owner type. An owner has one picture.
 NAMES: Final = {"users": "avatar", "events": "poster", "messages": "picture"}
-# Shown by the services that have them, to whom they let in; media shows them to nobody.
+# Owner types whose pictures are not public. The owning service checks access and serves them.
 PRIVATE: Final = frozenset({"messages"})
 EXTENSIONS: Final = ("jpg", "jpeg", "png", "webp", "gif", "avif")
-# On the media service. PUT requires a preview token for the poster, and DELETE makes it public.
+# Media endpoint: PUT restricts a poster to holders of a preview token, and DELETE makes it public.
 POSTER_RESTRICTION_PATH: Final = "/internal/poster-restrictions/events/{event_id}"
-# Of an aggregate's own picture, or of its kind's default one.
+# Matches the URL path of an uploaded picture or a default picture.
 PATH: Final = re.compile(rf"/({'|'.join(NAMES)})/([^/]+/)?[^/]+$")
 
 
-def address_now(media: str, stored: str) -> str:
-    """Return a picture's stored address, at the host that pictures have now; others' as it is.
+def current_picture_url(media_url: str, stored_url: str) -> str:
+    """Rewrite a stored picture URL to the current media host. Other URLs are returned unchanged.
 
     Args:
-        media: the public address of media.
-        stored: the same picture's public address of then.
+        media_url: Current public URL of the media service.
+        stored_url: The picture's public URL at the time it was stored.
     """
-    path = PATH.search(stored)
-    return media + path[0] if path else stored
+    path = PATH.search(stored_url)
+    return media_url + path[0] if path else stored_url

@@ -1,9 +1,9 @@
-"""Realm roles, as they stand in a token."""
+"""The names of Keycloak realm roles, as they appear in access tokens."""
 
 from typing import Final
 
 MEMBER: Final = "member"
 ORGANIZATION: Final = "organization"
 SERVICE: Final = "service"
-# Who runs the product; nobody registers for it, `python -m services.users grant` gives it.
+# The platform administrator role. Grant it with `python -m services.users grant`.
 PLATFORM: Final = "platform"

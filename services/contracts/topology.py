@@ -1,4 +1,4 @@
-"""What a context declares about its queue; the broker's whole topology is derived from it."""
+"""Queue declarations, from which the RabbitMQ topology is generated."""
 
 from dataclasses import dataclass
 
@@ -10,14 +10,14 @@ DEAD_LETTER_EXCHANGE = "eventonight.dlx"
 
 @dataclass(frozen=True, kw_only=True)
 class Queue:
-    """A context's durable queue.
+    """A durable RabbitMQ queue that one service consumes.
 
     Args:
-        name: the queue's name on the broker.
-        owner: the service that reads it.
-        messages: what is delivered to it; their routing keys are the bindings.
-        partitions: above 1, that many queues ``<name>.0`` ... share the load by the event's key.
-        delivery_limit: deliveries of one message before it becomes a dead letter.
+        name: Queue name.
+        owner: Name of the consuming service.
+        messages: Message types whose routing keys are bound to the queue.
+        partitions: If above 1, messages are spread by key over queues named ``<name>.0`` and so on.
+        delivery_limit: Number of deliveries before a message is dead-lettered.
     """
 
     name: str
@@ -28,7 +28,7 @@ class Queue:
 
     @property
     def physical_names(self) -> tuple[str, ...]:
-        """The broker's queues behind this one."""
+        """The names of the actual RabbitMQ queues, one per partition."""
         if self.partitions == 1:
             return (self.name,)
         return tuple(f"{self.name}.{index}" for index in range(self.partitions))

@@ -1,1 +1,1 @@
-"""What every context shares and that knows no context."""
+"""Infrastructure shared by all services: HTTP, authentication, storage and messaging."""

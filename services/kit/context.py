@@ -1,16 +1,16 @@
-"""What every context is wired from: its outside connections, and the service made of them.
+"""Wiring helper that creates a service's shared clients and assembles the `Service`.
 
-Nothing is connected to before the service runs.
+No connection is opened until the service runs.
 """
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Never, TypeVar
 
 from litestar import Litestar
 
 from services.kit.http.app import Api, build_app
-from services.kit.http.personal_data import Source, personal_data_route
+from services.kit.http.personal_data import ExportSource, personal_data_route
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.signing_keys import SigningKeys
 from services.kit.identity.verifier import TokenVerifier
@@ -24,17 +24,17 @@ from services.kit.service import Job, Service
 
 U = TypeVar("U")
 
-NOTHING: Mapping[str, Any] = {}
-# Most requests are served without them.
-OPTIONAL = ("redis", "payments")
+EMPTY: Mapping[str, Never] = {}
+# Dependencies that most requests do not need. A new replica can take traffic without them.
+OPTIONAL_DEPENDENCIES = ("redis", "payments")
 
 
 class Context:
-    """A context without a database.
+    """The broker, HTTP client and token verifier of a service without a database.
 
     Args:
-        name: the context's.
-        settings: its own.
+        name: Service name.
+        settings: The service's settings.
     """
 
     def __init__(self, name: str, settings: Settings) -> None:
@@ -48,7 +48,7 @@ class Context:
         self.sessions = SessionCheck(settings.realm_url, self.client)
 
     def consumers(self, subscriptions: Subscriptions[U], use_cases: U) -> list[Consumer]:
-        """Return what reads the context's queue; its handlers must be safe to run again."""
+        """Create the service's queue consumers. Without an inbox, handlers must be idempotent."""
         return subscriptions.consumers(use_cases, self.broker)
 
     def service(
@@ -56,26 +56,29 @@ class Context:
         api: Api,
         consumers: Sequence[Consumer],
         *,
-        export: Source,
+        export: ExportSource,
         dependencies: Mapping[str, object],
-        checks: Mapping[str, Check] = NOTHING,
+        checks: Mapping[str, Check] = EMPTY,
         prepare: Sequence[Job] = (),
-        jobs: Mapping[str, Job] = NOTHING,
+        jobs: Mapping[str, Job] = EMPTY,
         close: Sequence[Job] = (),
     ) -> Service:
-        """Return the service.
+        """Assemble the runnable service.
 
         Args:
-            api: its HTTP side.
-            consumers: what reads its queue.
-            export: yields everything that it keeps of a person.
-            dependencies: values that its HTTP handlers ask for by name.
-            checks: what has to answer besides the broker.
-            prepare: run once before the jobs start.
-            jobs: background loops by name.
-            close: run at the end, once no message can come and before the HTTP client closes.
+            api: The HTTP API.
+            consumers: Queue consumers to run in the background.
+            export: Yields all personal data that the service stores about a user.
+            dependencies: Objects injected into route handlers, by argument name. Pass the
+                service's `RouteDependencies`, a TypedDict, so that mypy checks each value.
+            checks: Health checks in addition to the broker check.
+            prepare: Startup steps that must succeed before the jobs start.
+            jobs: Background loops by name.
+            close: Shutdown steps, run after the consumers stop and before the HTTP client closes.
         """
-        health = Health(self.name, {"rabbitmq": self.broker.ping, **checks}, optional=OPTIONAL)
+        health = Health(
+            self.name, {"rabbitmq": self.broker.ping, **checks}, optional=OPTIONAL_DEPENDENCIES
+        )
         return Service(
             name=self.name,
             app=self._app(
@@ -85,7 +88,7 @@ class Context:
             ),
             health=health,
             prepare=prepare,
-            first_jobs={"keys": self.verifier.keep_fresh},
+            early_jobs={"keys": self.verifier.refresh_periodically},
             jobs={**jobs, **{consumer.name: consumer.run for consumer in consumers}},
             close=[self.broker.close, *close, self.client.aclose],
         )

@@ -1,27 +1,27 @@
-"""What a context with a database is wired from besides: outbox, inbox, intents, cache, pictures."""
+"""Wiring helpers for services with a database: outbox, inbox, intents, cache and pictures."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TypedDict, TypeVar
+from typing import TypeVar
 
 from services.kit.caching.response_cache import ResponseCache
-from services.kit.context import NOTHING, Context
+from services.kit.chunked_job import ChunkedJob, Work
+from services.kit.context import EMPTY, Context
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure, PersonalData
 from services.kit.http.app import Api
-from services.kit.http.personal_data import Source
+from services.kit.http.personal_data import ExportSource
 from services.kit.identity.client_settings import ClientSettings
 from services.kit.identity.service_tokens import ServiceTokens
 from services.kit.messaging import inbox, outbox
 from services.kit.messaging.consumer import Consumer
 from services.kit.messaging.inbox import Inbox
 from services.kit.messaging.outbox import Outbox, Relay
-from services.kit.messaging.partition_shares import PartitionShares, Replicas
+from services.kit.messaging.partition_balancer import PartitionBalancer, ReplicaCounter
 from services.kit.messaging.subscriptions import Subscriptions
-from services.kit.multi_pass import MultiPass, Work
 from services.kit.pictures import MediaClient
 from services.kit.runtime.health import Check
 from services.kit.runtime.settings import MongoUrl, Url
-from services.kit.service import Job, Service, SocketSide
+from services.kit.service import Job, RealtimeServer, Service
 from services.kit.storage import intents, tombstones
 from services.kit.storage.database_identity import DatabaseIdentity
 from services.kit.storage.intents import Intents, RecoveryHandler, Sweeper
@@ -40,25 +40,17 @@ INDEXES: Indexes = {
 
 
 class DatabaseSettings(ClientSettings, frozen=True, kw_only=True):
-    """What a context with a database needs besides."""
+    """Settings of a service that has a MongoDB database."""
 
     mongo_url: MongoUrl
 
 
-class Ports(TypedDict):
-    """What use cases write with, by the names of their parameters."""
-
-    outbox: Outbox
-    intents: Intents
-    transaction: Transaction
-
-
 class DatabaseContext(Context):
-    """A context with a database, an outbox, and a client of its own at Keycloak.
+    """Extends `Context` with a database, an outbox and a Keycloak service account.
 
     Args:
-        name: the context's.
-        settings: its own.
+        name: Service name.
+        settings: The service's settings.
     """
 
     def __init__(self, name: str, settings: DatabaseSettings) -> None:
@@ -71,32 +63,30 @@ class DatabaseContext(Context):
         self.intents = Intents(self.database)
         self._intent_grace = settings.intent_grace
         self._recovery_handlers: dict[str, RecoveryHandler] = {}
-        self._shares: dict[str, Job] = {}
-
-    @property
-    def ports(self) -> Ports:
-        """What a use case writes with."""
-        return {
-            "outbox": self.outbox,
-            "intents": self.intents,
-            "transaction": self.database.transaction,
-        }
+        self._balancer_jobs: dict[str, Job] = {}
 
     def erasure(self, data: PersonalData) -> Erasure:
-        """Return what erases deleted users; the service finishes what it began."""
-        erasure = Erasure(self.name, data, tombstones=Tombstones(self.database), **self.ports)
+        """Create the job that erases deleted users' data, and register its recovery handler."""
+        erasure = Erasure(
+            service=self.name,
+            data=data,
+            tombstones=Tombstones(self.database),
+            outbox=self.outbox,
+            intents=self.intents,
+            transaction=self.database.transaction,
+        )
         self._recovery_handlers[ERASURE] = erasure.recover
         return erasure
 
-    def event_erasure(self, erase: Work) -> MultiPass:
-        """Return what erases deleted events, as `erasure` does users."""
-        return self.multi_pass(EVENT_ERASURE, erase)
+    def event_erasure(self, erase: Work) -> ChunkedJob:
+        """Create the chunked job that erases the data of deleted events."""
+        return self.chunked_job(EVENT_ERASURE, erase)
 
-    def multi_pass(self, kind: str, work: Work) -> MultiPass:
-        """Return what does work that is too much for one transaction; the service finishes it."""
-        passes = MultiPass(kind, work, self.intents, self.database.transaction)
-        self._recovery_handlers[kind] = passes.recover
-        return passes
+    def chunked_job(self, kind: str, work: Work) -> ChunkedJob:
+        """Create a job that spans several transactions, and register its recovery handler."""
+        job = ChunkedJob(kind, work, self.intents, self.database.transaction)
+        self._recovery_handlers[kind] = job.recover
+        return job
 
     def consumers(
         self,
@@ -104,44 +94,47 @@ class DatabaseContext(Context):
         use_cases: U,
         group_commit: Transaction | None = None,
     ) -> list[Consumer]:
-        """Return what reads the context's queue; a message has its effect once."""
-        shares = None
+        """Create the service's queue consumers, which deduplicate messages through the inbox."""
+        balancer = None
         if partitioned := [queue for queue in subscriptions.queues if queue.partitions > 1]:
             (queue,) = partitioned  # A service has at most one partitioned queue.
-            readers = Replicas(self.database, queue.name)
-            shares = PartitionShares(queue.partitions, readers.count)
-            self._shares["partitions"] = shares.run
+            replicas = ReplicaCounter(self.database, queue.name)
+            balancer = PartitionBalancer(queue.partitions, replicas.count)
+            self._balancer_jobs["partitions"] = balancer.run
         return subscriptions.consumers(
             use_cases,
             self.broker,
             inbox=Inbox(self.database),
             transaction=self.database.transaction,
             group_commit=group_commit,
-            shares=shares,
+            balancer=balancer,
         )
 
-    def service(  # noqa: PLR0913 - wiring names its parts one by one
+    def service(  # noqa: PLR0913 - each component is a named argument
         self,
         api: Api,
         consumers: Sequence[Consumer],
         *,
-        export: Source,
+        export: ExportSource,
         dependencies: Mapping[str, object],
-        checks: Mapping[str, Check] = NOTHING,
+        checks: Mapping[str, Check] = EMPTY,
         prepare: Sequence[Job] = (),
-        jobs: Mapping[str, Job] = NOTHING,
+        jobs: Mapping[str, Job] = EMPTY,
         close: Sequence[Job] = (),
-        sockets: SocketSide | None = None,
-        indexes: Indexes = NOTHING,
-        recovery_handlers: Mapping[str, RecoveryHandler] = NOTHING,
-        cached: Mapping[str, str] = NOTHING,
+        sockets: RealtimeServer | None = None,
+        indexes: Indexes = EMPTY,
+        recovery_handlers: Mapping[str, RecoveryHandler] = EMPTY,
+        cached: Mapping[str, str] = EMPTY,
     ) -> Service:
-        """Return the service, with a relay for its outbox and a sweeper for its intents.
+        """Assemble the runnable service, including the outbox relay and the intent sweeper.
 
-        `indexes` are those of its own collections; `recovery_handlers`, one per kind of intent,
-        finish or undo what a crashed process began; `sockets` is its Socket.IO side; `cached` are
-        the collections that cacheable responses are made from, each with the field that names what
-        a document belongs to. The rest is as in `Context.service`.
+        Takes these arguments in addition to those of `Context.service`:
+
+        - `sockets`: the Socket.IO server, if any.
+        - `indexes`: the indexes of the service's own collections.
+        - `recovery_handlers`: by intent kind, functions that complete or undo interrupted work.
+        - `cached`: the collections that invalidate the response cache, each mapped to its parent ID
+          field or to an empty string.
         """
         if sockets is not None:
             checks = {**checks, "redis": sockets.check}
@@ -169,7 +162,7 @@ class DatabaseContext(Context):
         handlers: Mapping[str, RecoveryHandler],
         cached: Mapping[str, str],
     ) -> dict[str, Job]:
-        """Return what every database has to have done."""
+        """Return the background jobs that every service with a database runs."""
         committed = self.outbox.committed
         relay = Relay(self.database, self.broker.publish, service=self.name, committed=committed)
         streams = {
@@ -177,28 +170,28 @@ class DatabaseContext(Context):
             for name, parent in cached.items()
         }
         return {
-            **self._shares,
+            **self._balancer_jobs,
             **streams,
             "relay": relay.run,
-            "indexes": lambda: self.database.keep_indexes(indexes),
+            "indexes": lambda: self.database.maintain_indexes(indexes),
             "disk": self.database.watch_disk,
             "sweeper": Sweeper(self.database, handlers, grace=self._intent_grace).run,
         }
 
 
 class PictureSettings(DatabaseSettings, frozen=True, kw_only=True):
-    """What a context needs besides whose aggregates have pictures."""
+    """Settings of a service that stores pictures in the media service."""
 
     media_url: Url
 
 
 class PictureContext(DatabaseContext):
-    """A context whose aggregates have pictures at media.
+    """Extends `DatabaseContext` with a client for the media service.
 
     Args:
-        name: the context's.
-        settings: its own.
-        owners: the kind of aggregate, as media calls it; by default as the context.
+        name: Service name.
+        settings: The service's settings.
+        owners: The pictures' owner type, such as ``messages``. Defaults to the service name.
     """
 
     def __init__(self, name: str, settings: PictureSettings, owners: str = "") -> None:

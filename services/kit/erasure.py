@@ -1,10 +1,11 @@
-"""Erasure: deletes what a context keeps of a deleted user, and reports it.
+"""Erases a deleted user's data from one service and publishes a `UserErased` report.
 
-A context says what it keeps and how that is deleted (`PersonalData`); when, how often and who hears
-of it is here. A request of the user may still be under way during the first erasure, so an intent
-has the sweeper erase once more, a grace period later. What is too much for one transaction is left
-to that, too: it goes pass by pass (`write_budget`), and the last pass reports.
-What people did about a deleted event goes in such passes, without a report (`multi_pass`).
+Each service implements `PersonalData`. The first pass runs in the transaction of the
+``user.deleted`` message and opens an intent. After a grace period the intent sweeper erases again,
+to remove data written by requests that were still in flight.
+
+If the data exceeds the `write_budget` of one transaction, the sweeper continues in further passes.
+The last pass publishes the report (ADR 45).
 """
 
 from collections import Counter
@@ -15,7 +16,7 @@ from typing import Any, Protocol
 
 import msgspec
 
-from services.contracts.messages import Kept, UserErased
+from services.contracts.messages import RetainedData, UserErased
 from services.contracts.personal_data import ExportLine
 from services.kit.runtime import write_budget
 from services.kit.storage.ports import Intents, Outbox, Transaction
@@ -25,63 +26,66 @@ EVENT_ERASURE = "event erasure"
 
 
 class Erased(msgspec.Struct, frozen=True):
-    """How much was deleted, by kind, and what stays and why."""
+    """The result of an erasure: deleted record counts by category, and the retained records."""
 
     removed: dict[str, int]
-    kept: Sequence[Kept] = ()
+    kept: Sequence[RetainedData] = ()
 
     def plus(self, other: "Erased") -> "Erased":
-        """Return what two passes did together."""
+        """Return the combined result of two erasure passes."""
         removed = Counter(self.removed)
-        kept = Counter[tuple[str, str]]()
+        counts = Counter[tuple[str, str]]()
         removed.update(other.removed)
-        for one in (*self.kept, *other.kept):
-            kept[one.kind, one.reason] += one.count
-        stays = [Kept(kind=kind, count=count, reason=why) for (kind, why), count in kept.items()]
-        return Erased(dict(removed), stays)
+        for record in (*self.kept, *other.kept):
+            counts[record.kind, record.reason] += record.count
+        retained = [
+            RetainedData(kind=kind, count=count, reason=reason)
+            for (kind, reason), count in counts.items()
+        ]
+        return Erased(dict(removed), retained)
 
 
 class _Progress(msgspec.Struct, frozen=True):
-    """How far an erasure is; ``unreported`` is ``None`` once the report has gone."""
+    """The state of an erasure. ``unreported`` is ``None`` once the report is in the outbox."""
 
     unreported: Erased | None
     is_done: bool = False
 
 
 class PersonalData(Protocol):
-    """What a context keeps of people."""
+    """Exports and erases the personal data that one service stores."""
 
     def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Return what is kept of a user, and which pictures belong to it."""
+        """Yield the user's stored records and references to the user's pictures."""
         ...
 
     async def erase(self, user_id: str) -> Erased:
-        """Delete what is kept of a user; inside a transaction, and safe to be done again.
+        """Delete a user's data in the current transaction, and return the counts of this pass.
 
-        What a user can have any number of goes by `write_budget`; counts are those of this pass.
+        Must be idempotent. Data of unbounded size must be deleted within the `write_budget`.
         """
         ...
 
 
 class Tombstones(Protocol):
-    """Marks of deleted users: late messages and requests must not recreate their data."""
+    """Records deleted users, so that late messages and requests cannot recreate their data."""
 
     async def add(self, user_id: str) -> None:
-        """Store a user's tombstone."""
+        """Record that a user was deleted."""
         ...
 
 
 @dataclass(frozen=True)
 class Erasure:
-    """Erases one context's data of deleted users.
+    """Erases deleted users' data from one service.
 
     Args:
-        service: the context's name, as the report has it.
-        data: what it keeps.
-        tombstones: of this context.
-        outbox: takes the report.
-        intents: have the erasure done once more.
-        transaction: in which that is done.
+        service: Service name for the report.
+        data: The service's personal data.
+        tombstones: Records the deleted users.
+        outbox: Publishes the report.
+        intents: Schedules the follow-up passes.
+        transaction: Runs each follow-up pass.
     """
 
     service: str
@@ -92,33 +96,33 @@ class Erasure:
     transaction: Transaction
 
     async def user_deleted(self, user_id: str) -> None:
-        """Erase a user's data, or the first of very much; inside the caller's transaction."""
+        """Run the first erasure pass in the caller's transaction, and schedule a follow-up."""
         await self.tombstones.add(user_id)
-        progress = await self._pass(user_id, _Progress(unreported=Erased({})))
-        await self._note(user_id, progress)
+        progress = await self._run_pass(user_id, _Progress(unreported=Erased({})))
+        await self._save_progress(user_id, progress)
 
     async def recover(self, user_id: str, intent: Mapping[str, Any]) -> None:
-        """Erase what the first pass left, and what a request wrote that was under way during it."""
+        """Erase user data that the first pass left or that in-flight requests wrote later."""
 
         async def work(before: _Progress) -> _Progress:
-            if not await self.intents.exists(ERASURE, user_id):  # another sweeper finished it
+            if not await self.intents.exists(ERASURE, user_id):  # Another sweeper has finished.
                 return _Progress(None, is_done=True)
-            after = await self._pass(user_id, before)
+            after = await self._run_pass(user_id, before)
             await self.intents.close(ERASURE, user_id)
-            if not after.is_done:  # anew, so that no other sweeper takes this one for dead
-                await self._note(user_id, after)
+            if not after.is_done:  # Reopen the intent so that it does not look abandoned.
+                await self._save_progress(user_id, after)
             return after
 
         progress = _Progress(msgspec.convert(intent.get("unreported"), Erased | None))
         while not progress.is_done:
             progress = await self.transaction(partial(work, progress))
 
-    async def _note(self, user_id: str, progress: _Progress) -> None:
+    async def _save_progress(self, user_id: str, progress: _Progress) -> None:
         unreported = msgspec.to_builtins(progress.unreported)
         await self.intents.open(ERASURE, user_id, unreported=unreported)
 
-    async def _pass(self, user_id: str, before: _Progress) -> _Progress:
-        """Erase what one transaction can, and append the report with the last of it."""
+    async def _run_pass(self, user_id: str, before: _Progress) -> _Progress:
+        """Erase as much as fits in one transaction. The final pass also publishes the report."""
         with write_budget.limited() as budget:
             erased = await self.data.erase(user_id)
         total = None if before.unreported is None else before.unreported.plus(erased)

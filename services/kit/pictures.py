@@ -1,4 +1,4 @@
-"""Pictures that belong to aggregates: the media service's client, and the saga that changes one."""
+"""The media service client, and the saga that changes an avatar, poster or chat picture."""
 
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
@@ -19,119 +19,124 @@ from services.kit.storage.ports import Intents, Transaction
 
 T = TypeVar("T")
 
-# Media checks a picture in a process apart, where it may have to wait for its turn.
+# The timeout is long because uploads may queue for the media service's image workers.
 CALL_SECONDS = 15.0
-# What media calls a picture: our clients know it by the name of our form's field.
+# The prefix of media service errors. It is replaced with the field name that our client used.
 MEDIA_FIELD = "file: "
 
 
 class Picture(NamedTuple):
-    """A picture's bytes, at most `MAX_PICTURE_BYTES` or so, and their media type."""
+    """A picture's content and media type."""
 
     content: bytes
     media_type: str
 
 
 class Pictures(Protocol):
-    """Where the pictures of one kind of aggregate are kept, one for each id."""
+    """Stores one picture per owner. An owner is a user, an event or a chat message."""
 
     def address(self, owner_id: str) -> str:
-        """Return where everybody sees an aggregate's own picture."""
+        """Return the public URL of an owner's picture."""
         ...
 
     async def version(self, owner_id: str) -> str | None:
-        """Return what tells a picture from another, ``None`` where the default one is shown."""
+        """Return the picture's version, or ``None`` if the owner has no uploaded picture."""
         ...
 
     async def put(self, owner_id: str, content: bytes) -> None:
-        """Store a picture in place of the one before."""
+        """Store an owner's picture, replacing any existing one."""
         ...
 
     async def remove(self, owner_id: str) -> None:
-        """Remove a picture; one that is gone is fine."""
+        """Delete an owner's picture if it exists."""
         ...
 
     async def content(self, owner_id: str) -> "Picture | None":
-        """Return a picture itself, ``None`` where there is none."""
+        """Return an owner's picture, or ``None`` if there is none."""
         ...
 
 
 class MediaClient:
-    """`Pictures` at the media service, written to with our own token.
+    """Implements `Pictures` by calling the media service.
 
     Args:
-        owners: the kind of aggregate, as media calls it: ``users`` or ``events``.
-        base: media's address inside the cluster.
-        public: its address for everybody.
-        tokens: our own token.
+        owner_type: ``users``, ``events`` or ``messages``.
+        internal_url: Cluster-internal URL of the media service.
+        public_url: Public URL of the media service.
+        tokens: Authenticates requests as this service.
         client: HTTP client.
     """
 
     def __init__(
-        self, owners: str, base: str, public: str, tokens: ServiceTokens, client: httpx.AsyncClient
+        self,
+        owner_type: str,
+        internal_url: str,
+        public_url: str,
+        tokens: ServiceTokens,
+        client: httpx.AsyncClient,
     ) -> None:
-        self._owners = owners
-        self._name = pictures.NAMES[owners]
-        self._base = base.rstrip("/")
-        self._public = public
+        self._owner_type = owner_type
+        self._name = pictures.NAMES[owner_type]
+        self._internal_url = internal_url.rstrip("/")
+        self._public_url = public_url
         self._tokens = tokens
         self._client = client
 
     def address(self, owner_id: str) -> str:
-        """Return where everybody sees an aggregate's own picture."""
-        return f"{self._public}/{self._path(owner_id)}"
+        """Return the public URL of an owner's picture."""
+        return f"{self._public_url}/{self._path(owner_id)}"
 
     def _path(self, owner_id: str) -> str:
-        return f"{self._owners}/{owner_id}/{self._name}.jpg"
+        return f"{self._owner_type}/{owner_id}/{self._name}.jpg"
 
     async def version(self, owner_id: str) -> str | None:
-        """Return the picture's ETag, ``None`` where there is none.
+        """Return the picture's ETag, or ``None`` if the owner has no picture.
 
         Raises:
-            UnavailableError: media does not answer.
+            UnavailableError: The media service is unavailable.
         """
         response = await self._read("HEAD", owner_id)
         return None if response is None else str(response.headers["ETag"])
 
     async def put(self, owner_id: str, content: bytes) -> None:
-        """Store a picture in place of the one before.
+        """Upload an owner's picture, replacing any existing one.
 
         Raises:
-            InvalidError, TooLargeError: media refuses the picture.
-            NotFoundError: its owner was deleted.
-            UnavailableError: media does not answer or cannot store it.
+            InvalidError, TooLargeError: The media service rejected the picture.
+            NotFoundError: The owner was deleted.
+            UnavailableError: The media service is unavailable or could not store the picture.
         """
         file = {"file": (f"{self._name}.jpg", content, "application/octet-stream")}
-        response = await self._send("POST", f"{self._owners}/{owner_id}", files=file)
+        response = await self._send("POST", f"{self._owner_type}/{owner_id}", files=file)
         self._raise_for_rejection(response)
         if response.is_error:
             raise UnavailableError(f"the {self._name} could not be stored")
 
     def _raise_for_rejection(self, response: httpx.Response) -> None:
-        """Raise media's refusal of a picture as one of our own."""
-        words = f"{self._name}: {response.text.removeprefix(MEDIA_FIELD)}"
+        """Raise the matching application error if the media service rejected an upload."""
+        message = f"{self._name}: {response.text.removeprefix(MEDIA_FIELD)}"
         if response.status_code == httpx.codes.BAD_REQUEST:
-            raise InvalidError(words, field=self._name)
+            raise InvalidError(message, field=self._name)
         if response.status_code == httpx.codes.REQUEST_ENTITY_TOO_LARGE:
-            raise TooLargeError(words, field=self._name)
+            raise TooLargeError(message, field=self._name)
         if response.status_code == httpx.codes.NOT_FOUND:
             raise NotFoundError(f"what the {self._name} belongs to is gone")
 
     async def remove(self, owner_id: str) -> None:
-        """Remove a picture; one that is gone is fine.
+        """Delete an owner's picture if it exists.
 
         Raises:
-            UnavailableError: media does not answer or cannot remove it.
+            UnavailableError: The media service is unavailable or could not delete the picture.
         """
         response = await self._send("DELETE", self._path(owner_id))
         if response.is_error and response.status_code != httpx.codes.NOT_FOUND:
             raise UnavailableError(f"the {self._name} could not be removed")
 
     async def content(self, owner_id: str) -> Picture | None:
-        """Return a picture itself, ``None`` where there is none.
+        """Download an owner's picture, or return ``None`` if there is none.
 
         Raises:
-            UnavailableError: media does not answer.
+            UnavailableError: The media service is unavailable.
         """
         response = await self._read("GET", owner_id)
         if response is None:
@@ -139,7 +144,7 @@ class MediaClient:
         return Picture(response.content, response.headers["Content-Type"])
 
     async def _read(self, method: str, owner_id: str) -> httpx.Response | None:
-        """Return the answer about a picture itself, never a default one; ``None`` without one."""
+        """Request an uploaded picture without the default fallback. Return ``None`` on 404."""
         response = await self._send(method, f"internal/pictures/{self._path(owner_id)}")
         if response.status_code == httpx.codes.NOT_FOUND:
             return None
@@ -148,7 +153,7 @@ class MediaClient:
         return response
 
     async def _send(self, method: str, path: str, **options: Any) -> httpx.Response:
-        url = f"{self._base}/{path}"
+        url = f"{self._internal_url}/{path}"
         try:
             return await self._client.request(
                 method, url, auth=self._tokens, timeout=CALL_SECONDS, **options
@@ -159,23 +164,25 @@ class MediaClient:
 
 @dataclass(frozen=True)
 class OwnedPicture(Generic[T]):
-    """An aggregate's picture and its address agree, whatever step a crash comes after.
+    """A saga that keeps a picture in the media service consistent with its URL in the database.
 
-    A saga over media and the database: an intent is stored before the first write and ends with the
-    last; `recover` finishes what a crash left. Changes of one picture wait for each other, so that
-    the last one wins in both places.
+    An intent is opened before the first write and closed with the last. `recover` completes a
+    change that a crash interrupted. Changes to one picture are serialized, so the same change wins
+    in both systems.
 
     Args:
-        kind: of its intents, and what errors call the picture.
-        kept: where the pictures are.
-        find: returns an aggregate, ``None`` where there is none.
-        address_of: returns the address that an aggregate has, ``None`` for the default picture.
-        save: stores an aggregate with such an address and appends its message; it is called inside
-            a transaction.
+        kind: The intent kind, also used as the picture's name in error messages.
+        pictures: The picture store.
+        intents: Records changes in progress.
+        transaction: Runs the database writes.
+        find: Loads an owner, or returns ``None`` if it does not exist.
+        address_of: Returns an owner's picture URL, or ``None`` for the default picture.
+        save: Saves an owner with a new picture URL and appends its outbox message. Called inside a
+            transaction.
     """
 
     kind: str
-    kept: Pictures
+    pictures: Pictures
     intents: Intents
     transaction: Transaction
     find: Callable[[str], Awaitable[T | None]]
@@ -183,28 +190,28 @@ class OwnedPicture(Generic[T]):
     save: Callable[[T, str | None], Awaitable[None]]
 
     async def store_first(self, owner_id: str, content: bytes) -> str:
-        """Store the picture of an aggregate that is about to be stored, and return its address.
+        """Upload the picture of an owner that is not saved yet, and return the picture's URL.
 
-        The transaction that stores the aggregate with this address calls `finish`. Without either,
-        the picture is adopted or removed later.
+        The transaction that saves the owner must call `finish`. Otherwise recovery later attaches
+        or deletes the picture.
 
         Raises:
-            InvalidError, TooLargeError: not a picture; nothing is left to be done.
-            UnavailableError: it could not be stored in time, but may yet arrive.
+            InvalidError, TooLargeError: The picture was rejected. No cleanup is needed.
+            UnavailableError: The upload failed or timed out, but may still complete.
         """
         await self.intents.open(self.kind, owner_id, before=None)
         try:
-            await self.kept.put(owner_id, content)
+            await self.pictures.put(owner_id, content)
         except (InvalidError, TooLargeError):
             await self.intents.close(self.kind, owner_id)
             raise
-        return self.kept.address(owner_id)
+        return self.pictures.address(owner_id)
 
     async def finish(self, owner_id: str) -> None:
-        """End a change; inside the transaction that stores the picture's address.
+        """Close a picture change's intent. Call this in the transaction that saves the URL.
 
         Raises:
-            UnavailableError: it took so long that it was recovered as if its process had died.
+            UnavailableError: The change took so long that the sweeper started to recover it.
         """
         if not await self.intents.close(self.kind, owner_id):
             raise UnavailableError(f"storing the {self.kind} took too long")
@@ -212,74 +219,76 @@ class OwnedPicture(Generic[T]):
     async def replace(
         self, owner_id: str, content: bytes, get: Callable[[str], Awaitable[T]]
     ) -> str:
-        """Store another picture and return its address.
+        """Replace an owner's picture and return the picture's URL.
 
         Args:
-            owner_id: whose it is.
-            content: the picture.
-            get: returns the aggregate, and raises unless the caller may change it.
+            owner_id: The owner's ID.
+            content: The new picture.
+            get: Loads the owner, and raises if the caller may not modify it.
 
         Raises:
-            InvalidError, TooLargeError: not a picture.
-            UnavailableError: it could not be stored; nothing changed.
+            InvalidError, TooLargeError: The picture was rejected.
+            UnavailableError: The picture could not be stored.
         """
-        address = self.kept.address(owner_id)
+        url = self.pictures.address(owner_id)
 
         async def work() -> None:
-            await self.save(await get(owner_id), address)
+            await self.save(await get(owner_id), url)
             await self.finish(owner_id)
 
         async with self.intents.hold(self.kind, owner_id):
             await get(owner_id)
-            before = await self.kept.version(owner_id)
+            before = await self.pictures.version(owner_id)
             await self.intents.open(self.kind, owner_id, before=before)
-            await self.kept.put(owner_id, content)
+            await self.pictures.put(owner_id, content)
             await self.transaction(work)
-        return address
+        return url
 
     async def remove(self, owner_id: str, get: Callable[[str], Awaitable[T]]) -> None:
-        """Go back to the default picture; the other is removed now, or later if media is away.
+        """Restore the default picture and delete the uploaded one.
+
+        If the media service is unavailable, recovery deletes the file later.
 
         Args:
-            owner_id: whose it is.
-            get: returns the aggregate, and raises unless the caller may change it.
+            owner_id: The owner's ID.
+            get: Loads the owner, and raises if the caller may not modify it.
         """
         async with self.intents.hold(self.kind, owner_id):
-            address = self.address_of(await get(owner_id))
-            # An open intent may stand for a picture that is stored and not yet referred to.
-            if address is not None or await self.intents.exists(self.kind, owner_id):
+            url = self.address_of(await get(owner_id))
+            # An open intent can mean that a picture was uploaded but its URL was not saved.
+            if url is not None or await self.intents.exists(self.kind, owner_id):
                 await self._drop(owner_id, get)
 
     async def _drop(self, owner_id: str, get: Callable[[str], Awaitable[T]]) -> None:
         async def work() -> None:
-            await self.intents.open(self.kind, owner_id)  # refused while one is being recovered
-            # Anew: with the version that a failed upload noted, recovery would adopt its picture.
+            await self.intents.open(self.kind, owner_id)  # Raises while recovery is running.
+            # Recreate the intent without its data, or recovery would attach a failed upload.
             await self.intents.close(self.kind, owner_id)
             await self.intents.open(self.kind, owner_id)
             owner = await get(owner_id)
-            if self.address_of(owner) is not None:  # else an earlier try got as far as that
+            if self.address_of(owner) is not None:  # An earlier attempt may have cleared the URL.
                 await self.save(owner, None)
 
         await self.transaction(work)
         with suppress(UnavailableError):
-            await self.kept.remove(owner_id)
+            await self.pictures.remove(owner_id)
             await self.intents.close(self.kind, owner_id)
 
     async def recover(self, owner_id: str, intent_data: Mapping[str, Any]) -> None:
-        """Recover a cut-off change: adopt a stored picture, remove one that nothing refers to."""
+        """Recover an interrupted change: attach a completed upload, or delete an orphan."""
         owner = await self.find(owner_id)
-        shown = await self.kept.version(owner_id)
-        arrived = "before" in intent_data and shown not in {None, intent_data["before"]}
-        if owner is not None and arrived:
-            await self._adopt(owner_id)
-        elif shown is not None and (owner is None or self.address_of(owner) is None):
-            await self.kept.remove(owner_id)
+        version = await self.pictures.version(owner_id)
+        was_uploaded = "before" in intent_data and version not in {None, intent_data["before"]}
+        if owner is not None and was_uploaded:
+            await self._attach(owner_id)
+        elif version is not None and (owner is None or self.address_of(owner) is None):
+            await self.pictures.remove(owner_id)
 
-    async def _adopt(self, owner_id: str) -> None:
+    async def _attach(self, owner_id: str) -> None:
         async def work() -> None:
             owner = await self.find(owner_id)
             if owner is not None:
-                await self.save(owner, self.kept.address(owner_id))
+                await self.save(owner, self.pictures.address(owner_id))
                 await self.intents.close(self.kind, owner_id)
 
         await self.transaction(work)

@@ -1,4 +1,4 @@
-"""A service as one value, and how a process runs it: start, supervise, drain, stop."""
+"""The lifecycle of a service process: startup, job supervision and graceful shutdown."""
 
 import asyncio
 import contextlib
@@ -7,7 +7,7 @@ import resource
 import signal
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Protocol
+from typing import Protocol
 
 from litestar import Litestar
 from litestar.types import ASGIApp
@@ -16,9 +16,10 @@ from services.kit import tracing
 from services.kit.http.middleware import (
     HeadAsGet,
     ServiceMiddleware,
-    forgetting_long_targets,
-    initialize_failures,
+    initialize_error_counters,
+    limit_url_caches,
 )
+from services.kit.http.server import server as granian_server
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.cancellation import cancel_and_wait, is_being_cancelled
 from services.kit.runtime.health import Health
@@ -28,9 +29,9 @@ INITIAL_BACKOFF = 0.2
 MAX_BACKOFF = 3.0
 HEALTHY_SECONDS = 30.0
 CLOSE_SECONDS = 5.0
-# Idle and slow connections count too, so there must be many more than requests are ever under way.
+# The connection limit includes idle and slow connections, so it far exceeds request concurrency.
 CONNECTIONS = 4_096
-# Sockets are connections, too: they must not use up those of requests and probes.
+# Extra connections for WebSockets, so that they do not crowd out requests and probes.
 SOCKETS = 8_192
 RESERVED_FDS = 512
 
@@ -39,63 +40,75 @@ log = logs.get(__name__)
 Job = Callable[[], Awaitable[object]]
 
 
-class SocketSide(Protocol):
-    """The sockets of a service, as `notifications/realtime` has them."""
+class HttpServer(Protocol):
+    """An embedded HTTP server."""
 
-    def server(self, app: ASGIApp, *, address: str, port: int, connections: int) -> Any:
-        """Return what serves an application and the sockets, with `serve` and `stop`."""
+    async def serve(self) -> None:
+        """Serve requests until `stop` is called and open requests have finished."""
+        ...
+
+    def stop(self) -> None:
+        """Begin a graceful shutdown."""
+        ...
+
+
+class RealtimeServer(Protocol):
+    """A Socket.IO server that runs alongside the HTTP API. See `notifications/realtime`."""
+
+    def server(self, app: ASGIApp, *, address: str, port: int, connections: int) -> HttpServer:
+        """Create a server that handles both the HTTP application and socket connections."""
         ...
 
     @property
     def jobs(self) -> Mapping[str, Job]:
-        """What has to run in the background, by name."""
+        """The socket server's background jobs by name."""
         ...
 
     async def check(self) -> None:
-        """Check that this replica hears the others."""
+        """Raise an exception unless this replica receives messages from the other replicas."""
         ...
 
     async def close(self) -> None:
-        """Let go of what the replicas hear each other by."""
+        """Close the Redis connections used to communicate with other replicas."""
         ...
 
 
 @dataclass(frozen=True, kw_only=True)
 class Service:
-    """Everything one bounded context runs.
+    """A runnable service: its HTTP application, background jobs and lifecycle hooks.
 
     Args:
-        name: the service's name.
-        app: its HTTP side.
-        health: its readiness.
-        prepare: run to success once before the jobs start, tried again until it works (indexes).
-        first_jobs: background loops by name that do not wait for that (signing keys).
-        jobs: the others (relay, consumers, schedules); each is started again if it ends.
-        close: run at the end, in order.
-        sockets: its Socket.IO side, if it has one.
+        name: Service name.
+        app: The HTTP application.
+        health: The health checks.
+        prepare: Startup steps, such as index creation. Each is retried until it succeeds.
+        early_jobs: Background loops that start without waiting for `prepare`.
+        jobs: Background loops that start after `prepare`. A job that exits is restarted.
+        close: Shutdown steps, run in order.
+        sockets: The Socket.IO server, if any.
     """
 
     name: str
     app: Litestar
     health: Health
     prepare: Sequence[Job] = ()
-    first_jobs: Mapping[str, Job] = field(default_factory=dict)
+    early_jobs: Mapping[str, Job] = field(default_factory=dict)
     jobs: Mapping[str, Job] = field(default_factory=dict)
     close: Sequence[Job] = ()
-    sockets: SocketSide | None = None
+    sockets: RealtimeServer | None = None
 
 
-async def run(*served: tuple[Service, ServerSettings]) -> None:
-    """Serve until SIGTERM or SIGINT or until one server ends, then drain and stop all."""
+async def run(*services: tuple[Service, ServerSettings]) -> None:
+    """Run services until SIGTERM, SIGINT or a server exit, then shut all down gracefully."""
     stop = asyncio.Event()
     loop = asyncio.get_running_loop()
     for name in (signal.SIGTERM, signal.SIGINT):
         loop.add_signal_handler(name, stop.set)
-    # What is there by now stays: the collector need not look at it again, 50 ms each time.
+    # Startup objects live forever. Freezing them saves 50 ms in each full garbage collection.
     gc.collect()
     gc.freeze()
     async with asyncio.TaskGroup() as group:
-        for service, settings in served:
+        for service, settings in services:
             group.create_task(_serve(service, settings, stop))
     await asyncio.to_thread(tracing.close)
 
@@ -122,8 +135,8 @@ async def _serve(service: Service, settings: ServerSettings, stop: asyncio.Event
 
 @contextlib.asynccontextmanager
 async def running(service: Service) -> AsyncIterator[Service]:
-    """Keep a service's background work going for the length of a block."""
-    work = asyncio.create_task(_work(service))
+    """Run a service's background jobs during the block, and its shutdown steps afterwards."""
+    work = asyncio.create_task(_run_jobs(service))
     try:
         yield service
     finally:
@@ -133,16 +146,16 @@ async def running(service: Service) -> AsyncIterator[Service]:
 
 
 async def _close(close: Job) -> None:
-    """Close one thing; what does not let go in time neither keeps the rest nor the process."""
+    """Run one shutdown step with a timeout, and log any failure."""
     try:
         async with asyncio.timeout(CLOSE_SECONDS):
             await close()
-    except Exception as error:  # noqa: BLE001 - whatever goes wrong, the others are closed too
-        log.warning("closing failed", what=close.__qualname__, error=repr(error))
+    except Exception as error:  # noqa: BLE001 - the remaining steps must still run
+        log.warning("shutdown step failed", step=close.__qualname__, error=repr(error))
 
 
-async def _work(service: Service) -> None:
-    tasks = [asyncio.create_task(supervise(*job)) for job in service.first_jobs.items()]
+async def _run_jobs(service: Service) -> None:
+    tasks = [asyncio.create_task(supervise(*job)) for job in service.early_jobs.items()]
     try:
         for prepare in service.prepare:
             await supervise(f"{service.name}: prepare", prepare, once=True)
@@ -154,8 +167,8 @@ async def _work(service: Service) -> None:
 
 
 async def supervise(name: str, job: Job, *, once: bool = False) -> None:
-    """Run a job again whenever it ends, with growing pauses; ``once``: until it succeeds."""
-    pause = INITIAL_BACKOFF
+    """Restart a job with exponential backoff whenever it exits. With `once`, stop on success."""
+    backoff = INITIAL_BACKOFF
     loop = asyncio.get_running_loop()
     while True:
         started = loop.time()
@@ -163,38 +176,35 @@ async def supervise(name: str, job: Job, *, once: bool = False) -> None:
             await job()
             if once:
                 return
-            log.warning("a job ended and is started again", job=name)
+            log.warning("job exited, restarting", job=name)
         except asyncio.CancelledError:
             if is_being_cancelled():
                 raise
-            log.warning("a job's connection ended it, it is started again", job=name)
-        except Exception as error:  # noqa: BLE001 - a supervisor outlives whatever its job raises
-            log.warning("a job failed and is started again", job=name, error=repr(error))
-        pause = INITIAL_BACKOFF if loop.time() - started > HEALTHY_SECONDS else pause
-        await asyncio.sleep(pause)
-        pause = min(pause * 2, MAX_BACKOFF)
+            log.warning("job lost its connection, restarting", job=name)
+        except Exception as error:  # noqa: BLE001 - the supervisor must survive any job error
+            log.warning("job failed, restarting", job=name, error=repr(error))
+        backoff = INITIAL_BACKOFF if loop.time() - started > HEALTHY_SECONDS else backoff
+        await asyncio.sleep(backoff)
+        backoff = min(backoff * 2, MAX_BACKOFF)
 
 
-def _server(service: Service, settings: ServerSettings) -> Any:
-    """Return the server; granian does not end while sockets are open, so another one has these."""
-    initialize_failures(service.name, service.app)
+def _server(service: Service, settings: ServerSettings) -> HttpServer:
+    """Create the HTTP server. Socket services use Uvicorn, as open sockets block Granian's exit."""
+    initialize_error_counters(service.name, service.app)
     app = ServiceMiddleware(
-        forgetting_long_targets(HeadAsGet(service.app), service.app),
+        limit_url_caches(HeadAsGet(service.app), service.app),
         service=service.name,
         log_every=settings.log_every,
         is_draining=lambda: service.health.draining,
     )
-    if service.sockets is None:
-        from services.kit.http.server import server  # noqa: PLC0415 - 5 MiB
-    else:
-        server = service.sockets.server
-    connections = _connections(CONNECTIONS + (SOCKETS if service.sockets else 0))
-    return server(app, address=settings.bind, port=settings.port, connections=connections)
+    connections = _connection_limit(CONNECTIONS + (SOCKETS if service.sockets else 0))
+    create_server = service.sockets.server if service.sockets else granian_server
+    return create_server(app, address=settings.bind, port=settings.port, connections=connections)
 
 
-def _connections(wanted: int) -> int:
-    """Return how many connections may be open at once, having raised the process' own limit."""
+def _connection_limit(desired: int) -> int:
+    """Raise the process's open file limit, and return how many connections it allows."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    soft = max(soft, min(hard, wanted + RESERVED_FDS))
+    soft = max(soft, min(hard, desired + RESERVED_FDS))
     resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
-    return max(min(wanted, soft - RESERVED_FDS), RESERVED_FDS)
+    return max(min(desired, soft - RESERVED_FDS), RESERVED_FDS)

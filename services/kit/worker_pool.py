@@ -1,19 +1,19 @@
-"""A worker pool over a backlog in the store: it grows while there is work, and polls without."""
+"""A pool of async workers that grows while a backlog has items, and polls when it is empty."""
 
 import asyncio
 from collections.abc import Awaitable, Callable
 
 
 async def run(work_next: Callable[[], Awaitable[bool]], *, size: int, poll_seconds: float) -> None:
-    """Work off a backlog until cancelled; no worker waits for another one.
+    """Process a backlog with independent workers until cancelled.
 
     Args:
-        work_next: claims and does one item, and returns whether there was any.
-        size: how many workers there are at most.
-        poll_seconds: how often one is started; each item that is done starts one, too.
+        work_next: Claims and processes one item. Returns False if the backlog is empty.
+        size: Maximum number of workers.
+        poll_seconds: Interval for starting a worker. Each completed item also starts one.
 
     Raises:
-        Exception: the first of `work_next`, once the other workers have finished their items.
+        Exception: The first error from `work_next`, after the other workers finish their items.
     """
     workers: set[asyncio.Task[None]] = set()
     failures: list[Exception] = []
@@ -28,7 +28,7 @@ async def run(work_next: Callable[[], Awaitable[bool]], *, size: int, poll_secon
         try:
             while not failures and await work_next():
                 grow()
-        except Exception as error:  # noqa: BLE001 - the group would cut off a mail that is half sent
+        except Exception as error:  # noqa: BLE001 - raising would cancel the other workers
             failures.append(error)
 
     async with asyncio.TaskGroup() as group:

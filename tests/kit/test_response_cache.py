@@ -1,4 +1,4 @@
-"""Responses that are kept: never private, never old, and without the route being asked."""
+"""Tests that the response cache serves neither private nor stale responses."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -27,7 +27,7 @@ MORNING = datetime(2026, 12, 20, 6, tzinfo=UTC)
 
 
 class Verifier:
-    """Takes a user's name for a token."""
+    """A fake token verifier that accepts a user's name as the token."""
 
     async def verify(self, token: str) -> Identity:
         if token not in {"ada", "bea"}:
@@ -37,20 +37,20 @@ class Verifier:
 
 @dataclass
 class Notes:
-    """A service of notes that Ada writes: drafts are hers, and so is the draft of each title."""
+    """A sample service with cached routes. Only the owner, Ada, sees drafts and `plan` fields."""
 
     texts: dict[str, str] = field(default_factory=lambda: {"open": "first"})
     drafts: set[str] = field(default_factory=set)
     now: datetime = MORNING
     until: datetime | None = None
-    asked: int = 0
+    route_calls: int = 0
 
     def __post_init__(self) -> None:
         self.cache = ResponseCache("notes", Verifier(), clock=lambda: self.now)  # type: ignore[arg-type]
-        self.stream = SimpleNamespace(is_whole=True)
+        self.stream = SimpleNamespace(is_up_to_date=True)
         self.cache._streams.append(self.stream)  # type: ignore[arg-type]
-        self.held = asyncio.Event()
-        self.held.set()
+        self.gate = asyncio.Event()
+        self.gate.set()
 
         @get("/{name:str}", middleware=[cacheable])
         async def note(request: Request[Any, Any, Any], name: FromPath[str]) -> dict[str, str]:
@@ -69,20 +69,24 @@ class Notes:
         self.http = httpx.AsyncClient(transport=transport, base_url="http://notes")
 
     async def _note(self, credentials: str, name: str) -> dict[str, str]:
-        self.asked += 1
+        self.route_calls += 1
         text = self.texts.get(name)
         is_owner = credentials == OWNER["Authorization"]
         if text is None or (name in self.drafts and not is_owner):
             raise NotFoundException
-        await self.held.wait()
+        await self.gate.wait()
         mark_public(
-            Public(made_from=(name,), until=self.until, is_writer=lambda one: one.user_id == "ada")
+            Public(
+                source_ids=(name,),
+                until=self.until,
+                is_writer=lambda caller: caller.user_id == "ada",
+            )
         )
         return {"text": text} | ({"plan": "secret"} if is_owner else {})
 
     async def text(self, name: str = "open", **options: Any) -> str:
-        answer = await self.http.get(f"/{name}", **options)
-        return answer.text if answer.status_code == 200 else str(answer.status_code)
+        response = await self.http.get(f"/{name}", **options)
+        return response.text if response.status_code == 200 else str(response.status_code)
 
 
 @pytest.fixture
@@ -92,20 +96,24 @@ async def notes() -> AsyncIterator[Notes]:
     await service.http.aclose()
 
 
-async def test_what_was_answered_once_is_answered_without_the_route(notes: Notes) -> None:
-    answers = {await notes.text() for _ in range(3)} | {await notes.text(headers=OTHER)}
-    assert answers == {'{"text":"first"}'}
-    assert notes.asked == 1
+async def test_repeated_request_is_served_from_cache(notes: Notes) -> None:
+    bodies = {await notes.text() for _ in range(3)} | {await notes.text(headers=OTHER)}
+    assert bodies == {'{"text":"first"}'}
+    assert notes.route_calls == 1
 
 
-async def test_who_never_gets_a_guests_answer_has_the_route_asked_once(notes: Notes) -> None:
-    own = await notes.http.get("/stock/open", headers=OWNER)
-    assert ("secret" in own.text, "etag" in own.headers, notes.asked) == (True, True, 1)
+async def test_guest_only_cache_runs_route_once_for_authenticated_request(notes: Notes) -> None:
+    response = await notes.http.get("/stock/open", headers=OWNER)
+    assert ("secret" in response.text, "etag" in response.headers, notes.route_calls) == (
+        True,
+        True,
+        1,
+    )
     assert {await notes.text("stock/open") for _ in range(2)} == {'{"text":"first"}'}
-    assert notes.asked == 2
+    assert notes.route_calls == 2
 
 
-async def test_an_answer_ends_with_a_change_of_what_it_is_made_from(notes: Notes) -> None:
+async def test_cached_response_is_invalidated_when_source_document_changes(notes: Notes) -> None:
     await notes.text()
     notes.texts["open"] = "second"
     notes.cache.changed(["another"])
@@ -114,15 +122,15 @@ async def test_an_answer_ends_with_a_change_of_what_it_is_made_from(notes: Notes
     assert "second" in await notes.text()
 
 
-async def test_a_write_ends_an_answer_before_the_stream_does_unless_refused(notes: Notes) -> None:
+async def test_only_successful_write_invalidates_cache_immediately(notes: Notes) -> None:
     await notes.text()
     await notes.http.put("/open", headers=OTHER)
-    assert ("first" in await notes.text(), notes.asked) == (True, 1)
+    assert ("first" in await notes.text(), notes.route_calls) == (True, 1)
     await notes.http.put("/open", headers=OWNER)
     assert "second" in await notes.text()
 
 
-async def test_an_answer_ends_when_time_changes_it(notes: Notes) -> None:
+async def test_cached_response_expires_at_its_expiry_time(notes: Notes) -> None:
     notes.until = MORNING + timedelta(hours=1)
     await notes.text()
     notes.texts["open"] = "second"
@@ -132,117 +140,121 @@ async def test_an_answer_ends_when_time_changes_it(notes: Notes) -> None:
     assert "second" in await notes.text()
 
 
-async def test_who_may_have_written_is_answered_by_the_route(notes: Notes) -> None:
+async def test_possible_writer_bypasses_cache(notes: Notes) -> None:
     await notes.text()
     notes.texts["open"] = "second"
     assert "second" in await notes.text(headers=OWNER)
     assert "first" in await notes.text(headers=OTHER)
 
 
-async def test_while_changes_may_be_missed_every_request_reaches_the_route(notes: Notes) -> None:
+async def test_cache_is_bypassed_while_change_stream_lags(notes: Notes) -> None:
     await notes.text()
     notes.texts["open"] = "second"
-    notes.stream.is_whole = False
+    notes.stream.is_up_to_date = False
     assert "second" in await notes.text()
     notes.cache.clear()
-    notes.stream.is_whole = True
+    notes.stream.is_up_to_date = True
     assert "second" in await notes.text()
 
 
 @pytest.mark.parametrize("change", ["changed", "interrupted"])
-async def test_an_answer_that_a_change_overtook_is_not_kept(notes: Notes, change: str) -> None:
-    notes.held.clear()
-    asking = asyncio.create_task(notes.text())
-    await eventually(lambda: _is(notes.asked == 1))
+async def test_response_is_not_cached_if_invalidated_in_flight(notes: Notes, change: str) -> None:
+    notes.gate.clear()
+    request_task = asyncio.create_task(notes.text())
+    await eventually(lambda: _is(notes.route_calls == 1))
     notes.texts["open"] = "second"
     notes.cache.changed(["open"]) if change == "changed" else notes.cache.clear()
-    notes.held.set()
-    assert "first" in await asking
+    notes.gate.set()
+    assert "first" in await request_task
     assert "second" in await notes.text()
 
 
 async def _leaks(notes: Notes) -> list[str]:
-    """Return what others are told right after the owner, of what is the owner's alone."""
+    """Read as the owner and then as other users, and return responses that leak private data."""
     notes.texts["draft"] = "not yet"
     notes.drafts.add("draft")
-    told = []
+    bodies = []
     for name in ("draft", "open"):
         assert "secret" in await notes.text(name, headers=OWNER)
-        told += [await notes.text(name), await notes.text(name, headers=OTHER)]
-    return [one for one in told if "secret" in one or "not yet" in one]
+        bodies += [await notes.text(name), await notes.text(name, headers=OTHER)]
+    return [body for body in bodies if "secret" in body or "not yet" in body]
 
 
-async def test_nothing_private_is_kept(notes: Notes) -> None:
+async def test_private_data_is_never_cached(notes: Notes) -> None:
     assert await _leaks(notes) == []
 
 
-async def test_it_would_be_if_the_route_were_not_asked_as_by_a_guest(
+async def test_private_data_leaks_if_credentials_are_not_stripped(
     notes: Notes, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(response_cache, "_as_guest", lambda scope: scope)
     assert len(await _leaks(notes)) == 4
 
 
-async def test_who_has_an_answer_is_told_so(notes: Notes) -> None:
+async def test_matching_etag_returns_304(notes: Notes) -> None:
     first = await notes.http.get("/open")
-    known = {"If-None-Match": first.headers["etag"]}
-    again = await notes.http.get("/open", headers=known)
+    headers = {"If-None-Match": first.headers["etag"]}
+    again = await notes.http.get("/open", headers=headers)
     assert (again.status_code, again.content) == (304, b"")
     assert again.headers["etag"] == first.headers["etag"]
     assert (await notes.http.get("/open", headers={"If-None-Match": "*"})).status_code == 304
     notes.texts["open"] = "second"
     notes.cache.changed(["open"])
-    assert (await notes.http.get("/open", headers=known)).status_code == 200
+    assert (await notes.http.get("/open", headers=headers)).status_code == 200
 
 
-async def test_a_bad_token_is_the_routes_matter(notes: Notes) -> None:
+async def test_invalid_token_bypasses_cache(notes: Notes) -> None:
     await notes.text()
     assert "first" in await notes.text(headers={"Authorization": "Bearer nobody"})
-    assert notes.asked == 2
+    assert notes.route_calls == 2
 
 
-async def test_memory_is_bounded(notes: Notes, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_response_cache_size_is_bounded(
+    notes: Notes, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(response_cache, "MAX_BYTES", 10 * response_cache.ENTRY_BYTES)
     notes.texts |= {f"n{number}": "x" * 100 for number in range(50)}
     for number in range(50):
         await notes.text(f"n{number}")
     assert notes.cache._bytes <= 10 * response_cache.ENTRY_BYTES
     assert 5 < len(notes.cache._responses) < 10
-    assert len(notes.cache._made_from) == len(notes.cache._responses)
+    assert len(notes.cache._keys_by_source) == len(notes.cache._responses)
 
 
-async def test_changes_of_a_collection_are_told_of(database: Mongo, notes: Notes) -> None:
+async def test_change_stream_invalidates_cache_on_update_insert_and_drop(
+    database: Mongo, notes: Notes
+) -> None:
     rows = database["notes"]
     await rows.insert_one({"_id": "open"})
     notes.cache._streams.clear()
     stream = notes.cache.follow(rows, "book")
-    following = asyncio.create_task(stream.run())
+    stream_task = asyncio.create_task(stream.run())
     try:
-        await eventually(lambda: _is(notes.cache.is_whole))
+        await eventually(lambda: _is(notes.cache.is_up_to_date))
         await notes.text()
         notes.texts["open"] = "second"
         await rows.update_one({"_id": "open"}, {"$set": {"text": "second"}})
-        await eventually(lambda: _tells(notes, "second"), every=0.001)
+        await eventually(lambda: _responds_with(notes, "second"), every=0.001)
         notes.texts["open"] = "third"
         await rows.insert_one({"_id": "page", "book": "open"})
-        await eventually(lambda: _tells(notes, "third"), every=0.001)
+        await eventually(lambda: _responds_with(notes, "third"), every=0.001)
         notes.texts["open"] = "fourth"
         await rows.drop()
-        await eventually(lambda: _tells(notes, "fourth"), every=0.001)
+        await eventually(lambda: _responds_with(notes, "fourth"), every=0.001)
     finally:
-        await cancel_and_wait(following)
-    assert not notes.cache.is_whole
+        await cancel_and_wait(stream_task)
+    assert not notes.cache.is_up_to_date
 
 
-async def _is(what: bool) -> bool:  # noqa: FBT001 - a condition to wait for
-    return what
+async def _is(condition: bool) -> bool:  # noqa: FBT001 - a condition to wait for
+    return condition
 
 
-async def _tells(notes: Notes, text: str) -> bool:
+async def _responds_with(notes: Notes, text: str) -> bool:
     return text in await notes.text()
 
 
-async def test_many_changes_in_a_row_are_all_told_of_in_few_reads(
+async def test_change_stream_reports_write_burst_in_few_batches(
     database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(change_stream, "LINGER_SECONDS", 1.0)  # longer than a slow machine's write
@@ -250,28 +262,28 @@ async def test_many_changes_in_a_row_are_all_told_of_in_few_reads(
     names = [str(number) for number in range(60)]
     batches: list[list[str]] = []
     stream = change_stream.ChangeStream(rows, "", changed=batches.append, interrupted=batches.clear)
-    following = asyncio.create_task(stream.run())
+    stream_task = asyncio.create_task(stream.run())
     try:
-        await eventually(lambda: _is(stream.is_whole))
+        await eventually(lambda: _is(stream.is_up_to_date))
         for name in names:
             await rows.insert_one({"_id": name})
         await eventually(lambda: _is([name for batch in batches for name in batch] == names))
     finally:
-        await cancel_and_wait(following)
+        await cancel_and_wait(stream_task)
     assert len(batches) < len(names) / 2
 
 
-async def test_a_writer_would_read_the_old_if_it_were_taken_for_a_guest(
+async def test_writer_reads_stale_data_without_cache_bypass(
     notes: Notes, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(response_cache.Response, "may_go_to", lambda *_: True)
+    monkeypatch.setattr(response_cache.Response, "is_valid_for", lambda *_: True)
     with pytest.raises(AssertionError, match="'second' in"):
-        await test_who_may_have_written_is_answered_by_the_route(notes)
+        await test_possible_writer_bypasses_cache(notes)
 
 
-async def test_an_answer_would_outlast_its_date_if_time_did_not_end_it(
+async def test_expired_response_is_served_without_expiry_check(
     notes: Notes, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(ResponseCache, "_is_over", lambda *_: False)
+    monkeypatch.setattr(ResponseCache, "_is_expired", lambda *_: False)
     with pytest.raises(AssertionError, match="'second' in"):
-        await test_an_answer_ends_when_time_changes_it(notes)
+        await test_cached_response_expires_at_its_expiry_time(notes)

@@ -1,4 +1,4 @@
-"""Whether the sessions of those who change something still live."""
+"""Tests for checking with Keycloak that a caller's session is still active."""
 
 import asyncio
 import ssl
@@ -29,31 +29,31 @@ CALLER = Identity("s", "u1", frozenset(), "web", 7_200.0, "session", issued_at=1
 
 
 class Realm(httpx.AsyncBaseTransport):
-    """Answers for the sessions of all tokens but those that ended, and counts the questions."""
+    """A fake userinfo endpoint that rejects the tokens in `ended` and counts requests."""
 
     def __init__(self) -> None:
-        self.asked = 0
-        self.is_asked = asyncio.Event()
+        self.requests = 0
+        self.request_received = asyncio.Event()
         self.ended: set[str] = set()
         self.status = 200
-        self.away = False
-        self.silent = False
+        self.unreachable = False
+        self.hangs = False
         self.seconds = 0.0
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-        self.asked += 1
-        self.is_asked.set()
-        if self.away:
+        self.requests += 1
+        self.request_received.set()
+        if self.unreachable:
             raise httpx.ConnectError("away", request=request)
-        if self.silent:
+        if self.hangs:
             await asyncio.Event().wait()
         await asyncio.sleep(self.seconds)
         token = request.headers["Authorization"].removeprefix("Bearer ")
         return httpx.Response(401 if token in self.ended else self.status, request=request)
 
 
-class Time:
-    """A clock that is moved by hand."""
+class FakeClock:
+    """A clock that tests advance manually."""
 
     now = 2_000.0
 
@@ -67,18 +67,18 @@ def realm() -> Realm:
 
 
 @pytest.fixture
-def clock() -> Time:
-    return Time()
+def clock() -> FakeClock:
+    return FakeClock()
 
 
 @pytest.fixture
-async def sessions(realm: Realm, clock: Time) -> AsyncIterator[SessionCheck]:
+async def sessions(realm: Realm, clock: FakeClock) -> AsyncIterator[SessionCheck]:
     async with httpx.AsyncClient(transport=realm) as client:
         yield SessionCheck("http://k/realms/r", client, clock)
 
 
-async def test_session_that_ended_is_refused_within_a_minute(
-    sessions: SessionCheck, realm: Realm, clock: Time
+async def test_ended_session_is_rejected_within_a_minute(
+    sessions: SessionCheck, realm: Realm, clock: FakeClock
 ) -> None:
     await sessions.check(CALLER, "token")
     realm.ended.add("token")
@@ -87,103 +87,106 @@ async def test_session_that_ended_is_refused_within_a_minute(
         await sessions.check(CALLER, "token")
 
 
-async def test_session_is_asked_about_once_a_minute_however_many_need_it(
-    sessions: SessionCheck, realm: Realm, clock: Time
+async def test_session_checks_share_one_keycloak_request_per_minute(
+    sessions: SessionCheck, realm: Realm, clock: FakeClock
 ) -> None:
     await asyncio.gather(*(sessions.check(CALLER, "token") for _ in range(50)))
     clock.now += session_check.ALIVE_SECONDS - 1
     await sessions.check(CALLER, "token")
-    assert realm.asked == 1
+    assert realm.requests == 1
 
 
-async def test_new_tokens_and_services_are_not_asked_about(
-    sessions: SessionCheck, realm: Realm, clock: Time
+async def test_session_check_skips_new_tokens_and_service_accounts(
+    sessions: SessionCheck, realm: Realm, clock: FakeClock
 ) -> None:
     clock.now = CALLER.issued_at + session_check.ALIVE_SECONDS - 1
     await sessions.check(CALLER, "token")
     await sessions.check(Identity("s", None, frozenset(), "media", 7_200.0), "token")
-    assert realm.asked == 0
+    assert realm.requests == 0
 
 
-async def test_session_counts_as_alive_while_keycloak_is_away_and_is_asked_about_after(
-    sessions: SessionCheck, realm: Realm, clock: Time
+async def test_session_check_fails_open_during_outage_and_resumes_afterwards(
+    sessions: SessionCheck, realm: Realm, clock: FakeClock
 ) -> None:
     realm.ended.add("token")
-    realm.away = True
+    realm.unreachable = True
     for session in ("session", "another"):
         caller = Identity("s", "u1", frozenset(), "web", 7_200.0, session)
         await sessions.check(caller, "token")
-    assert realm.asked == 1
-    realm.away = False
-    clock.now += session_check.AWAY_SECONDS
+    assert realm.requests == 1
+    realm.unreachable = False
+    clock.now += session_check.OUTAGE_BACKOFF_SECONDS
     with pytest.raises(UnauthenticatedError):
         await sessions.check(CALLER, "token")
 
 
-async def test_silent_keycloak_delays_a_change_once(
+async def test_hung_keycloak_delays_only_first_session_check(
     sessions: SessionCheck, realm: Realm, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(session_check, "ASK_SECONDS", 0.05)
-    realm.silent = True
+    monkeypatch.setattr(session_check, "REQUEST_TIMEOUT_SECONDS", 0.05)
+    realm.hangs = True
     async with asyncio.timeout(2):
         for _ in range(100):
             await sessions.check(CALLER, "token")
-    assert realm.asked == 1
+    assert realm.requests == 1
 
 
-def _crowd(size: int) -> list[Identity]:
+def _callers(size: int) -> list[Identity]:
     return [Identity("s", "u", frozenset(), "web", 7_200.0, f"s{number}") for number in range(size)]
 
 
-async def test_a_crowd_that_waits_for_its_turn_does_not_switch_the_check_off(
+async def test_queueing_delay_is_not_treated_as_keycloak_outage(
     sessions: SessionCheck, realm: Realm
 ) -> None:
-    realm.seconds = session_check.ASK_SECONDS / 100
+    realm.seconds = session_check.REQUEST_TIMEOUT_SECONDS / 100
     realm.ended.add("stolen")
-    crowd = [sessions.check(one, "token") for one in _crowd(110 * session_check.AT_ONCE)]
+    checks = [
+        sessions.check(caller, "token")
+        for caller in _callers(110 * session_check.MAX_CONCURRENT_REQUESTS)
+    ]
     *_, last = await asyncio.gather(
-        *crowd, sessions.check(CALLER, "stolen"), return_exceptions=True
+        *checks, sessions.check(CALLER, "stolen"), return_exceptions=True
     )
     assert isinstance(last, UnauthenticatedError)
 
 
-async def test_a_stall_of_the_own_process_does_not_switch_the_check_off(
+async def test_event_loop_stall_is_not_treated_as_keycloak_outage(
     sessions: SessionCheck, realm: Realm
 ) -> None:
-    realm.seconds = session_check.ASK_SECONDS / 100
+    realm.seconds = session_check.REQUEST_TIMEOUT_SECONDS / 100
     realm.ended.add("stolen")
     checking = asyncio.create_task(sessions.check(CALLER, "stolen"))
-    await realm.is_asked.wait()
-    asyncio.get_running_loop().call_soon(time.sleep, session_check.ASK_SECONDS)
+    await realm.request_received.wait()
+    asyncio.get_running_loop().call_soon(time.sleep, session_check.REQUEST_TIMEOUT_SECONDS)
     with pytest.raises(UnauthenticatedError):
         await checking
 
 
-async def test_a_crowd_waits_for_a_silent_keycloak_once(
+async def test_queued_session_checks_skip_keycloak_after_timeout(
     sessions: SessionCheck, realm: Realm
 ) -> None:
-    realm.silent = True
-    await asyncio.gather(*(sessions.check(one, "token") for one in _crowd(100)))
-    assert realm.asked == session_check.AT_ONCE
+    realm.hangs = True
+    await asyncio.gather(*(sessions.check(caller, "token") for caller in _callers(100)))
+    assert realm.requests == session_check.MAX_CONCURRENT_REQUESTS
 
 
-async def test_token_that_keycloak_tells_nothing_about_stops_no_other_question(
+async def test_userinfo_403_does_not_disable_other_session_checks(
     sessions: SessionCheck, realm: Realm
 ) -> None:
-    realm.status = 403  # it was issued without the scope openid
+    realm.status = 403  # Keycloak's response to a token without the openid scope.
     await sessions.check(CALLER, "token")
     realm.ended.add("other")
     with pytest.raises(UnauthenticatedError):
         await sessions.check(Identity("s", "u2", frozenset(), "web", 7_200.0, "another"), "other")
 
 
-async def test_the_refusal_of_an_expiring_token_says_nothing_about_the_next(
-    sessions: SessionCheck, realm: Realm, clock: Time
+async def test_rejected_expiring_token_does_not_invalidate_its_session(
+    sessions: SessionCheck, realm: Realm, clock: FakeClock
 ) -> None:
     realm.ended.add("expired")
     with pytest.raises(UnauthenticatedError):
         await sessions.check(Identity("s", "u1", frozenset(), "web", clock(), "session"), "expired")
-    assert await sessions.ask(CALLER, "token")
+    assert await sessions.verify(CALLER, "token")
 
 
 @pytest.mark.parametrize(
@@ -196,13 +199,13 @@ async def test_the_refusal_of_an_expiring_token_says_nothing_about_the_next(
         ([503, 401], 600, ["session"]),
     ],
 )
-async def test_only_a_socket_that_keycloak_vouched_for_outlives_its_token(
+async def test_socket_outlives_token_only_if_keycloak_confirmed_session(
     monkeypatch: pytest.MonkeyPatch, statuses: list[int], seconds_left: float, outcome: list[str]
 ) -> None:
-    monkeypatch.setattr(session_check, "AWAY_SECONDS", 0.0)
+    monkeypatch.setattr(session_check, "OUTAGE_BACKOFF_SECONDS", 0.0)
     monkeypatch.setattr(session_audit, "PAUSE_SECONDS", 0.01)
-    answers = iter(statuses)
-    realm = httpx.MockTransport(lambda _: httpx.Response(next(answers, statuses[-1])))
+    remaining = iter(statuses)
+    realm = httpx.MockTransport(lambda _: httpx.Response(next(remaining, statuses[-1])))
     ended: list[str] = []
 
     async def end_session(session: str) -> None:
@@ -214,7 +217,7 @@ async def test_only_a_socket_that_keycloak_vouched_for_outlives_its_token(
     async with httpx.AsyncClient(transport=realm) as client:
         audit = SessionAudit(SessionCheck("http://k/realms/r", client), end_session, ended.append)
         issued_at = time.time() - (100 if seconds_left > 1 else 0)
-        who = Identity(
+        caller = Identity(
             "s",
             "u1",
             frozenset(),
@@ -223,15 +226,15 @@ async def test_only_a_socket_that_keycloak_vouched_for_outlives_its_token(
             "session",
             issued_at=issued_at,
         )
-        audit.add("socket", who, "token")
+        audit.add("socket", caller, "token")
         running = asyncio.create_task(audit.run())
         await eventually(is_settled, every=0.01)
         await cancel_and_wait(running)
     assert ended == outcome
 
 
-class Verdict(TokenVerifier):
-    """Takes every token for the caller's."""
+class StubVerifier(TokenVerifier):
+    """A fake token verifier that returns `CALLER` for every token."""
 
     def __init__(self) -> None:
         pass
@@ -267,24 +270,22 @@ def client(sessions: SessionCheck) -> Iterator[TestClient[Litestar]]:
             error_format=problem,
             parameters={},
         ),
-        verifier=Verdict(),
+        verifier=StubVerifier(),
         sessions=sessions,
         health=Health("changed", {}),
         dependencies=dict.fromkeys(
-            ("calendars", "events", "orders", "tickets", "checkouts", "refunds")
+            ("calendars", "events", "orders", "tickets", "checkouts", "payments", "refunds")
         ),
     )
-    with TestClient(app) as opened:
-        yield opened
+    with TestClient(app) as test_client:
+        yield test_client
 
 
-def test_whoever_was_signed_out_reads_on_and_changes_nothing(
-    client: TestClient[Litestar], realm: Realm
-) -> None:
+def test_signed_out_user_can_read_but_not_write(client: TestClient[Litestar], realm: Realm) -> None:
     realm.ended.add("token")
     headers = {"Authorization": "Bearer token"}
     assert client.get("/", headers=headers).status_code == 200
-    assert realm.asked == 0
+    assert realm.requests == 0
     assert client.delete("/", headers=headers).status_code == 401
 
 
@@ -296,18 +297,18 @@ def test_whoever_was_signed_out_reads_on_and_changes_nothing(
         *("/users/u/tickets", "/users/u/events/e/pdf"),
     ],
 )
-def test_whoever_was_signed_out_is_told_no_secret_that_outlives_the_token(
+def test_signed_out_user_cannot_read_long_lived_credentials(
     client: TestClient[Litestar], realm: Realm, path: str
 ) -> None:
     realm.ended.add("token")
     assert client.get(path, headers={"Authorization": "Bearer token"}).status_code == 401
 
 
-async def test_a_broken_tls_record_is_not_remembered(
-    sessions: SessionCheck, realm: Realm, clock: Time
+async def test_session_check_is_retried_after_tls_error(
+    sessions: SessionCheck, realm: Realm, clock: FakeClock
 ) -> None:
     with patch.object(realm, "handle_async_request", side_effect=ssl.SSLError):
         await sessions.check(CALLER, "token")
-    clock.now += session_check.AWAY_SECONDS
+    clock.now += session_check.OUTAGE_BACKOFF_SECONDS
     await sessions.check(CALLER, "token")
-    assert realm.asked == 1
+    assert realm.requests == 1

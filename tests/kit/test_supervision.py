@@ -1,4 +1,4 @@
-"""Background work goes on whatever ends it, and ends when it is told to."""
+"""Tests for restarting background jobs and for service startup and shutdown."""
 
 import asyncio
 from contextlib import suppress
@@ -13,8 +13,8 @@ from services.kit.runtime.health import Health
 from services.kit.service import Service, running, supervise
 
 
-async def test_a_job_that_a_lost_connection_cancels_is_started_again() -> None:
-    """A broker's client ends the waits of a lost connection by CancelledError."""
+async def test_job_cancelled_by_connection_loss_is_restarted() -> None:
+    """The AMQP client raises CancelledError when it loses its connection."""
     starts = 0
 
     async def job() -> None:
@@ -24,21 +24,21 @@ async def test_a_job_that_a_lost_connection_cancels_is_started_again() -> None:
 
     supervised = asyncio.create_task(supervise("job", job))
 
-    async def again() -> bool:
+    async def has_restarted() -> bool:
         return starts >= 2
 
-    await eventually(again)
+    await eventually(has_restarted)
     supervised.cancel()
     with pytest.raises(asyncio.CancelledError):
         await supervised
 
 
-async def test_a_wait_that_a_lost_connection_cancels_says_so() -> None:
+async def test_library_cancellation_is_converted_to_connection_error() -> None:
     with pytest.raises(ConnectionError), publisher.connection_loss_as_error():
         raise asyncio.CancelledError
 
 
-async def test_a_wait_that_we_cancel_is_cancelled() -> None:
+async def test_task_cancellation_is_not_converted_to_connection_error() -> None:
     async def waiting() -> None:
         with publisher.connection_loss_as_error():
             await asyncio.Event().wait()
@@ -50,8 +50,8 @@ async def test_a_wait_that_we_cancel_is_cancelled() -> None:
         await task
 
 
-async def test_who_loses_a_cancellation_is_asked_again() -> None:
-    """As `asyncio.wait_for` does before Python 3.12, when its result arrives at the same time."""
+async def test_job_that_swallows_cancellation_is_cancelled_again() -> None:
+    """Before Python 3.12, `asyncio.wait_for` can swallow a cancellation."""
     begun = asyncio.Event()
     lost = asyncio.Event()
 
@@ -68,7 +68,7 @@ async def test_who_loses_a_cancellation_is_asked_again() -> None:
         assert lost.is_set()
 
 
-async def test_what_does_not_close_keeps_nothing_else_open(
+async def test_hung_or_failing_shutdown_step_does_not_block_later_steps(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(service, "CLOSE_SECONDS", 0.1)
@@ -88,19 +88,19 @@ async def test_what_does_not_close_keeps_nothing_else_open(
     assert closed == ["last"]
 
 
-async def test_a_service_is_ready_once_it_is_prepared() -> None:
+async def test_service_is_ready_after_startup_steps_complete() -> None:
     gate = asyncio.Event()
 
     async def prepare() -> None:
         await gate.wait()
 
-    made = _service(prepare=[prepare])
-    async with running(made):
-        assert made.health.state == "starting"
+    instance = _service(prepare=[prepare])
+    async with running(instance):
+        assert instance.health.state == "starting"
         gate.set()
 
         async def prepared() -> bool:
-            return made.health.state == "OK"
+            return instance.health.state == "OK"
 
         await eventually(prepared)
 

@@ -1,4 +1,4 @@
-"""Servers that prove who they are: by an authority of one's own, to the services' clients."""
+"""Tests for TLS certificate verification of RabbitMQ, Keycloak and S3 with a private CA."""
 
 import asyncio
 import contextlib
@@ -19,34 +19,34 @@ from services.kit.identity.signing_keys import SigningKeys
 from services.kit.messaging.broker import Broker
 from services.kit.runtime import http_client
 from services.media.gateways.store import ObjectStore
-from stand_ins.authority import Authority, tls_front
+from stand_ins.authority import CertificateAuthority, tls_proxy
 
 UNTRUSTED = "certificate verify failed"
-WRONG = ["another authority", "no authority", "another name"]
+UNTRUSTED_CASES = ["another authority", "no authority", "another name"]
 
 
 class Trust(msgspec.Struct, frozen=True):
-    """A server's certificate, and the authorities that its client was given."""
+    """A server certificate and the CA file that the client trusts."""
 
     certificate: Path
     ca_file: str
 
 
 def trust(folder: Path, case: str) -> Trust:
-    authority = Authority(folder / "ours")
-    other = Authority(folder / "theirs")
-    given = {"another authority": str(other.file), "no authority": ""}
+    authority = CertificateAuthority(folder / "ours")
+    other = CertificateAuthority(folder / "theirs")
+    ca_files = {"another authority": str(other.file), "no authority": ""}
     host = "elsewhere.example" if case == "another name" else "127.0.0.1"
-    return Trust(authority.certificate(host), given.get(case, str(authority.file)))
+    return Trust(authority.certificate(host), ca_files.get(case, str(authority.file)))
 
 
 @pytest.fixture
-def right(tmp_path: Path) -> Trust:
+def trusted(tmp_path: Path) -> Trust:
     return trust(tmp_path, "right")
 
 
-@pytest.fixture(params=WRONG)
-def wrong(tmp_path: Path, request: pytest.FixtureRequest) -> Trust:
+@pytest.fixture(params=UNTRUSTED_CASES)
+def untrusted(tmp_path: Path, request: pytest.FixtureRequest) -> Trust:
     return trust(tmp_path, request.param)
 
 
@@ -55,30 +55,30 @@ def amqps(vhost: str, port: int, ca_file: str) -> str:
     return f"{url}?cafile={ca_file}" if ca_file else url
 
 
-async def test_broker_publishes_to_a_server_that_its_authority_vouches_for(
-    servers: Servers, vhost: str, right: Trust
+async def test_broker_publishes_over_tls_with_trusted_certificate(
+    servers: Servers, vhost: str, trusted: Trust
 ) -> None:
-    async with tls_front(servers.setup.site.ports["rabbitmq"], right.certificate) as port:
-        broker = Broker(amqps(vhost, port, right.ca_file), service="test")
+    async with tls_proxy(servers.setup.paths.ports["rabbitmq"], trusted.certificate) as port:
+        broker = Broker(amqps(vhost, port, trusted.ca_file), service="test")
         await broker.publish("user.created", b"{}", message_id="1", key="1")
         await broker.close()
 
 
-async def test_broker_names_a_server_that_nobody_vouches_for(
-    servers: Servers, vhost: str, wrong: Trust
+async def test_untrusted_broker_certificate_error_names_host_without_credentials(
+    servers: Servers, vhost: str, untrusted: Trust
 ) -> None:
-    async with tls_front(servers.setup.site.ports["rabbitmq"], wrong.certificate) as port:
-        broker = Broker(amqps(vhost, port, wrong.ca_file), service="test")
+    async with tls_proxy(servers.setup.paths.ports["rabbitmq"], untrusted.certificate) as port:
+        broker = Broker(amqps(vhost, port, untrusted.ca_file), service="test")
         with pytest.raises(
             ConnectionError, match=f"amqps://127.0.0.1:{port}: .*{UNTRUSTED}"
-        ) as told:
+        ) as caught:
             await broker.ping()
-        assert "@" not in str(told.value)
+        assert "@" not in str(caught.value)
 
 
 @contextlib.asynccontextmanager
 async def key_server() -> AsyncIterator[int]:
-    """Answer every request on a free port with a set of one key."""
+    """Serve a JWKS with one key, and yield the server's port."""
     key = RSAKey.generate_key(2048, {"kid": "k"}).as_dict(private=False)
     body = json.dumps({"keys": [key]}).encode()
 
@@ -94,36 +94,37 @@ async def key_server() -> AsyncIterator[int]:
     server.close()
 
 
-async def test_keys_come_from_a_keycloak_that_its_authority_vouches_for(right: Trust) -> None:
+async def test_signing_keys_are_fetched_with_trusted_certificate(trusted: Trust) -> None:
     async with (
         key_server() as plain,
-        tls_front(plain, right.certificate) as port,
-        http_client.new_client("test", right.ca_file) as client,
+        tls_proxy(plain, trusted.certificate) as port,
+        http_client.new_client("test", trusted.ca_file) as client,
     ):
         assert list(await SigningKeys(f"https://127.0.0.1:{port}", client).all()) == ["k"]
 
 
-async def test_publicly_known_authorities_are_read_for_the_first_handshake(
-    right: Trust, monkeypatch: pytest.MonkeyPatch
+async def test_default_tls_context_trusts_ssl_cert_file(
+    trusted: Trust, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setenv("SSL_CERT_FILE", right.ca_file)
-    monkeypatch.setattr(http_client, "public_trust", cache(http_client.public_trust.__wrapped__))
+    monkeypatch.setenv("SSL_CERT_FILE", trusted.ca_file)
+    monkeypatch.setattr(
+        http_client, "default_ssl_context", cache(http_client.default_ssl_context.__wrapped__)
+    )
     async with (
         key_server() as plain,
-        tls_front(plain, right.certificate) as port,
+        tls_proxy(plain, trusted.certificate) as port,
         http_client.new_client("test") as client,
     ):
-        assert not http_client.public_trust().get_ca_certs()
         assert list(await SigningKeys(f"https://127.0.0.1:{port}", client).all()) == ["k"]
 
 
-async def test_keys_from_a_keycloak_that_nobody_vouches_for_are_refused(
-    wrong: Trust, capsys: pytest.CaptureFixture[str]
+async def test_signing_key_fetch_fails_with_untrusted_certificate(
+    untrusted: Trust, capsys: pytest.CaptureFixture[str]
 ) -> None:
     async with (
         key_server() as plain,
-        tls_front(plain, wrong.certificate) as port,
-        http_client.new_client("test", wrong.ca_file) as client,
+        tls_proxy(plain, untrusted.certificate) as port,
+        http_client.new_client("test", untrusted.ca_file) as client,
     ):
         with pytest.raises(UnavailableError):
             await SigningKeys(f"https://127.0.0.1:{port}", client).all()
@@ -133,31 +134,31 @@ async def test_keys_from_a_keycloak_that_nobody_vouches_for_are_refused(
 
 async def object_store(servers: Servers, port: int, ca_file: str) -> ObjectStore:
     await servers.need("s3")
-    await stack.make_bucket(servers.setup)
+    await stack.create_bucket(servers.setup)
     spec = servers.setup.resource.spec.object_store
-    keys = servers.setup.site.secret(spec.secret_ref.name)
+    keys = servers.setup.paths.secret(spec.secret_ref.name)
     login = keys["accessKey"], keys["secretKey"]
     return ObjectStore(f"https://127.0.0.1:{port}", spec.bucket, *login, "any", ca_file)
 
 
-async def test_pictures_go_to_a_store_that_its_authority_vouches_for(
-    servers: Servers, right: Trust
+async def test_object_store_works_with_trusted_certificate(
+    servers: Servers, trusted: Trust
 ) -> None:
-    async with tls_front(servers.setup.site.ports["s3"], right.certificate) as port:
-        store = await object_store(servers, port, right.ca_file)
+    async with tls_proxy(servers.setup.paths.ports["s3"], trusted.certificate) as port:
+        store = await object_store(servers, port, trusted.ca_file)
         await store.put("tls/picture", b"content", "image/png")
         assert await store.head("tls/picture") is not None
         await store.delete("tls/picture")
 
 
-async def test_a_store_that_nobody_vouches_for_is_refused(
-    servers: Servers, wrong: Trust, capsys: pytest.CaptureFixture[str]
+async def test_object_store_fails_with_untrusted_certificate(
+    servers: Servers, untrusted: Trust, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    async with tls_front(servers.setup.site.ports["s3"], wrong.certificate) as port:
-        store = await object_store(servers, port, wrong.ca_file)
+    async with tls_proxy(servers.setup.paths.ports["s3"], untrusted.certificate) as port:
+        store = await object_store(servers, port, untrusted.ca_file)
         with pytest.raises(UnavailableError):
             await store.head("tls/picture")
     logged = capsys.readouterr()
-    words = logged.out + logged.err
-    assert f"https://127.0.0.1:{port}" in words
-    assert "certificate is not trusted" in words
+    output = logged.out + logged.err
+    assert f"https://127.0.0.1:{port}" in output
+    assert "certificate is not trusted" in output

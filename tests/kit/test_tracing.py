@@ -1,4 +1,4 @@
-"""Traces, from a request to the last consumer, as they arrive at a receiver."""
+"""End-to-end tests for OpenTelemetry traces, as received by a collector."""
 
 import asyncio
 import json
@@ -22,7 +22,7 @@ from local import ports
 from servers import Servers
 from services import catalogue
 from services.kit import tracing
-from stand_ins.trace_collector import Collector, Recorded, collecting
+from stand_ins.trace_collector import Collector, RecordedSpan, collecting
 
 ROOT = Path(__file__).parents[2]
 BUILD_ALL = """
@@ -31,19 +31,19 @@ from services import catalogue
 from services.kit import tracing
 from services.kit.runtime import logs
 from services.kit.runtime.settings import load
-# Redis' client imports all there is of it, used or not.
+# The Redis client imports OpenTelemetry even when tracing is disabled.
 for name in set(catalogue.CONTEXTS) - {"notifications"}:
     app = catalogue.app_module(name)
     app.build(load(app.Settings, catalogue.EXAMPLE_ENVIRONMENT))
 logs.configure(service="x")
-# The framework itself looks for a module of attribute names.
+# Litestar itself imports OpenTelemetry's attribute names, so those are not counted.
 parts = tuple(f"opentelemetry.{name}" for name in ("sdk", "trace", "exporter", "context"))
 print(sum(name.startswith(parts) for name in sys.modules))
 """
 
 
 class Traced:
-    """Services of the test's own, and what they tell."""
+    """Runs services with tracing enabled, and gives access to their spans and logs."""
 
     def __init__(self, collector: Collector, folder: Path) -> None:
         self.collector = collector
@@ -55,15 +55,17 @@ class Traced:
         text = (self.folder / service).read_text()
         return [json.loads(line) for line in text.splitlines()]
 
-    async def spans(self, trace: str, *wanted: tuple[str, str]) -> list[Recorded]:
-        """Return a trace once it has spans of these services and kinds."""
+    async def spans(self, trace: str, *wanted: tuple[str, str]) -> list[RecordedSpan]:
+        """Wait until a trace has spans of the given (service, kind) pairs, and return its spans."""
 
-        async def complete() -> list[Recorded]:
-            found = self.collector.of(trace)
-            return found if {(one.service, one.kind) for one in found} >= set(wanted) else []
+        async def complete() -> list[RecordedSpan]:
+            recorded = self.collector.of(trace)
+            return (
+                recorded if {(span.service, span.kind) for span in recorded} >= set(wanted) else []
+            )
 
-        found: list[Recorded] = await eventually(complete)
-        return found
+        recorded: list[RecordedSpan] = await eventually(complete)
+        return recorded
 
     @asynccontextmanager
     async def serving(self, name: str, environment: dict[str, str]) -> AsyncIterator[Any]:
@@ -71,7 +73,7 @@ class Traced:
         self.urls[name] = f"http://127.0.0.1:{environment['PORT']}"
         with (self.folder / name).open("wb") as out:
             process = await asyncio.create_subprocess_exec(
-                *(sys.executable, "-OO", "-m", "services", "run", name),
+                *(sys.executable, "-m", "services", "run", name),
                 cwd=ROOT,
                 env={**os.environ, **environment},
                 stdout=out,
@@ -95,17 +97,17 @@ class Traced:
 async def environment(
     servers: Servers, name: str, vhost: str, mongo_url: str, receiver: str
 ) -> dict[str, str]:
-    """Return what a service on a virtual host and a database of its own is told."""
-    place = vhost.rpartition("/")[2]
-    queues = [one for one in catalogue.queues() if one.owner == name]
+    """Declare a service's queues in the test vhost, and return the service's environment."""
+    vhost_name = vhost.rpartition("/")[2]
+    queues = [queue_spec for queue_spec in catalogue.queues() if queue_spec.owner == name]
     body = {"durable": True, "arguments": {"x-queue-type": "quorum"}}
     async with await servers.rabbitmq() as admin:
         for queue in queues:
-            for part in queue.physical_names:
-                (await admin.put(f"queues/{place}/{part}", json=body)).raise_for_status()
+            for partition in queue.physical_names:
+                (await admin.put(f"queues/{vhost_name}/{partition}", json=body)).raise_for_status()
             for event in queue.messages:
-                bound = {"routing_key": event.routing_key}
-                await admin.post(f"bindings/{place}/e/eventonight/q/{part}", json=bound)
+                binding = {"routing_key": event.routing_key}
+                await admin.post(f"bindings/{vhost_name}/e/eventonight/q/{partition}", json=binding)
     return {
         **servers.environment(name),
         "LOG_EVERY": "1",
@@ -120,9 +122,9 @@ async def environment(
 @pytest.fixture
 async def traced(tmp_path: Path) -> AsyncIterator[Traced]:
     async with collecting() as collector:
-        found = Traced(collector, tmp_path)
-        async with found.http:
-            yield found
+        services = Traced(collector, tmp_path)
+        async with services.http:
+            yield services
 
 
 def traceparent(*, sampled: bool) -> tuple[str, str]:
@@ -130,23 +132,23 @@ def traceparent(*, sampled: bool) -> tuple[str, str]:
     return trace, f"00-{trace}-{secrets.token_hex(8)}-0{int(sampled)}"
 
 
-async def test_one_registration_is_one_trace_through_all_processes(
+async def test_registration_produces_one_trace_across_services(
     product: Client, traced: Traced, vhost: str, mongo_url: str
 ) -> None:
     servers = product.servers
-    trace, told = traceparent(sampled=True)
+    trace, header = traceparent(sampled=True)
     async with AsyncExitStack() as stack:
         for name in ("users", "events"):
-            chosen = await environment(servers, name, vhost, mongo_url, traced.collector.url)
-            await stack.enter_async_context(traced.serving(name, chosen))
+            env = await environment(servers, name, vhost, mongo_url, traced.collector.url)
+            await stack.enter_async_context(traced.serving(name, env))
         name = uuid.uuid4().hex
-        wish = {"username": name, "email": f"{name}@example.com", "password": PASSWORD}
-        answer = await traced.http.post(
+        registration = {"username": name, "email": f"{name}@example.com", "password": PASSWORD}
+        response = await traced.http.post(
             f"{traced.urls['users']}/register",
-            json={**wish, "role": "organization"},
-            headers={"traceparent": told},
+            json={**registration, "role": "organization"},
+            headers={"traceparent": header},
         )
-        assert answer.status_code == 201
+        assert response.status_code == 201
         accepted = {"Accept": "application/openmetrics-text;version=1.0.0"}
         scraped = await traced.http.get(f"{traced.urls['users']}/metrics", headers=accepted)
         assert scraped.headers["Content-Type"].startswith("application/openmetrics-text")
@@ -160,84 +162,90 @@ async def test_one_registration_is_one_trace_through_all_processes(
             ("events", "consumer"),
             ("events", "client"),
         )
-    by_id = {one.id: one for one in spans}
-    (server,) = [one for one in spans if one.kind == "server"]
-    assert (server.name, server.facts["http.response.status_code"]) == ("POST /register", 201)
-    assert server.parent == told.split("-")[2]
-    calls = [one for one in spans if one.facts.get("server.port")]
-    assert {one.facts["server.port"] for one in calls} == {servers.setup.site.ports["keycloak"]}
-    assert any(one.facts["url.path"].endswith("/token") for one in calls)
-    stored = [one.name for one in spans if one.parent == server.id and "db.namespace" in one.facts]
+    by_id = {span.id: span for span in spans}
+    (server,) = [span for span in spans if span.kind == "server"]
+    assert (server.name, server.attributes["http.response.status_code"]) == ("POST /register", 201)
+    assert server.parent == header.split("-")[2]
+    calls = [span for span in spans if span.attributes.get("server.port")]
+    assert {span.attributes["server.port"] for span in calls} == {
+        servers.setup.paths.ports["keycloak"]
+    }
+    assert any(span.attributes["url.path"].endswith("/token") for span in calls)
+    stored = [
+        span.name
+        for span in spans
+        if span.parent == server.id and "db.namespace" in span.attributes
+    ]
     assert {"insert profiles", "insert outbox", "commitTransaction"} <= set(stored)
-    (sent,) = [one for one in spans if one.kind == "producer"]
+    (sent,) = [span for span in spans if span.kind == "producer"]
     assert sent.parent == server.id
-    consumed = {one.service: one for one in spans if one.kind == "consumer"}
-    assert {one.parent for one in consumed.values()} == {sent.id}
-    assert {one.facts["eventonight.outcome"] for one in consumed.values()} == {"done"}
-    effect = [one for one in spans if one.name == "insert organizations"]
-    assert [by_id[one.parent] for one in effect] == [consumed["events"]]
-    assert not [one for one in spans if one.failed]
-    request = [one for one in traced.lines("users") if one.get("route") == "/register"]
-    assert [(one["trace_id"], one["span_id"]) for one in request] == [(trace, server.id)]
+    consumed = {span.service: span for span in spans if span.kind == "consumer"}
+    assert {span.parent for span in consumed.values()} == {sent.id}
+    assert {span.attributes["eventonight.outcome"] for span in consumed.values()} == {"done"}
+    effect = [span for span in spans if span.name == "insert organizations"]
+    assert [by_id[span.parent] for span in effect] == [consumed["events"]]
+    assert not [span for span in spans if span.failed]
+    request = [line for line in traced.lines("users") if line.get("route") == "/register"]
+    assert [(line["trace_id"], line["span_id"]) for line in request] == [(trace, server.id)]
 
 
-async def test_what_is_not_sampled_or_asks_for_health_is_not_recorded(
+async def test_unsampled_requests_and_health_probes_are_not_traced(
     product: Client, traced: Traced, vhost: str, mongo_url: str
 ) -> None:
-    chosen = await environment(product.servers, "events", vhost, mongo_url, traced.collector.url)
-    async with traced.serving("events", chosen):
+    env = await environment(product.servers, "events", vhost, mongo_url, traced.collector.url)
+    async with traced.serving("events", env):
         url = traced.urls["events"]
-        unsampled, refused = traceparent(sampled=False)
-        await traced.http.get(f"{url}/search", headers={"traceparent": refused})
+        unsampled, unsampled_header = traceparent(sampled=False)
+        await traced.http.get(f"{url}/search", headers={"traceparent": unsampled_header})
         for path in ("/health", "/health/live", "/health/ready", "/health/serving", "/metrics"):
             await traced.http.get(
                 f"{url}{path}", headers={"traceparent": traceparent(sampled=True)[1]}
             )
         await traced.http.get(f"{url}/search", headers={"traceparent": "00-garbage"})
-        last, told = traceparent(sampled=True)
-        await traced.http.get(f"{url}/nothing", headers={"traceparent": told})
+        last, header = traceparent(sampled=True)
+        await traced.http.get(f"{url}/nothing", headers={"traceparent": header})
         await traced.spans(last, ("events", "server"), ("events", "client"))
-        servers = [one for one in traced.collector.spans if one.kind == "server"]
-        assert [one.name for one in servers] == ["GET /search", "GET /{event_id}"]
+        servers = [span for span in traced.collector.spans if span.kind == "server"]
+        assert [span.name for span in servers] == ["GET /search", "GET /{event_id}"]
         assert not traced.collector.of(unsampled)
         assert not [
-            one for one in traced.collector.spans if one.kind == "client" and not one.parent
+            span for span in traced.collector.spans if span.kind == "client" and not span.parent
         ]
-    searched = [one for one in traced.lines("events") if one.get("route") == "/search"]
+    searched = [line for line in traced.lines("events") if line.get("route") == "/search"]
     assert searched[0]["trace_id"] == unsampled
 
 
 @pytest.mark.parametrize("kind", ["refuses", "hangs"])
-async def test_a_receiver_that_is_away_slows_and_stops_nothing(
+async def test_unavailable_collector_blocks_neither_requests_nor_shutdown(
     product: Client, traced: Traced, vhost: str, mongo_url: str, kind: str
 ) -> None:
     async def hang(reader: asyncio.StreamReader, _: asyncio.StreamWriter) -> None:
         await reader.read()
 
-    silent = await asyncio.start_server(hang, "127.0.0.1", 0)
-    port = silent.sockets[0].getsockname()[1] if kind == "hangs" else 1
-    chosen = await environment(
-        product.servers, "events", vhost, mongo_url, f"http://127.0.0.1:{port}"
-    )
-    chosen |= {"OTEL_BSP_MAX_QUEUE_SIZE": "20", "OTEL_BSP_MAX_EXPORT_BATCH_SIZE": "10"}
-    async with silent, traced.serving("events", chosen) as process:
+    hung_server = await asyncio.start_server(hang, "127.0.0.1", 0)
+    port = hung_server.sockets[0].getsockname()[1] if kind == "hangs" else 1
+    env = await environment(product.servers, "events", vhost, mongo_url, f"http://127.0.0.1:{port}")
+    env |= {"OTEL_BSP_MAX_QUEUE_SIZE": "20", "OTEL_BSP_MAX_EXPORT_BATCH_SIZE": "10"}
+    async with hung_server, traced.serving("events", env) as process:
         for _ in range(100):
-            answer = await traced.http.get(f"{traced.urls['events']}/search", timeout=5)
-            assert answer.status_code == 200
+            response = await traced.http.get(f"{traced.urls['events']}/search", timeout=5)
+            assert response.status_code == 200
         process.send_signal(signal.SIGTERM)
         started = time.monotonic()
         async with asyncio.timeout(15):
             assert await process.wait() == 0
         assert time.monotonic() - started < 10
-        silent.close()
+        hung_server.close()
 
 
 RECEIVER = {"OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:1"}
 
 
 @pytest.mark.parametrize(("variables", "loaded"), [({}, False), (RECEIVER, True)])
-def test_what_is_off_is_not_even_imported(variables: dict[str, str], *, loaded: bool) -> None:
-    done = subprocess.run(
+def test_opentelemetry_is_imported_only_when_tracing_is_enabled(
+    variables: dict[str, str], *, loaded: bool
+) -> None:
+    result = subprocess.run(
         [sys.executable, "-c", BUILD_ALL],
         cwd=ROOT,
         env={**os.environ, **variables},
@@ -246,7 +254,7 @@ def test_what_is_off_is_not_even_imported(variables: dict[str, str], *, loaded: 
         timeout=60,
         check=True,
     )
-    assert bool(int(done.stdout)) is loaded
+    assert bool(int(result.stdout)) is loaded
 
 
 @pytest.mark.parametrize(
@@ -260,7 +268,7 @@ def test_what_is_off_is_not_even_imported(variables: dict[str, str], *, loaded: 
         ({"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": "http://127.0.0.1:1/v1/traces"}, True),
     ],
 )
-def test_the_standard_variables_switch_it(
+def test_standard_otel_variables_enable_and_disable_tracing(
     monkeypatch: pytest.MonkeyPatch, variables: dict[str, str], *, on: bool
 ) -> None:
     for name, value in variables.items():

@@ -1,4 +1,4 @@
-"""Workers do not wait for each other, stay within their number, and finish what they began."""
+"""Tests for the worker pool's concurrency limit and error handling."""
 
 import asyncio
 
@@ -8,18 +8,18 @@ from services.kit import worker_pool
 from services.kit.runtime.cancellation import cancel_and_wait
 
 
-async def test_one_item_that_hangs_holds_up_no_other() -> None:
+async def test_hung_worker_does_not_block_other_workers() -> None:
     backlog = list(range(100))
     drained = asyncio.Event()
     busy: set[int] = set()
-    at_once = []
+    concurrency = []
 
     async def work_next() -> bool:
         if not backlog:
             drained.set()
             return False
         busy.add(item := backlog.pop(0))
-        at_once.append(len(busy))
+        concurrency.append(len(busy))
         await (asyncio.sleep(0) if item else asyncio.Event().wait())
         busy.remove(item)
         return True
@@ -27,10 +27,10 @@ async def test_one_item_that_hangs_holds_up_no_other() -> None:
     pool = asyncio.create_task(worker_pool.run(work_next, size=4, poll_seconds=0.01))
     await asyncio.wait_for(drained.wait(), 10)
     await cancel_and_wait(pool)
-    assert max(at_once) == 4
+    assert max(concurrency) == 4
 
 
-async def test_a_failure_is_raised_after_what_was_begun_is_done() -> None:
+async def test_worker_error_is_raised_after_running_items_finish() -> None:
     backlog = ["mail"]
     failed = asyncio.Event()
     done = []

@@ -1,1 +1,1 @@
-"""Keeps responses that anybody may get, until what they are made from changes."""
+"""In-process caches that are invalidated by MongoDB change streams."""

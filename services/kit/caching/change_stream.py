@@ -1,4 +1,4 @@
-"""Tells which documents of a collection change, and until when it can have missed nothing."""
+"""A MongoDB change stream reader that reports changed IDs and detects when it lags."""
 
 import asyncio
 from collections.abc import Callable
@@ -8,88 +8,91 @@ import bson
 
 from services.kit.storage.mongo import Collection, Document
 
-# How long the database holds back an answer without changes, which tells that there were none.
+# How long MongoDB waits before returning an empty batch, which confirms that nothing changed.
 AWAIT_MS: Final = 400
-# Longer than two such answers take; what a guest sees is never older.
+# Caches are bypassed when the stream is silent for this long. Must exceed twice AWAIT_MS.
 MAX_SILENCE_SECONDS: Final = 0.95
-# A read for each write costs a busy service as much as one more command in each. So after so many
-# batches that came without a wait, changes gather for a moment; single ones are told at once.
+# Reading the stream after every write is expensive under load. After this many batches in quick
+# succession, the reader pauses for LINGER_SECONDS to let changes accumulate.
 BUSY_BATCHES: Final = 10
 LINGER_SECONDS: Final = 0.06
 NEVER: Final = float("-inf")
 
 
 class ChangeStream:
-    """A collection's change stream, read in whole batches.
+    """Reads a collection's change stream in whole batches.
 
-    The driver's own would go on by itself after a failure and give one change at a time: nobody
-    could tell whether more wait behind it.
+    PyMongo's `watch` resumes silently after a failure and yields one change at a time, so its
+    caller cannot know whether it has caught up.
 
     Args:
-        rows: the collection.
-        parent: the field that names what a new document belongs to, whose change it is, too.
-        changed: told the ids of what changed.
-        interrupted: called where changes may have been missed.
+        collection: The collection to watch.
+        parent: Field holding a parent document's ID, or empty. An insert also reports the parent as
+            changed.
+        changed: Called with the IDs of changed documents.
+        interrupted: Called when changes may have been missed.
     """
 
     def __init__(
         self,
-        rows: Collection,
+        collection: Collection,
         parent: str,
         *,
         changed: Callable[[list[str]], None],
         interrupted: Callable[[], None],
     ) -> None:
-        self._rows = rows
+        self._collection = collection
         self._changed = changed
         self._interrupted = interrupted
-        self._whole_at = NEVER
-        kept: Document = {"documentKey._id": 1, "operationType": 1}
-        self._fields = kept | ({"parent": f"$fullDocument.{parent}"} if parent else {})
+        self._caught_up_at = NEVER
+        projection: Document = {"documentKey._id": 1, "operationType": 1}
+        self._projection = projection | ({"parent": f"$fullDocument.{parent}"} if parent else {})
 
     @property
-    def is_whole(self) -> bool:
-        """Whether every change until a moment ago was told of."""
-        return asyncio.get_running_loop().time() - self._whole_at < MAX_SILENCE_SECONDS
+    def is_up_to_date(self) -> bool:
+        """Whether all changes older than `MAX_SILENCE_SECONDS` have been reported."""
+        return asyncio.get_running_loop().time() - self._caught_up_at < MAX_SILENCE_SECONDS
 
     async def run(self) -> None:
-        """Follow the changes until cancelled; a failure ends the run."""
+        """Read the change stream until cancelled or until a read fails."""
         loop = asyncio.get_running_loop()
-        start = {"startAtOperationTime": await self._first_unread()}
-        # Declared by the driver as the cursor of a find, which has no way to ask for what is there.
-        batches: Any = await self._rows.aggregate_raw_batches(
-            [{"$changeStream": start}, {"$project": self._fields}], maxAwaitTimeMS=AWAIT_MS
+        start = {"startAtOperationTime": await self._start_time()}
+        # PyMongo annotates the result as a find cursor, which lacks `try_next`.
+        batches: Any = await self._collection.aggregate_raw_batches(
+            [{"$changeStream": start}, {"$project": self._projection}], maxAwaitTimeMS=AWAIT_MS
         )
         self._interrupted()
-        in_a_row = 0
+        busy_batches = 0
         try:
             async with batches:
                 while batches.alive:
-                    asked = loop.time()
+                    requested_at = loop.time()
                     batch = await batches.try_next()
                     if batch:
-                        self._tell(bson.decode_all(batch))
-                    self._whole_at = asked
-                    in_a_row = in_a_row + 1 if loop.time() - asked < LINGER_SECONDS else 0
-                    if in_a_row > BUSY_BATCHES:
+                        self._notify(bson.decode_all(batch))
+                    self._caught_up_at = requested_at
+                    busy_batches = (
+                        busy_batches + 1 if loop.time() - requested_at < LINGER_SECONDS else 0
+                    )
+                    if busy_batches > BUSY_BATCHES:
                         await asyncio.sleep(LINGER_SECONDS)
         finally:
-            self._whole_at = NEVER
+            self._caught_up_at = NEVER
 
-    async def _first_unread(self) -> bson.Timestamp:
-        """Return the time just after what reads see.
+    async def _start_time(self) -> bson.Timestamp:
+        """Return the cluster time just after the last majority-committed write.
 
-        By itself a stream starts after the primary's last write, which may not be replicated yet:
-        neither a read nor the stream would tell of it.
+        By default a stream starts after the primary's last write. If that write is not replicated
+        yet, neither a majority read nor the stream would see it.
         """
-        answer = await self._rows.database.command(
-            "find", self._rows.name, filter={"_id": None}, readConcern={"level": "majority"}
+        reply = await self._collection.database.command(
+            "find", self._collection.name, filter={"_id": None}, readConcern={"level": "majority"}
         )
-        read_at = answer["operationTime"]
+        read_at = reply["operationTime"]
         return bson.Timestamp(read_at.time, read_at.inc + 1)
 
-    def _tell(self, changes: list[Document]) -> None:
-        """Pass on what changed: each document, and what a new one belongs to."""
+    def _notify(self, changes: list[Document]) -> None:
+        """Report the IDs of changed documents and of the parents of inserted documents."""
         if any("documentKey" not in change for change in changes):
             # The collection itself was dropped or renamed.
             self._interrupted()

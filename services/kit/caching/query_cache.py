@@ -1,7 +1,7 @@
-"""Keeps what queries of a collection found until the collection changes; for one that seldom does.
+"""A cache of query results for a collection that rarely changes.
 
-Any change ends all results, told by the collection's change stream. While that may have missed
-something, or does not run, every query reaches the database.
+Any change to the collection clears the cache. The cache is bypassed while the change stream is
+lagging or stopped.
 """
 
 import hashlib
@@ -12,49 +12,50 @@ import bson
 from services.kit.caching.change_stream import ChangeStream
 from services.kit.storage.mongo import Collection, Document
 
-# Each result counts as one row more. Rows of a few short fields take 5 MB.
+# Maximum number of cached documents, plus one per query. Small documents take about 5 MB in total.
 MAX_ROWS: Final = 10_000
 
 
 class QueryCache:
-    """The results of one collection's queries, in one process.
+    """An in-process cache of one collection's query results.
 
     Args:
-        rows: the collection.
-        projection: the fields that are read.
+        collection: The collection to query.
+        projection: The fields to read.
     """
 
-    def __init__(self, rows: Collection, projection: Document) -> None:
-        self._rows = rows
+    def __init__(self, collection: Collection, projection: Document) -> None:
+        self._collection = collection
         self._projection = projection
         self._results: dict[bytes, list[Document]] = {}
         self._size = 0
         self.changes = ChangeStream(
-            rows, "", changed=lambda _: self.clear(), interrupted=self.clear
+            collection, "", changed=lambda _: self.clear(), interrupted=self.clear
         )
 
     def clear(self) -> None:
-        """Forget all results, and keep none of the queries that are under way."""
+        """Drop all cached results, and prevent in-flight queries from being cached."""
         self._results = {}
         self._size = 0
 
     async def find(self, query: Document, limit: int, *, fresh: bool = False) -> list[Document]:
-        """Return up to so many rows, which callers share and must not change.
+        """Return matching documents, from the cache if possible. Callers must not modify them.
 
         Args:
-            query: what they fulfil.
-            limit: how many at most.
-            fresh: the caller may just have changed the collection, in another process.
+            query: MongoDB filter.
+            limit: Maximum number of documents.
+            fresh: Bypass the cache, so that the caller sees a write it made through another
+                replica.
         """
         key = hashlib.blake2b(bson.encode({"query": query, "limit": limit})).digest()
         results = self._results
-        if key in results and self.changes.is_whole and not fresh:
+        if key in results and self.changes.is_up_to_date and not fresh:
             return results[key]
-        rows = self._rows.find(query, self._projection, batch_size=limit)
-        found = await rows.limit(limit).to_list()
+        cursor = self._collection.find(query, self._projection, batch_size=limit)
+        documents = await cursor.limit(limit).to_list()
         if results is self._results and key not in results:
-            results[key] = found
-            self._size += len(found) + 1
+            results[key] = documents
+            self._size += len(documents) + 1
             if self._size > MAX_ROWS:
                 self.clear()
-        return found
+        return documents

@@ -1,11 +1,13 @@
-"""A cache of encoded responses that anybody may get, which is never older than a second.
+"""An in-process cache of public HTTP responses that is at most one second stale (ADR 36).
 
-A route takes part by `cacheable` among its middleware, and by calling `mark_public` with what its
-answer is made from. What is kept was answered to a request without credentials, so that nothing
-private can be among it: for a caller with a token, too, the route first answers as to a guest. An
-entry ends with a change of what it is made from, told by the collection's change stream, and at the
-moment when time itself changes it. While the stream may have missed something nothing is kept, and
-every request reaches the route. Who may just have changed something is answered by the route.
+A route opts in with the `cacheable` middleware and calls `mark_public` with its source documents.
+
+- Only responses to anonymous requests are cached. An authenticated request is first run without its
+  credentials, so private data cannot enter the cache.
+- An entry is invalidated when a change stream reports a change to a source document, or when the
+  entry expires.
+- The cache is bypassed while a change stream lags.
+- A caller who may have modified the data gets an uncached response (read-your-writes).
 """
 
 import asyncio
@@ -22,22 +24,22 @@ import msgspec
 from litestar.types import ASGIApp, HTTPScope, Message, Receive, Scope, Send
 
 from services.contracts.errors import UnauthenticatedError, UnavailableError
-from services.kit.caching import entity_tags
+from services.kit.caching import etags
 from services.kit.caching.change_stream import NEVER, ChangeStream
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
 from services.kit.runtime import metrics
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Collection
 
-# Of bodies and entries. A process that is asked for ever other pages grows by 2.5 times as much.
+# Maximum total size of cache entries. A full cache grows the process by about 2.5 times this size.
 MAX_BYTES: Final = 20_000_000
-# What an entry takes besides its body.
+# Estimated overhead of a cache entry in addition to the response body.
 ENTRY_BYTES: Final = 1_500
-# One list must not drive out everything else.
+# Larger bodies are not cached, so that one long list cannot evict all other entries.
 MAX_BODY_BYTES: Final = MAX_BYTES // 32
-# For how long changes are remembered: an answer that took longer may be older than one of them.
-MEMORY_SECONDS: Final = 10.0
-# Stands for all documents, where changes may have been missed.
+# How long invalidations are remembered. A response that took longer to build is not cached.
+CHANGE_HISTORY_SECONDS: Final = 10.0
+# Sentinel document ID that records an invalidation of the whole cache.
 EVERYTHING: Final = object()
 AUTHORIZATION: Final = b"authorization"
 IF_NONE_MATCH: Final = b"if-none-match"
@@ -46,23 +48,24 @@ CREDENTIALS: Final = frozenset({AUTHORIZATION, b"cookie"})
 
 
 class Public(msgspec.Struct, frozen=True, kw_only=True):
-    """What a route says of an answer that it gives to guests.
+    """The caching rules of a response that is the same for all anonymous callers.
 
     Args:
-        made_from: the ids of documents whose changes end it, ``None`` for any document's.
-        until: when time changes it, ``None`` where it does not.
-        is_writer: tells who may have changed it, and must see that at once.
+        source_ids: IDs of the documents whose changes invalidate the response. With ``None``, any
+            change invalidates it.
+        until: Expiry time, if the response depends on the current time.
+        is_writer: Returns whether a caller may have modified the data and must bypass the cache.
     """
 
-    made_from: Sequence[Hashable] | None
+    source_ids: Sequence[Hashable] | None
     until: datetime | None = None
     is_writer: Callable[[Identity], bool]
 
 
 class Response(msgspec.Struct, frozen=True):
-    """A response as it is sent; ``public`` where the route called it so.
+    """A buffered HTTP response. ``public`` is set if the route called `mark_public`.
 
-    The last header of one with status 200 is its `ETag`.
+    In a 200 response, the last header is always the `ETag`.
     """
 
     status: int
@@ -70,8 +73,8 @@ class Response(msgspec.Struct, frozen=True):
     body: bytes
     public: Public | None
 
-    def may_go_to(self, caller: Identity | None) -> bool:
-        """Tell whether a guest's answer is right for somebody."""
+    def is_valid_for(self, caller: Identity | None) -> bool:
+        """Return whether this anonymous response may be served to the caller."""
         return caller is None or (self.public is not None and not self.public.is_writer(caller))
 
 
@@ -79,14 +82,14 @@ _marks: ContextVar[list[Public] | None] = ContextVar("public_marks", default=Non
 
 
 def mark_public(public: Public) -> None:
-    """Say that the answer to the present request is the same for every guest."""
+    """Mark the current response as identical for all anonymous callers, and so as cacheable."""
     marks = _marks.get()
     if marks is not None:
         marks.append(public)
 
 
 def cacheable(app: ASGIApp) -> ASGIApp:
-    """Middleware of a route whose responses may be kept."""
+    """Wrap a route so that its public responses are served from the response cache."""
 
     async def serve(scope: Scope, receive: Receive, send: Send) -> None:
         cache: ResponseCache = scope["litestar_app"].state.response_cache
@@ -96,19 +99,24 @@ def cacheable(app: ASGIApp) -> ASGIApp:
 
 
 def cacheable_unless(is_personal: Callable[[HTTPScope], bool]) -> Callable[..., ASGIApp]:
-    """Return `cacheable` for a route that can tell beforehand when a guest's answer will not do.
+    """Return a caching middleware that bypasses the cache for personalized requests.
 
     Args:
-        is_personal: is asked of requests with a token; these would else be answered twice.
+        is_personal: Called for authenticated requests. Returning true avoids running the route
+            twice, first anonymously and then with credentials.
     """
 
     def middleware(app: ASGIApp) -> ASGIApp:
-        shared = cacheable(app)
-        own = with_etag(app)
+        cached_app = cacheable(app)
+        uncached_app = with_etag(app)
 
         async def serve(scope: Scope, receive: Receive, send: Send) -> None:
-            asked = cast("HTTPScope", scope)
-            chosen = own if _header(asked, AUTHORIZATION) and is_personal(asked) else shared
+            http_scope = cast("HTTPScope", scope)
+            chosen = (
+                uncached_app
+                if _header(http_scope, AUTHORIZATION) and is_personal(http_scope)
+                else cached_app
+            )
             await chosen(scope, receive, send)
 
         return serve
@@ -120,14 +128,14 @@ cacheable_for_guests = cacheable_unless(lambda _: True)
 
 
 def invalidating(app: ASGIApp) -> ASGIApp:
-    """Middleware of routes that change what their path names (RFC 9111, 4.4).
+    """Wrap a route so that successful writes invalidate the response cache (RFC 9111, 4.4).
 
-    Before a write's success is sent, this process forgets all lists and what is made from those
-    ids. Other replicas, and whatever else it changed, follow by the change stream.
+    Before responding, this replica drops all cached lists and the entries that depend on the IDs in
+    the request path. Change streams invalidate other entries and other replicas.
     """
 
     async def serve(scope: Scope, receive: Receive, send: Send) -> None:
-        async def forget_first(message: Message) -> None:
+        async def invalidate_and_send(message: Message) -> None:
             if (
                 message["type"] == "http.response.start"
                 and message["status"] < HTTPStatus.BAD_REQUEST
@@ -135,28 +143,30 @@ def invalidating(app: ASGIApp) -> ASGIApp:
                 scope["litestar_app"].state.response_cache.changed(scope["path_params"].values())
             await send(message)
 
-        await app(scope, receive, forget_first if scope.get("method") in UNSAFE_METHODS else send)
+        await app(
+            scope, receive, invalidate_and_send if scope.get("method") in UNSAFE_METHODS else send
+        )
 
     return serve
 
 
 def with_etag(app: ASGIApp) -> ASGIApp:
-    """Middleware of a route whose responses must not be kept, but need not be sent twice."""
+    """Wrap a route to add an ETag and support 304 responses, without caching."""
 
     async def serve(scope: Scope, receive: Receive, send: Send) -> None:
-        asked = cast("HTTPScope", scope)
-        await _send(await _respond(app, asked, receive), asked, send)
+        http_scope = cast("HTTPScope", scope)
+        await _send(await _run_route(app, http_scope, receive), http_scope, send)
 
     return serve
 
 
 class ResponseCache:
-    """The kept responses of one process; the least recently used go first.
+    """A per-process LRU cache of public HTTP responses.
 
     Args:
-        service: label of the metrics.
-        verifier: tells whose token it is.
-        clock: for what time changes.
+        service: Service name for metric labels.
+        verifier: Verifies callers' access tokens.
+        clock: Returns the current time, for entry expiry.
     """
 
     def __init__(self, service: str, verifier: TokenVerifier, *, clock: Clock = utc_now) -> None:
@@ -166,126 +176,129 @@ class ResponseCache:
         self._misses = metrics.CACHED.labels(service, "miss")
         self._streams: list[ChangeStream] = []
         self._responses: OrderedDict[str, Response] = OrderedDict()
-        self._made_from: defaultdict[Hashable, set[str]] = defaultdict(set)
+        self._keys_by_source: defaultdict[Hashable, set[str]] = defaultdict(set)
         self._changed_at: OrderedDict[Hashable, float] = OrderedDict()
         self._bytes = 0
 
-    def follow(self, rows: Collection, parent: str = "") -> ChangeStream:
-        """Return what has to run so that changes of a collection end what is made from it."""
-        stream = ChangeStream(rows, parent, changed=self.changed, interrupted=self.clear)
+    def follow(self, collection: Collection, parent: str = "") -> ChangeStream:
+        """Return a change stream that invalidates this cache. The caller must run the stream."""
+        stream = ChangeStream(collection, parent, changed=self.changed, interrupted=self.clear)
         self._streams.append(stream)
         return stream
 
     @property
-    def is_whole(self) -> bool:
-        """Whether no change can have been missed."""
-        return bool(self._streams) and all(stream.is_whole for stream in self._streams)
+    def is_up_to_date(self) -> bool:
+        """Whether every change stream has caught up, so that cached responses can be trusted."""
+        return bool(self._streams) and all(stream.is_up_to_date for stream in self._streams)
 
     def changed(self, ids: Iterable[Hashable]) -> None:
-        """Forget what is made from documents that changed."""
+        """Invalidate the responses that depend on these documents or on any document."""
         now = asyncio.get_running_loop().time()
-        for one in (*ids, None):
-            self._changed_at[one] = now
-            self._changed_at.move_to_end(one)
-            for key in tuple(self._made_from.get(one, ())):
-                self._forget(key)
-        while next(iter(self._changed_at.values())) < now - MEMORY_SECONDS:
+        for source_id in (*ids, None):
+            self._changed_at[source_id] = now
+            self._changed_at.move_to_end(source_id)
+            for key in tuple(self._keys_by_source.get(source_id, ())):
+                self._evict(key)
+        while next(iter(self._changed_at.values())) < now - CHANGE_HISTORY_SECONDS:
             self._changed_at.popitem(last=False)
 
     def clear(self) -> None:
-        """Forget everything, and keep nothing of what is being answered now."""
+        """Drop all cached responses, and prevent in-flight responses from being cached."""
         for key in tuple(self._responses):
-            self._forget(key)
+            self._evict(key)
         self._changed_at[EVERYTHING] = asyncio.get_running_loop().time()
         self._changed_at.move_to_end(EVERYTHING)
 
     async def serve(self, app: ASGIApp, scope: HTTPScope, receive: Receive, send: Send) -> None:
-        """Answer a request, from memory where that is right."""
+        """Serve a request from the cache if possible, and otherwise from the route."""
         credentials = _header(scope, AUTHORIZATION)
         response = None
         caller = None
         try:
             if credentials:
                 caller = await self._verifier.verify(bearer_token(credentials.decode("latin-1")))
-            if self.is_whole:
-                response = await self._guests_response(app, scope, receive, caller)
+            if self.is_up_to_date:
+                response = await self._anonymous_response(app, scope, receive, caller)
         except (UnauthenticatedError, UnavailableError):
-            pass  # The route knows what to make of it.
-        if response is None or not response.may_go_to(caller):
-            response = await _respond(app, scope, receive)
+            pass  # The route decides how to handle an unverifiable token.
+        if response is None or not response.is_valid_for(caller):
+            response = await _run_route(app, scope, receive)
         await _send(response, scope, send)
 
-    async def _guests_response(
+    async def _anonymous_response(
         self, app: ASGIApp, scope: HTTPScope, receive: Receive, caller: Identity | None
     ) -> Response:
-        """Return what the route answers a guest, or what it answered one before."""
+        """Return the cached anonymous response, or run the route without credentials."""
         key = f"{scope['path']}?{scope['query_string'].decode('latin-1')}"
-        kept = self._responses.get(key)
-        if kept is not None and not self._is_over(kept):
+        cached = self._responses.get(key)
+        if cached is not None and not self._is_expired(cached):
             self._responses.move_to_end(key)
             self._hits.inc()
-            return kept
+            return cached
         self._misses.inc()
-        asked = asyncio.get_running_loop().time()
-        response = await _respond(app, scope if caller is None else _as_guest(scope), receive)
-        if response.public is not None and self._is_current(response.public, asked):
-            self._keep(key, response)
+        started_at = asyncio.get_running_loop().time()
+        response = await _run_route(app, scope if caller is None else _as_guest(scope), receive)
+        if response.public is not None and self._is_current(response.public, started_at):
+            self._store(key, response)
         return response
 
-    def _is_over(self, kept: Response) -> bool:
-        until = None if kept.public is None else kept.public.until
+    def _is_expired(self, cached: Response) -> bool:
+        until = None if cached.public is None else cached.public.until
         return until is not None and until <= self._clock()
 
-    def _is_current(self, public: Public, asked: float) -> bool:
-        """Tell whether nothing has changed since an answer was asked for."""
-        if not self.is_whole or asyncio.get_running_loop().time() - asked > MEMORY_SECONDS:
+    def _is_current(self, public: Public, started_at: float) -> bool:
+        """Return whether a response's source documents are unchanged since the request began."""
+        if (
+            not self.is_up_to_date
+            or asyncio.get_running_loop().time() - started_at > CHANGE_HISTORY_SECONDS
+        ):
             return False
         sources = (*_sources(public), EVERYTHING)
-        return all(self._changed_at.get(one, NEVER) < asked for one in sources)
+        return all(self._changed_at.get(source_id, NEVER) < started_at for source_id in sources)
 
-    def _keep(self, key: str, response: Response) -> None:
+    def _store(self, key: str, response: Response) -> None:
         if len(response.body) > MAX_BODY_BYTES:
             return
-        self._forget(key)
+        self._evict(key)
         self._responses[key] = response
         self._bytes += _size(key, response)
-        for one in _sources(response.public):
-            self._made_from[one].add(key)
+        for source_id in _sources(response.public):
+            self._keys_by_source[source_id].add(key)
         while self._bytes > MAX_BYTES:
-            self._forget(next(iter(self._responses)))
+            self._evict(next(iter(self._responses)))
 
-    def _forget(self, key: str) -> None:
+    def _evict(self, key: str) -> None:
         response = self._responses.pop(key, None)
         if response is None:
             return
         self._bytes -= _size(key, response)
-        for one in _sources(response.public):
-            self._made_from[one].discard(key)
-            if not self._made_from[one]:
-                del self._made_from[one]
+        for source_id in _sources(response.public):
+            self._keys_by_source[source_id].discard(key)
+            if not self._keys_by_source[source_id]:
+                del self._keys_by_source[source_id]
 
 
 def _sources(public: Public | None) -> Sequence[Hashable]:
-    return (None,) if public is None or public.made_from is None else public.made_from
+    return (None,) if public is None or public.source_ids is None else public.source_ids
 
 
 def _size(key: str, response: Response) -> int:
     return len(key) + len(response.body) + ENTRY_BYTES
 
 
-def _header(scope: HTTPScope, asked: bytes) -> bytes:
-    return next((value for name, value in scope["headers"] if name == asked), b"")
+def _header(scope: HTTPScope, header_name: bytes) -> bytes:
+    return next((value for name, value in scope["headers"] if name == header_name), b"")
 
 
 def _as_guest(scope: HTTPScope) -> HTTPScope:
-    """Return a request as if it had no credentials; what is noted of it stays out of the other."""
+    """Copy an ASGI scope without its credentials and with independent request state."""
     headers = [(name, value) for name, value in scope["headers"] if name not in CREDENTIALS]
     state = {name: copy.copy(value) for name, value in scope["state"].items()}
     return cast("HTTPScope", {**scope, "headers": headers, "state": state})
 
 
-async def _respond(app: ASGIApp, scope: HTTPScope, receive: Receive) -> Response:
-    """Return what a route answers, whole."""
+async def _run_route(app: ASGIApp, scope: HTTPScope, receive: Receive) -> Response:
+    """Run a route, buffer its response, and add an ETag if the status is 200."""
     messages: list[Any] = []
     marks: list[Public] = []
 
@@ -307,12 +320,18 @@ async def _respond(app: ASGIApp, scope: HTTPScope, receive: Receive) -> Response
 
 
 async def _send(response: Response, scope: HTTPScope, send: Send) -> None:
-    """Send a response, or that it is the one that the client has."""
+    """Send the response, or 304 Not Modified if the client's ETag matches."""
     status = response.status
     headers = response.headers
     body = response.body
-    known = [value.decode("latin-1") for name, value in scope["headers"] if name == IF_NONE_MATCH]
-    if known and status == HTTPStatus.OK and entity_tags.matches(headers[-1][1].decode(), known):
+    client_etags = [
+        value.decode("latin-1") for name, value in scope["headers"] if name == IF_NONE_MATCH
+    ]
+    if (
+        client_etags
+        and status == HTTPStatus.OK
+        and etags.matches(headers[-1][1].decode(), client_etags)
+    ):
         status = HTTPStatus.NOT_MODIFIED
         headers = headers[-1:]
         body = b""

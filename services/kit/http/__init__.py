@@ -1,1 +1,1 @@
-"""The HTTP side that every service has in common."""
+"""HTTP infrastructure shared by all services."""

@@ -1,16 +1,16 @@
-"""Builds a service's Litestar application: callers, errors, health, metrics and API docs."""
+"""Builds a service's Litestar application: authentication, errors, probes and API docs."""
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import partial
+from functools import cache
 from http import HTTPStatus
 from importlib import metadata
 from types import MappingProxyType
 from typing import Annotated, Any, Protocol, cast
 
 import msgspec
-from litestar import Controller, Litestar, MediaType, Request, Response, get
+from litestar import Litestar, MediaType, Request, Response, get
 from litestar._parsers import parse_url_encoded_form_data
 from litestar.connection import ASGIConnection
 from litestar.di import NamedDependency, Provide
@@ -21,7 +21,7 @@ from litestar.openapi.plugins import JsonRenderPlugin
 from litestar.openapi.spec import Components, SecurityScheme
 from litestar.params import FromPath, HeaderParameter, QueryParameter
 from litestar.router import Router
-from litestar.routes import HTTPRoute
+from litestar.types import ControllerRouterHandler
 
 from services.contracts import idempotency
 from services.contracts.errors import (
@@ -30,10 +30,10 @@ from services.contracts.errors import (
     UnauthenticatedError,
     UnavailableError,
 )
-from services.kit.caching import entity_tags
+from services.kit.caching import etags
 from services.kit.http import multipart
 from services.kit.http.api_docs import openapi, swagger_ui
-from services.kit.http.error_responses import ErrorFormat, answer_503_instead, exception_handler
+from services.kit.http.error_responses import ErrorFormat, exception_handler, mark_auth_unavailable
 from services.kit.http.validation_messages import invalid_error, shortened
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
@@ -43,14 +43,14 @@ from services.kit.runtime.health import Health
 
 API_VERSION = metadata.version("eventonight")
 JSON_BYTES = 1_000_000
-# Lists and objects in one body: a megabyte of empty ones takes 40 MB, and a third of a second.
+# Limits the arrays and objects in a JSON body. Decoding 1 MB of empty ones takes 40 MB and 0.3 s.
 MAX_BRACKETS = 20_000
 MAX_ERROR_LENGTH = 1_000
 SAFE_METHODS = frozenset({"GET", "HEAD", "OPTIONS"})
 BEARER: list[dict[str, list[str]]] = [{"bearer": []}]
-# The `opt` of a route that only reads, but whose response opens something for longer than a token.
+# Route option: check the session even on GET, because the response has a long-lived credential.
 REVEALS_CREDENTIAL = MappingProxyType({"reveals_credential": True})
-# The `opt` of a route that refuses most callers, and calls `check_session` before its first effect.
+# Route option: the handler calls `check_session` itself, just before its first side effect.
 DEFERS_SESSION_CHECK = MappingProxyType({"defers_session_check": True})
 
 AnyRequest = Request[Any, Any, Any]
@@ -61,52 +61,90 @@ IdempotencyKey = Annotated[str | None, HeaderParameter(name=idempotency.HEADER)]
 
 
 async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> None:
-    """Refuse a stranger where a token is needed, before any of the body is read.
+    """Authenticate requests to secured routes before the body is read (a Litestar guard).
+
+    Requests that modify data or reveal a credential also need an active Keycloak session.
 
     Raises:
-        UnauthenticatedError: no token, or not a valid one, or one whose session has ended where
-            something would be changed or a credential revealed.
+        UnauthenticatedError: The token is missing or invalid, or the session has ended.
     """
     if isinstance(handler, HTTPRouteHandler) and handler.resolve_security():
         connection.scope["auth"] = await _identity(connection)
-        is_due = not handler.http_methods <= SAFE_METHODS or handler.opt.get("reveals_credential")
-        if is_due and not handler.opt.get("defers_session_check"):
+        needs_session = not handler.http_methods <= SAFE_METHODS or handler.opt.get(
+            "reveals_credential"
+        )
+        if needs_session and not handler.opt.get("defers_session_check"):
             await check_session(connection)
 
 
 async def check_session(connection: AnyConnection) -> None:
-    """Check that the verified caller of a request is still signed in; see `SessionCheck`.
+    """Check that the authenticated caller's Keycloak session is still active.
 
     Raises:
-        UnauthenticatedError: the session has ended.
+        UnauthenticatedError: The session has ended.
     """
     sessions: SessionCheck = connection.app.state.sessions
     await sessions.check(connection.scope["auth"], _bearer(connection))
 
 
-async def check_names(connection: AnyConnection, handler: BaseRouteHandler) -> None:
-    """Refuse a parameter that a route does not have: a misspelt filter would widen its answer.
+async def reject_unknown_parameters(connection: AnyConnection, handler: BaseRouteHandler) -> None:
+    """Reject undeclared query parameters, so that a misspelled filter is not silently ignored.
 
-    It waits for nothing, but a guard that is no coroutine would run in a thread of its own.
+    This guard is async because Litestar runs synchronous guards in a thread.
 
     Raises:
-        InvalidError: names the parameter.
+        InvalidError: The query has an unknown parameter.
     """
-    asked = set(connection.query_params)
-    if not asked:
+    received = set(connection.query_params)
+    if not received:
         return
-    known = {
+    declared = {
         field.kwarg_definition.name or name
         for name, field in handler.parsed_fn_signature.parameters.items()
         if isinstance(field.kwarg_definition, QueryParameter)
     }
-    for name in map(shortened, sorted(asked - known)):
-        expected = f"expected one of {', '.join(sorted(known))}" if known else "expected none"
+    for name in map(shortened, sorted(received - declared)):
+        expected = f"expected one of {', '.join(sorted(declared))}" if declared else "expected none"
         raise InvalidError(f"{name}: unknown parameter, {expected}", field=name)
 
 
+async def _validate_request(request: AnyRequest) -> None:
+    """Validate the query and body. Runs after all guards, so that 401 and 403 precede 400."""
+    # Only media downloads combine methods (GET and HEAD). They tolerate repeated parameters.
+    if len(request.route_handler.http_methods) == 1:
+        _reject_conflicting_parameters(request)
+    await parse_body(request)
+
+
+def _reject_conflicting_parameters(request: AnyRequest) -> None:
+    """Reject different values for a single-valued query parameter, as Litestar would drop one."""
+    if b"&" not in request.scope["query_string"]:
+        return
+    query = request.query_params
+    for name in _single_valued_parameters(request.route_handler).intersection(query):
+        if len(set(query.getall(name))) > 1:
+            raise InvalidError(f"{name}: expected one value, got several", field=name)
+
+
+@cache
+def _single_valued_parameters(handler: HTTPRouteHandler) -> frozenset[str]:
+    """Return the names of the non-list query parameters of a handler and its dependencies."""
+    providers = handler.resolve_dependencies()
+    fields = list(handler.parsed_fn_signature.parameters.values())
+    names = set()
+    while fields:
+        field = fields.pop()
+        if field.name in providers:
+            fields.extend(providers[field.name].parsed_fn_signature.parameters.values())
+        elif (
+            isinstance(field.kwarg_definition, QueryParameter) and not field.is_non_string_sequence
+        ):
+            names.add(field.kwarg_definition.name or field.name)
+    return frozenset(names)
+
+
 async def parse_body(request: AnyRequest) -> None:
-    """Read the form of a request, or check its JSON, before the framework reads it."""
+    """Parse a multipart body, or validate a JSON body, before Litestar reads the request."""
     data = request.route_handler.parsed_data_field
     encoding = getattr(data and data.kwarg_definition, "media_type", None)
     if encoding == RequestEncodingType.MULTI_PART:
@@ -114,36 +152,37 @@ async def parse_body(request: AnyRequest) -> None:
     elif encoding == RequestEncodingType.JSON and data:
         _check_types(await request.body(), data.annotation)
     elif encoding == RequestEncodingType.URL_ENCODED:
-        parse_url_encoded_form_data.cache_clear()  # it would keep a thousand bodies
+        # Litestar caches 1,024 form bodies of any size, which lets a client exhaust memory.
+        parse_url_encoded_form_data.cache_clear()
 
 
-def _check_types(content: bytes, kind: Any) -> None:
-    """Refuse JSON that the framework would convert: it takes 0 for false and "1" for 1.
+def _check_types(content: bytes, body_type: Any) -> None:
+    """Reject JSON values that Litestar would coerce, such as 0 for false or "1" for 1.
 
-    What it does not take it refuses itself, with whatever else is wrong in the request.
+    Other errors are left to Litestar, which reports all invalid fields together.
 
     Raises:
-        InvalidError: names the field and what was expected.
+        InvalidError: A value has the wrong type, or the body has too many arrays and objects.
     """
     if content.count(b"[") + content.count(b"{") > MAX_BRACKETS:
         raise InvalidError(f"body: expected at most {MAX_BRACKETS} lists and objects", field="body")
     with suppress(msgspec.DecodeError, RecursionError, UnicodeError):
         try:
-            msgspec.json.decode(content, type=kind)
+            msgspec.json.decode(content, type=body_type)
         except msgspec.ValidationError as error:
-            _convert(content, kind)
+            _decode_lax(content, body_type)
             raise invalid_error(error, "body") from error
 
 
-def _convert(content: bytes, kind: Any) -> None:
-    """Read JSON as the framework will.
+def _decode_lax(content: bytes, body_type: Any) -> None:
+    """Decode JSON with Litestar's lax rules, to find out whether Litestar would accept it.
 
     Raises:
-        msgspec.ValidationError: it will refuse it.
-        InvalidError: by words that quote so much of it that its search in them would take minutes.
+        msgspec.ValidationError: Litestar would reject the body.
+        InvalidError: The error message is so long that Litestar would take minutes to parse it.
     """
     try:
-        msgspec.convert(msgspec.json.decode(content), kind, strict=False)
+        msgspec.convert(msgspec.json.decode(content), body_type, strict=False)
     except msgspec.ValidationError as error:
         if len(str(error)) > MAX_ERROR_LENGTH:
             raise invalid_error(error, "body") from error
@@ -151,42 +190,42 @@ def _convert(content: bytes, kind: Any) -> None:
 
 
 def cookie(request: AnyRequest, name: str) -> str | None:
-    """Return a cookie's value as it was sent; ours need no quotes.
+    """Return a cookie's raw value, without unquoting it.
 
-    The framework would keep a thousand headers, refresh tokens among them, and before Python
-    3.11.10 it takes quadratic time to unquote one.
+    Litestar's parser is avoided because it caches 1,024 headers, including refresh tokens. Before
+    Python 3.11.10, its unquoting also takes quadratic time.
     """
     pairs = ";".join(request.headers.getall("cookie", [])).split(";")
     return dict(pair.strip().partition("=")[::2] for pair in pairs).get(name)
 
 
-async def hide(_: AnyConnection, __: BaseRouteHandler) -> None:
-    """Answer that there is nothing here."""
+async def _not_found(_: AnyConnection, __: BaseRouteHandler) -> None:
+    """Respond with 404. This guard disables Litestar's built-in schema routes."""
     raise NotFoundError("no such page")
 
 
 async def provide_caller(request: AnyRequest) -> Identity:
-    """Return who is calling.
+    """Return the authenticated caller's identity.
 
     Raises:
-        UnauthenticatedError: no token, or not a valid one.
+        UnauthenticatedError: The token is missing or invalid.
     """
-    known: Identity | None = request.scope.get("auth")
-    return known or await _identity(request)
+    identity: Identity | None = request.scope.get("auth")
+    return identity or await _identity(request)
 
 
 async def provide_visitor(request: AnyRequest) -> Identity | None:
-    """Return who is calling, or ``None`` for anybody without a valid token.
+    """Return the caller's identity, or ``None`` if the request has no valid token.
 
-    While no key is known, a page is shown to the bearer of a token as to anybody; what anybody is
-    refused is answered with 503 (`answer_503_instead`), because it may be the caller's.
+    If the signing keys are unavailable, the caller is treated as anonymous. A resulting 401, 403 or
+    404 becomes a 503, because the token might have granted access.
     """
     try:
         return await provide_caller(request)
     except UnauthenticatedError:
         return None
     except UnavailableError as error:
-        answer_503_instead(request, error)
+        mark_auth_unavailable(request, error)
         return None
 
 
@@ -196,8 +235,8 @@ async def _identity(connection: AnyConnection) -> Identity:
 
 
 def _bearer(connection: AnyConnection) -> str:
-    named = (value for name, value in connection.scope["headers"] if name == b"authorization")
-    token = bearer_token(next(named, b"").decode("latin-1"))
+    values = (value for name, value in connection.scope["headers"] if name == b"authorization")
+    token = bearer_token(next(values, b"").decode("latin-1"))
     if not token:
         raise UnauthenticatedError("Authorization: expected 'Bearer <access token>'")
     return token
@@ -205,21 +244,21 @@ def _bearer(connection: AnyConnection) -> str:
 
 @get("/health/live", include_in_schema=False, sync_to_thread=False)
 def live() -> dict[str, str]:
-    """Tell that the process runs."""
+    """Report that the process is running (the liveness probe)."""
     return {"status": "OK"}
 
 
 @get("/health/ready", include_in_schema=False)
 async def ready(request: AnyRequest) -> Response[dict[str, object]]:
-    """Tell whether everything the service needs answers, each part by name."""
+    """Report the status of each dependency. Respond with 503 if any is unavailable."""
     health: Health = request.app.state.health
-    found = await health.dependencies()
-    up = health.state == "OK" and not any(found.values())
+    errors = await health.dependencies()
+    up = health.state == "OK" and not any(errors.values())
     body: dict[str, object] = {
         "status": "unavailable" if health.state == "OK" and not up else health.state,
         "dependencies": {
             name: {"status": "OK"} if error is None else {"status": "unavailable", "error": error}
-            for name, error in found.items()
+            for name, error in errors.items()
         },
     }
     return Response(body, status_code=HTTPStatus.OK if up else HTTPStatus.SERVICE_UNAVAILABLE)
@@ -227,7 +266,7 @@ async def ready(request: AnyRequest) -> Response[dict[str, object]]:
 
 @get("/health/serving", include_in_schema=False)
 async def serving(request: AnyRequest) -> Response[dict[str, str]]:
-    """Tell whether requests should come to this process; see ``Health.serving``."""
+    """Report whether this replica should receive traffic. See `Health.serving`."""
     up = await request.app.state.health.serving()
     status = HTTPStatus.OK if up else HTTPStatus.SERVICE_UNAVAILABLE
     return Response({"status": "OK" if up else "unavailable"}, status_code=status)
@@ -235,9 +274,9 @@ async def serving(request: AnyRequest) -> Response[dict[str, str]]:
 
 @get("/metrics", include_in_schema=False)
 async def prometheus_metrics(request: AnyRequest) -> Response[bytes]:
-    """Return the metrics in the format that Prometheus asks for, never through the gateway.
+    """Return the Prometheus metrics, or 404 if the request came through the gateway.
 
-    Dependencies are asked first, as where nobody probes the service nobody else does.
+    Runs the health checks first, so that the dependency metrics are current even without probes.
     """
     if "x-forwarded-for" in request.headers:
         raise NotFoundError("no such page")
@@ -249,9 +288,9 @@ async def prometheus_metrics(request: AnyRequest) -> Response[bytes]:
 
 @get("/openapi.json", include_in_schema=False, sync_to_thread=False)
 def openapi_document(request: AnyRequest) -> dict[str, Any]:
-    """Return the service's OpenAPI 3.1 document, on the paths by which the gateway leads here."""
+    """Return the OpenAPI document, with the gateway's path prefix as the server URL."""
     prefix = request.headers.get("x-forwarded-prefix", "/")
-    if "openapi_document" not in request.app.state:  # it takes 50 ms to make
+    if "openapi_document" not in request.app.state:  # Building the document takes 50 ms.
         request.app.state.openapi_document = openapi.document(request.app)
     return {**request.app.state.openapi_document, "servers": [{"url": prefix}]}
 
@@ -264,64 +303,70 @@ def openapi_document(request: AnyRequest) -> dict[str, Any]:
     sync_to_thread=False,
 )
 def docs_page(request: AnyRequest) -> str:
-    """Return the page on which people read and try the service's API."""
+    """Return the Swagger UI page."""
     info = cast("OpenAPIConfig", request.app.openapi_config)
-    # The framework drops a slash at the end from the path; browsers count it.
+    # Litestar strips a trailing slash, but the slash changes how browsers resolve relative URLs.
     root = "../" if request.scope["raw_path"].endswith(b"/") else ""
     return swagger_ui.page(info.title, info.description or "", root)
 
 
 @get("/docs/{name:str}", include_in_schema=False, sync_to_thread=False)
 def docs_asset(request: AnyRequest, name: FromPath[str]) -> Response[bytes]:
-    """Return a file of the docs page, compressed where the client can read that."""
+    """Return a static file of the Swagger UI page."""
     return file_response(request, swagger_ui.asset(name), "no-cache")
 
 
 class File(Protocol):
-    """A file in memory, and the same compressed, by coding; the first one is preferred."""
+    """An in-memory static file with precompressed variants."""
 
     @property
     def content(self) -> bytes:
-        """What is in it."""
+        """The uncompressed content."""
 
     @property
     def media_type(self) -> str:
-        """What it is."""
+        """The value of the Content-Type header."""
 
     @property
     def etag(self) -> str:
-        """Another one for other content."""
+        """The quoted ETag, which changes with the content."""
 
     @property
     def coded(self) -> Mapping[str, bytes]:
-        """The compressed forms."""
+        """The compressed content by content encoding, in order of preference."""
 
 
 def file_response(request: AnyRequest, file: File, cache_control: str) -> Response[bytes]:
-    """Return a file, compressed where the client can read that; 304 to who has it already."""
+    """Respond with a file, compressed if the client accepts that, or 304 if the ETag matches."""
     headers = {"ETag": file.etag, "Cache-Control": cache_control, "Vary": "Accept-Encoding"}
-    if entity_tags.matches(file.etag, request.headers.getall("if-none-match", [])):
+    if etags.matches(file.etag, request.headers.getall("if-none-match", [])):
         return Response(b"", status_code=HTTPStatus.NOT_MODIFIED, headers=headers)
     accepted = request.headers.get("accept-encoding", "")
-    coding = next((one for one in file.coded if one in accepted), None)
+    coding = next((name for name in file.coded if name in accepted), None)
     if coding is not None:
         headers["Content-Encoding"] = coding
     content = file.coded[coding] if coding else file.content
     return Response(content, media_type=file.media_type, headers=headers)
 
 
-# What an orchestrator asks every service.
+# The health and metrics routes that Kubernetes and Prometheus call.
 PROBES = (live, ready, serving, prometheus_metrics)
-OWN_ROUTES = (*PROBES, openapi_document, docs_page, docs_asset)
+COMMON_ROUTES = (*PROBES, openapi_document, docs_page, docs_asset)
 CALLERS = {"caller": Provide(provide_caller), "visitor": Provide(provide_visitor)}
 
 
-def _health_route(service: str, api: "Api") -> Any:
-    @get("/health", summary="Whether the service is alive", tags=["health"], sync_to_thread=False)
+def _health_route(service: str, api: "Api") -> HTTPRouteHandler:
+    @get(
+        "/health",
+        operation_id="getHealth",
+        summary="Check service health",
+        tags=["health"],
+        sync_to_thread=False,
+    )
     def health() -> dict[str, str]:
-        """Answers as long as the process runs; `/health/ready` also asks its dependencies."""
+        """Succeeds while the service is running. `/health/ready` also checks its dependencies."""
         body = {"status": api.status}
-        if api.signs_health:
+        if api.detailed_health:
             body |= {"service": service, "timestamp": instant_text(utc_now())}
         return body
 
@@ -330,23 +375,23 @@ def _health_route(service: str, api: "Api") -> Any:
 
 @dataclass(frozen=True, kw_only=True)
 class Api:
-    """What a context declares of its HTTP side.
+    """The definition of a service's HTTP API.
 
     Args:
-        summary: what it does, for its docs page.
-        routes: its controllers; more exact paths win over placeholders.
-        error_format: the body of every error.
-        parameters: what its document tells of parameters, by their names on the wire.
-        status: what ``GET /health`` answers, as the contract has it.
-        signs_health: whether that answer has the service's name and the time.
+        summary: Description of the service for the OpenAPI document.
+        routes: Controllers, routers and handlers. Literal paths take precedence over parameters.
+        error_format: Builds the body of error responses.
+        parameters: OpenAPI descriptions of parameters, by their names in the API.
+        status: The ``status`` value that ``GET /health`` returns.
+        detailed_health: Whether ``GET /health`` also returns the service name and a timestamp.
     """
 
     summary: str
-    routes: Sequence[type[Controller] | Router | Any]
+    routes: Sequence[ControllerRouterHandler]
     error_format: ErrorFormat
     parameters: openapi.Parameters
     status: str = "OK"
-    signs_health: bool = False
+    detailed_health: bool = False
 
 
 def build_app(
@@ -358,27 +403,26 @@ def build_app(
     health: Health,
     dependencies: Mapping[str, object],
 ) -> Litestar:
-    """Return a service's application.
+    """Build a service's Litestar application.
 
     Args:
-        service: the service's name.
-        api: what its context declares.
-        verifier: checks callers' tokens.
-        sessions: checks whether callers who change something are still signed in.
-        health: its readiness.
-        dependencies: values that handlers ask for by name.
+        service: Service name.
+        api: The service's routes and error format.
+        verifier: Verifies access tokens.
+        sessions: Checks that callers who modify data are still signed in.
+        health: The service's health checks.
+        dependencies: Objects injected into route handlers, by argument name.
     """
     app = Litestar(
-        route_handlers=[*OWN_ROUTES, _health_route(service, api), *api.routes],
-        dependencies={**CALLERS, **{name: provided(one) for name, one in dependencies.items()}},
+        route_handlers=[*COMMON_ROUTES, _health_route(service, api), *api.routes],
+        dependencies={**CALLERS, **{name: provided(value) for name, value in dependencies.items()}},
         guards=[check_caller],
-        before_request=parse_body,
+        before_request=_validate_request,
         exception_handlers={Exception: exception_handler(api.error_format)},
         openapi_config=_openapi_config(service, api.summary),
         request_max_body_size=JSON_BYTES,
         logging_config=None,
     )
-    _spare(app)
     app.state.verifier = verifier
     app.state.sessions = sessions
     app.state.health = health
@@ -393,49 +437,16 @@ def _openapi_config(service: str, summary: str) -> OpenAPIConfig:
         title=f"EvenToNight {service}",
         version=API_VERSION,
         description=summary,
+        use_handler_docstrings=True,
         components=[Components(security_schemes={"bearer": scheme})],
-        # The framework's own page loads its scripts from elsewhere; ours is /docs.
+        # Litestar's own docs pages load scripts from a CDN, so /docs replaces them.
         render_plugins=[JsonRenderPlugin()],
-        openapi_router=Router("/schema", route_handlers=[], guards=[hide], include_in_schema=False),
+        openapi_router=Router(
+            "/schema", route_handlers=[], guards=[_not_found], include_in_schema=False
+        ),
     )
 
 
-def _spare(app: Litestar) -> None:
-    """Leave out what the framework does for each request and nobody here needs.
-
-    It resolves each of a handler's dependencies in a task of its own in a task group, which costs
-    more than all of ours together: but for the caller they are values that are there. And it gives
-    each guard a copy of the handler, in case that one changes it.
-    """
-    for route in app.routes:
-        if isinstance(route, HTTPRoute):
-            for handler, model in route.route_handler_map.values():
-                model.dependency_batches = [
-                    {one} for batch in model.dependency_batches for one in batch
-                ]
-                if hasattr(handler, "__dict__"):  # those of several methods take no attributes
-                    known = model.expected_query_params
-                    single = {one.field_alias for one in known if not one.is_sequence}
-                    vars(handler)["authorize_connection"] = partial(_authorize, handler, single)
-
-
-async def _authorize(
-    handler: HTTPRouteHandler, single: set[str], connection: AnyConnection
-) -> None:
-    for guard in handler.resolve_guards():
-        await guard(connection, handler)  # type: ignore[misc]
-    if b"&" in connection.scope["query_string"]:
-        _check_repetitions(connection, single)
-
-
-def _check_repetitions(connection: AnyConnection, single: set[str]) -> None:
-    """Refuse two values for a parameter that takes one: the framework would drop a filter."""
-    given = connection.query_params
-    for name in single.intersection(given):
-        if len(set(given.getall(name))) > 1:
-            raise InvalidError(f"{name}: expected one value, got several", field=name)
-
-
 def provided(value: object) -> Provide:
-    """Return what gives handlers a value that is there."""
+    """Wrap an existing object as a Litestar dependency."""
     return Provide(lambda: value, sync_to_thread=False)

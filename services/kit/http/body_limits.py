@@ -1,4 +1,4 @@
-"""Limits of request bodies: the time each may take to arrive, the memory that all may hold."""
+"""Limits on the upload time of each request body and on the total memory of all bodies."""
 
 import asyncio
 import contextlib
@@ -15,7 +15,7 @@ GRACE_SECONDS = 10.0
 MIN_BYTES_PER_SECOND = 16_384
 MAX_SECONDS = 45.0
 BUDGET_BYTES = 64_000_000
-# Of each body, outside of the budget: who fills that with stalled uploads must not stop a sign-in.
+# Bytes of each body that are exempt from the budget, so stalled uploads cannot block sign-ins.
 FREE_BYTES = 16_384
 DRAIN_BYTES = 32_000_000
 DRAIN_BYTES_PER_SECOND = 256_000
@@ -27,29 +27,29 @@ RawHeaders = Iterable[tuple[bytes, bytes]]
 
 
 class BodyBudget:
-    """Counts the bytes of all request bodies that the process holds, up to a limit.
+    """Limits the total size of the request bodies that a process holds in memory.
 
     Args:
-        limit: bytes; a body that does not fit any more is refused as an overload.
+        limit: Maximum total size in bytes.
     """
 
     def __init__(self, limit: int = BUDGET_BYTES) -> None:
         self._limit = limit
-        self._held = 0
+        self._reserved = 0
 
     def take(self, size: int) -> None:
-        """Hold some more bytes.
+        """Reserve bytes of the budget.
 
         Raises:
-            UnavailableError: they do not fit; nothing is held then.
+            UnavailableError: The budget would be exceeded. Nothing is reserved.
         """
-        if self._held + size > self._limit:
+        if self._reserved + size > self._limit:
             raise UnavailableError("too much is being uploaded at once", code="busy")
-        self._held += size
+        self._reserved += size
 
     def release(self, size: int) -> None:
-        """Hold fewer bytes."""
-        self._held -= size
+        """Return reserved bytes to the budget."""
+        self._reserved -= size
 
 
 def _charged(size: int) -> int:
@@ -57,7 +57,7 @@ def _charged(size: int) -> int:
 
 
 def _length(headers: RawHeaders) -> int | None:
-    """Return how many bytes a body has, ``None`` where only its end will tell."""
+    """Return the declared length of the body, or ``None`` if it is chunked or unknown."""
     length: int | None = 0
     for name, value in headers:
         if name == b"transfer-encoding":
@@ -68,12 +68,12 @@ def _length(headers: RawHeaders) -> int | None:
 
 
 class LimitedBody:
-    """The body of one request, read within the limits; releases its budget when the block ends.
+    """A context manager that reads one request body within the time and memory limits.
 
     Args:
-        headers: of the request.
-        receive: the server's.
-        budget: shared by all requests.
+        headers: Request headers.
+        receive: The server's ASGI receive function.
+        budget: The memory budget of all requests. This body's share is released on exit.
     """
 
     def __init__(self, headers: RawHeaders, receive: Receive, budget: BodyBudget) -> None:
@@ -81,7 +81,7 @@ class LimitedBody:
         self._budget = budget
         self._size = 0
         self.waited_seconds = 0.0
-        self._asks_first = (b"expect", b"100-continue") in headers
+        self._expects_continue = (b"expect", b"100-continue") in headers
         self._length = _length(headers)
         self.pending = self._length != 0
         self._started = asyncio.get_running_loop().time() if self.pending else 0.0
@@ -98,17 +98,17 @@ class LimitedBody:
         self._budget.release(_charged(self._size))
 
     async def receive(self) -> Any:
-        """Return the next part of the body.
+        """Receive the next chunk of the request body.
 
         Raises:
-            TooSlowError: it trickles.
-            InvalidError: the client ended before the body did.
-            UnavailableError: there is no room for it.
+            TooSlowError: The body arrives too slowly.
+            InvalidError: The client disconnected before sending the whole body.
+            UnavailableError: The memory budget is exhausted.
         """
         if not self.pending:
             return await self._receive()
         try:
-            async with asyncio.timeout_at(self._started + self._allowed()):
+            async with asyncio.timeout_at(self._started + self._allowed_seconds()):
                 message = await self._next()
         except TimeoutError as error:
             self.pending = False
@@ -119,27 +119,27 @@ class LimitedBody:
         size = len(message["body"])
         self._budget.take(_charged(self._size + size) - _charged(self._size))
         self._size += size
-        # The server would tell of the end by one more, empty part: a trip to its thread and back.
+        # Stop at Content-Length, to avoid waiting for the server's final empty chunk.
         self.pending = message.get("more_body", False) and self._size != self._length
         return {**message, "more_body": self.pending}
 
     async def _next(self) -> Any:
-        asked_at = time.perf_counter()
+        started_at = time.perf_counter()
         try:
             return await self._receive()
         finally:
-            self.waited_seconds += time.perf_counter() - asked_at
+            self.waited_seconds += time.perf_counter() - started_at
 
-    def _allowed(self) -> float:
+    def _allowed_seconds(self) -> float:
         return min(GRACE_SECONDS + self._size / MIN_BYTES_PER_SECOND, MAX_SECONDS)
 
     async def drain(self) -> None:
-        """Read and forget what still comes, as long as it comes fast.
+        """Read and discard the rest of the request body, unless it arrives too slowly.
 
-        Many clients read an answer only after they have written everything, and lose it if the
-        connection is closed before.
+        Many clients read the response only after sending the whole body, and lose the response if
+        the connection closes earlier.
         """
-        if not self.pending or (self._asks_first and not self._size):
+        if not self.pending or (self._expects_continue and not self._size):
             return
         started = asyncio.get_running_loop().time()
         size = 0

@@ -1,7 +1,7 @@
-"""Signed cursors: where the next page starts, as a text that clients send back unread.
+"""Opaque, HMAC-signed pagination cursors.
 
-It is signed together with what was asked, so that one that was made up, changed or taken from
-another question is told from ours.
+The signature covers both the position and a scope, such as the search query. A cursor that was
+forged, modified or issued for another scope is rejected.
 """
 
 import base64
@@ -18,40 +18,42 @@ SIGNATURE_BYTES: Final = 16
 
 
 class Cursors:
-    """Cursors of one service.
+    """Signs and verifies pagination cursors.
 
     Args:
-        secret: returns what is the same in every replica, and stays so while lists are read.
+        secret: Returns the signing secret, which must be stable and the same on all replicas.
     """
 
     def __init__(self, secret: Callable[[], str]) -> None:
         self._secret = secret
 
-    def seal(self, asked: bytes, position: bytes) -> str:
-        """Return the cursor of a position in the answer to what was asked."""
-        whole = self._signature(asked, position) + position
-        return base64.urlsafe_b64encode(whole).rstrip(b"=").decode()
+    def encode(self, scope: bytes, position: bytes) -> str:
+        """Return a signed cursor for a position. The cursor is valid only for the given scope."""
+        signed = self._signature(scope, position) + position
+        return base64.urlsafe_b64encode(signed).rstrip(b"=").decode()
 
-    def open(self, asked: bytes, cursor: str) -> bytes:
-        """Return the position of a cursor.
+    def decode(self, scope: bytes, cursor: str) -> bytes:
+        """Verify a cursor and return its position.
 
         Raises:
-            InvalidError: not ours, or of another question.
+            InvalidError: The cursor is forged or belongs to another scope.
         """
         position = _decoded(cursor)[SIGNATURE_BYTES:]
-        if not hmac.compare_digest(cursor.encode(), self.seal(asked, position).encode()):
-            words = "cursor: expected the nextCursor of the same search; leave it out to start anew"
-            raise InvalidError(words, field="cursor")
+        if not hmac.compare_digest(cursor.encode(), self.encode(scope, position).encode()):
+            message = (
+                "cursor: expected the nextCursor of the same search; leave it out to start anew"
+            )
+            raise InvalidError(message, field="cursor")
         return position
 
-    def _signature(self, asked: bytes, position: bytes) -> bytes:
-        text = hashlib.sha256(asked).digest() + position
+    def _signature(self, scope: bytes, position: bytes) -> bytes:
+        text = hashlib.sha256(scope).digest() + position
         key = hashlib.sha256(b"cursors:" + self._secret().encode()).digest()
         return hmac.digest(key, text, "sha256")[:SIGNATURE_BYTES]
 
 
 def _decoded(cursor: str) -> bytes:
-    """Return a cursor's bytes, none if it is no cursor at all."""
+    """Base64-decode a cursor. Return empty bytes if the cursor is malformed."""
     if len(cursor) > MAX_LENGTH or not cursor.isascii():
         return b""
     try:

@@ -1,4 +1,4 @@
-"""Status, code and message of every error in one place; each service picks the body's format."""
+"""Maps exceptions to HTTP error responses. Each service chooses one of the body formats."""
 
 from collections.abc import Callable, Mapping
 from http import HTTPStatus
@@ -27,8 +27,8 @@ STATUS: dict[type[RefusedError], HTTPStatus] = {
     errors.UnavailableError: HTTPStatus.SERVICE_UNAVAILABLE,
 }
 RETRY_AFTER_SECONDS = 2
-_OUTAGE = "put_off"
-# The framework's words for the body as a whole and for one that is not there.
+_OUTAGE = "auth_outage"
+# Litestar's field name for the whole request body, and its message for a missing body.
 _BODY = "data"
 _NO_BODY = "'data'"
 _AUTH_ERRORS = (errors.UnauthenticatedError, errors.ForbiddenError, errors.NotFoundError)
@@ -37,7 +37,7 @@ log = logs.get(__name__)
 
 
 class ErrorResponse(msgspec.Struct, frozen=True):
-    """Status, code and message of an error, before they take a service's format."""
+    """The status, code and message of an error, independent of the body format."""
 
     status: HTTPStatus
     code: str
@@ -49,19 +49,22 @@ ErrorFormat = Callable[[ErrorResponse], object]
 
 
 def plain_text(failure: ErrorResponse) -> str:
-    """The message alone."""
+    """Format an error as its plain-text message."""
     return failure.message
 
 
 def error_object(failure: ErrorResponse) -> dict[str, str]:
-    """``{"error"}``; for 401 and 403 the reason phrase there and the message beside it."""
+    """Format an error as ``{"error", "code"}``.
+
+    For 401 and 403, ``error`` is the reason phrase and a ``message`` field is added.
+    """
     if failure.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
         return {"error": failure.status.phrase, "message": failure.message, "code": failure.code}
     return {"error": failure.message, "code": failure.code}
 
 
 def status_object(failure: ErrorResponse) -> dict[str, object]:
-    """``{"message", "error", "statusCode"}``, with a stable ``code`` beside them."""
+    """Format an error as ``{"message", "error", "statusCode", "code"}``."""
     return {
         "message": failure.message,
         "error": failure.status.phrase,
@@ -71,7 +74,7 @@ def status_object(failure: ErrorResponse) -> dict[str, object]:
 
 
 def problem(failure: ErrorResponse) -> dict[str, object]:
-    """RFC 9457 problem details with a stable ``code``."""
+    """Format an error as RFC 9457 problem details with a stable ``code``."""
     body: dict[str, object] = {
         "type": "about:blank",
         "title": failure.status.phrase,
@@ -83,38 +86,38 @@ def problem(failure: ErrorResponse) -> dict[str, object]:
 
 
 def error_response(error: Exception) -> ErrorResponse:
-    """Return the response to an exception."""
+    """Map an exception to an HTTP status, an error code and a message."""
     if isinstance(error, RefusedError):
         status = next(STATUS[kind] for kind in type(error).__mro__ if kind in STATUS)
         return ErrorResponse(status, error.code, error.message, error.field)
     if isinstance(error, HTTPException) and error.status_code < HTTPStatus.INTERNAL_SERVER_ERROR:
         status = HTTPStatus(error.status_code)
-        field, words = _refused_field(error)
-        return ErrorResponse(status, status.phrase.lower().replace(" ", "-"), words, field)
+        field, message = _field_and_message(error)
+        return ErrorResponse(status, status.phrase.lower().replace(" ", "-"), message, field)
     if isinstance(error, RecursionError):
         return ErrorResponse(HTTPStatus.BAD_REQUEST, "invalid", "body: nested too deeply")
     if isinstance(error, UnicodeDecodeError):
         return ErrorResponse(HTTPStatus.BAD_REQUEST, "invalid", "body: expected UTF-8 text")
     if is_outage(error):
-        log.warning("the database does not answer", error=str(error))
+        log.warning("database unavailable", error=str(error))
         return ErrorResponse(
             HTTPStatus.SERVICE_UNAVAILABLE, "unavailable", "the database does not answer"
         )
-    return _internal(error)
+    return _internal_error(error)
 
 
-def answer_503_instead(request: Request, error: UnavailableError) -> None:  # type: ignore[type-arg]
-    """If this request ends in 401, 403 or 404, answer 503: its token could not be checked."""
+def mark_auth_unavailable(request: Request, error: UnavailableError) -> None:  # type: ignore[type-arg]
+    """Record that the token could not be verified, so that a 401, 403 or 404 becomes a 503."""
     request.scope["state"][_OUTAGE] = error
 
 
-def _instead(request: Request, error: Exception) -> Exception:  # type: ignore[type-arg]
+def _replace_auth_error(request: Request, error: Exception) -> Exception:  # type: ignore[type-arg]
     outage: UnavailableError | None = request.scope["state"].get(_OUTAGE)
     return outage if outage is not None and isinstance(error, _AUTH_ERRORS) else error
 
 
-def _limit_named(request: Request, error: Exception) -> Exception:  # type: ignore[type-arg]
-    """Return what the framework refuses as too large as a refusal that names the limit."""
+def _with_size_limit(request: Request, error: Exception) -> Exception:  # type: ignore[type-arg]
+    """Replace Litestar's 413 error with an error that states the size limit."""
     if isinstance(error, RequestEntityTooLarge):
         return multipart.too_large(request.route_handler)
     return error
@@ -123,10 +126,10 @@ def _limit_named(request: Request, error: Exception) -> Exception:  # type: igno
 def exception_handler(
     error_format: ErrorFormat,
 ) -> Callable[[Request, Exception], Response[object]]:  # type: ignore[type-arg]
-    """Return the exception handler of a service whose errors have this format."""
+    """Return a Litestar exception handler that renders errors in the given format."""
 
     def handle(request: Request, error: Exception) -> Response[object]:  # type: ignore[type-arg]
-        failure = error_response(_instead(request, _limit_named(request, error)))
+        failure = error_response(_replace_auth_error(request, _with_size_limit(request, error)))
         headers: dict[str, str] = {}
         if failure.status == HTTPStatus.UNAUTHORIZED:
             headers["WWW-Authenticate"] = "Bearer"
@@ -147,7 +150,7 @@ def exception_handler(
 
 
 def _allowing_head(headers: Mapping[str, str]) -> dict[str, str]:
-    """Return the framework's headers of 405; what may be read may be asked about, too."""
+    """Add HEAD to the Allow header of a 405 response if GET is allowed."""
     return {
         name: f"{text}, HEAD" if name.lower() == "allow" and "GET" in text else text
         for name, text in headers.items()
@@ -160,30 +163,30 @@ def _media_type(error_format: ErrorFormat) -> str:
     return "application/problem+json" if error_format is problem else "application/json"
 
 
-def _refused_field(error: HTTPException) -> tuple[str | None, str]:
-    """Return which field the framework refuses, if it is one, and the words about it."""
+def _field_and_message(error: HTTPException) -> tuple[str | None, str]:
+    """Return the invalid field, if there is exactly one, and the message of a Litestar error."""
     if isinstance(error.__cause__, SerializationException):
         return None, validation_messages.not_json("body", error.detail)
     if not isinstance(error, ValidationException) or not isinstance(error.extra, list):
         return None, error.detail
-    refused = [_refused(item) for item in error.extra if isinstance(item, dict)]
-    words = "; ".join(f"{field}: {expected}" for field, expected in refused)
-    return refused[0][0] if len(refused) == 1 else None, words or error.detail
+    field_errors = [_field_error(item) for item in error.extra if isinstance(item, dict)]
+    message = "; ".join(f"{field}: {expected}" for field, expected in field_errors)
+    return field_errors[0][0] if len(field_errors) == 1 else None, message or error.detail
 
 
-def _refused(item: dict[str, object]) -> tuple[str, str]:
-    """Return a field's name and what was expected of it; ``body`` is a body as a whole."""
+def _field_error(item: dict[str, object]) -> tuple[str, str]:
+    """Return the field name and the message of one Litestar validation error."""
     key = str(item.get("key", _BODY))
-    words = str(item["message"])
-    if (missing := validation_messages.missing_field(words)) is not None:
+    message = str(item["message"])
+    if (missing := validation_messages.missing_field(message)) is not None:
         return missing if key == _BODY else f"{key}.{missing}", "is required"
-    if words == _NO_BODY:
-        words = "is required"
-    elif words.startswith("Unsupported type:"):
-        words = "expected a file"
-    return "body" if key == _BODY else key, validation_messages.expectation(words)
+    if message == _NO_BODY:
+        message = "is required"
+    elif message.startswith("Unsupported type:"):
+        message = "expected a file"
+    return "body" if key == _BODY else key, validation_messages.expectation(message)
 
 
-def _internal(error: Exception) -> ErrorResponse:
-    log.error("a request failed", exc_info=error)
+def _internal_error(error: Exception) -> ErrorResponse:
+    log.error("request failed", exc_info=error)
     return ErrorResponse(HTTPStatus.INTERNAL_SERVER_ERROR, "internal", "internal error")

@@ -1,4 +1,4 @@
-"""Middleware around every request: headers, request id, metrics, trace, a log line; HEAD as GET."""
+"""ASGI middleware for common headers, request IDs, metrics, tracing, logging and HEAD requests."""
 
 import functools
 import itertools
@@ -36,7 +36,7 @@ CORS_HEADERS: list[tuple[bytes, bytes]] = [
     (b"access-control-max-age", b"600"),
 ]
 NOSNIFF = (b"x-content-type-options", b"nosniff")
-# What a response is made from: caches keep apart what a stranger and a signed-in person see.
+# HTTP caches must store anonymous and authenticated responses separately.
 VARY = (b"vary", b"Authorization")
 CLOSE = (b"connection", b"close")
 NO_STORE = (b"cache-control", b"no-store")
@@ -44,31 +44,30 @@ METHODS = frozenset({"GET", "POST", "PUT", "DELETE", "PATCH", "HEAD"})
 QUIET_ROUTES = frozenset(
     {"/health", "/health/live", "/health/ready", "/health/serving", "/metrics"}
 )
-FIRST_ERROR = 400
-FIRST_FAILURE = 500
+MIN_CLIENT_ERROR = 400
+MIN_SERVER_ERROR = 500
 NOTABLE_PER_SECOND = 50
 SLOW_SECONDS = 0.5
-# Of path and query together. Taken apart they take up to 45 times as much.
+# The longest path plus query that may stay in Litestar's caches. Parsed, it is up to 45x larger.
 MAX_CACHED_BYTES = 400
-# Ids of requests are no secrets, and randomness for each would cost more than the rest of it.
-PROCESS = secrets.token_hex(8)
-_numbers = itertools.count()
+# Request IDs need not be secret, so a random prefix and a counter are enough.
+REQUEST_ID_PREFIX = secrets.token_hex(8)
+_request_counter = itertools.count()
 _REQUEST_ID = re.compile(rb"[A-Za-z0-9._-]{1,64}")
 
 log = logs.get(__name__)
 
 
 class ServiceMiddleware:
-    """ASGI middleware around a whole service.
+    """Adds common headers, body limits, metrics, tracing and logging to every request.
 
     Args:
-        app: the service.
-        service: label of the metrics.
-        log_every: one in so many requests is logged. So is each that ends in 5xx, and the first
-            fifty in a second that are refused or slow.
-        is_draining: tells whether the process ends soon. Then each response ends its connection, or
-            a proxy might send a request on it at the moment it is closed, and nobody would know
-            whether that had its effect.
+        app: The wrapped application.
+        service: Service name for metric labels.
+        log_every: Log one in this many requests. All 5xx responses are logged too, as are the first
+            50 slow or 4xx responses in each second.
+        is_draining: Returns whether the process is shutting down. Responses then have ``Connection:
+            close``, so that a proxy does not reuse a connection that is about to close.
     """
 
     def __init__(
@@ -83,13 +82,14 @@ class ServiceMiddleware:
         self._service = service
         self._log_every = log_every
         self._is_draining = is_draining
-        self._served = 0
-        self._second = self._notable = 0
+        self._request_count = 0
+        self._second = 0
+        self._notable = 0
         self._budget = BodyBudget()
         self._tracer = tracing.tracer_of(service)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Serve one connection."""
+        """Handle an ASGI connection."""
         if scope["type"] == ScopeType.HTTP:
             await self._serve(scope, receive, send)
         else:
@@ -113,7 +113,7 @@ class ServiceMiddleware:
             if message["type"] == "http.response.start":
                 status = int(message["status"])
                 headers = list(message["headers"])
-                message["headers"] = [*headers, *_caching(scope, status, headers), *extra]
+                message["headers"] = [*headers, *_cache_headers(scope, status, headers), *extra]
                 await body.drain()
             await send(message)
 
@@ -124,7 +124,7 @@ class ServiceMiddleware:
                 try:
                     await self._app(scope, body.receive, send_with_headers)
                 finally:
-                    # Without the client's time, or a slow sender could raise the alert of latency.
+                    # Exclude upload time, so that slow clients cannot trigger the latency alert.
                     self._record(scope, status, time.perf_counter() - started - body.waited_seconds)
         finally:
             logs.request_ids.reset(token)
@@ -142,17 +142,17 @@ class ServiceMiddleware:
         duration.observe(seconds, self._tracer.exemplar() if self._tracer else None)
         if self._tracer is not None:
             self._tracer.record_request(method, route, status)
-        self._served += 1
+        self._request_count += 1
         if route not in QUIET_ROUTES and self._is_logged(status, seconds):
             log.info(
                 "request", method=method, route=route, status=status, ms=round(seconds * 1000, 1)
             )
 
     def _is_logged(self, status: int, seconds: float) -> bool:
-        """Tell whether a request gets a line; a flood of refusals must not become one of lines."""
-        if status >= FIRST_FAILURE or self._served % self._log_every == 0:
+        """Return whether to log a request. Slow and 4xx requests are logged at a limited rate."""
+        if status >= MIN_SERVER_ERROR or self._request_count % self._log_every == 0:
             return True
-        if status < FIRST_ERROR and seconds <= SLOW_SECONDS:
+        if status < MIN_CLIENT_ERROR and seconds <= SLOW_SECONDS:
             return False
         second = int(time.monotonic())
         self._notable = self._notable + 1 if second == self._second else 1
@@ -161,23 +161,27 @@ class ServiceMiddleware:
 
 
 class HeadAsGet:
-    """ASGI middleware: HEAD goes to the route of GET unless the application has one of its own.
+    """ASGI middleware that sends HEAD requests to the GET handler if there is no HEAD handler.
 
     Args:
-        app: the application; its router is asked which methods a path has.
+        app: The wrapped Litestar application.
     """
 
     def __init__(self, app: Litestar) -> None:
         self._app = app
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Serve one connection."""
-        if scope["type"] == ScopeType.HTTP and scope["method"] == "HEAD" and self._lacks(scope):
+        """Handle an ASGI connection."""
+        if (
+            scope["type"] == ScopeType.HTTP
+            and scope["method"] == "HEAD"
+            and self._lacks_head_handler(scope)
+        ):
             await self._serve(scope, receive, send)
         else:
             await self._app(scope, receive, send)
 
-    def _lacks(self, scope: HTTPScope) -> bool:
+    def _lacks_head_handler(self, scope: HTTPScope) -> bool:
         path = scope["path"].rstrip("/") or "/"
         try:
             self._app.asgi_router.handle_routing(path=path, method="HEAD")
@@ -197,14 +201,16 @@ class HeadAsGet:
         try:
             await self._app(scope, receive, send_head)
         finally:
-            # Logs and metrics tell what was asked.
+            # Restore the original method for logs and metrics.
             scope["method"] = "HEAD"
 
 
-def forgetting_long_targets(served: ASGIApp, app: Litestar) -> ASGIApp:
-    """Return what empties the framework's caches after a request with a long path or query.
+def limit_url_caches(inner: ASGIApp, app: Litestar) -> ASGIApp:
+    """Wrap an application to clear Litestar's URL caches after a request with a long URL.
 
-    They keep the last 1,024 whatever their size, which a stranger can make a gigabyte.
+    This works around a denial-of-service bug. Litestar caches the last 1,024 parsed URLs regardless
+    of size, so an anonymous client can make the process retain a gigabyte. The caches are private.
+    tests/hostile/exhaustion/test_amplification.py reproduces the attack.
     """
     caches = (
         app.asgi_router.handle_routing,
@@ -216,7 +222,7 @@ def forgetting_long_targets(served: ASGIApp, app: Litestar) -> ASGIApp:
     async def serve(scope: Scope, receive: Receive, send: Send) -> None:
         size = len(scope.get("path", "")) + len(scope.get("query_string", b""))
         try:
-            await served(scope, receive, send)
+            await inner(scope, receive, send)
         finally:
             if size > MAX_CACHED_BYTES:
                 for cache in caches:
@@ -225,8 +231,8 @@ def forgetting_long_targets(served: ASGIApp, app: Litestar) -> ASGIApp:
     return serve
 
 
-def initialize_failures(service: str, app: Litestar) -> None:
-    """Export each route's failures as 0: `increase` misses all before a series' first sample."""
+def initialize_error_counters(service: str, app: Litestar) -> None:
+    """Export each route's 5xx counters as 0, so that PromQL `increase` sees the first error."""
     for route in app.routes:
         if route.path_format not in QUIET_ROUTES:
             for method, status in itertools.product(METHODS & route.methods, ("500", "503")):
@@ -235,20 +241,20 @@ def initialize_failures(service: str, app: Litestar) -> None:
 
 @functools.cache
 def _metrics(service: str, method: str, route: str, status: int) -> tuple[Counter, Histogram]:
-    """Return the metrics of one kind of answer; kinds are few, whatever clients send."""
+    """Return the request counter and latency histogram for a combination of labels."""
     count = metrics.REQUESTS.labels(service, method, route, str(status))
     return count, metrics.DURATION.labels(service, method, route)
 
 
-def _caching(scope: HTTPScope, status: int, headers: RawHeaders) -> list[tuple[bytes, bytes]]:
-    """Return what keeps personal responses out of caches; a handler's own word counts more.
+def _cache_headers(scope: HTTPScope, status: int, headers: RawHeaders) -> list[tuple[bytes, bytes]]:
+    """Return the default caching headers, unless the handler has set Cache-Control.
 
-    Personal is what a caller with a token is told, and what a change answers: tokens among it.
+    Only successful anonymous reads may be stored. Other responses can contain personal data.
     """
     if any(name.lower() == b"cache-control" for name, _ in headers):
         return []
     signed_in = any(name == b"authorization" for name, _ in scope["headers"])
-    public = scope["method"] in {"GET", "HEAD"} and not signed_in and status < FIRST_ERROR
+    public = scope["method"] in {"GET", "HEAD"} and not signed_in and status < MIN_CLIENT_ERROR
     return [VARY] if public else [VARY, NO_STORE]
 
 
@@ -256,4 +262,4 @@ def _request_id(scope: HTTPScope) -> str:
     for name, value in scope["headers"]:
         if name == b"x-request-id" and _REQUEST_ID.fullmatch(value):
             return value.decode()
-    return f"{PROCESS}{next(_numbers):016x}"
+    return f"{REQUEST_ID_PREFIX}{next(_request_counter):016x}"

@@ -1,7 +1,7 @@
-"""Multipart forms, read strictly: few parts, each once, text in UTF-8 only.
+"""A strict multipart form parser: a limited number of uniquely named parts, and UTF-8 text only.
 
-The framework's own reader decodes a text in whatever charset its part names; some of those take
-minutes for a megabyte.
+Litestar's parser decodes text with any charset that the client names. Some codecs take minutes per
+megabyte, which allows a denial of service.
 """
 
 from collections.abc import AsyncIterator
@@ -28,7 +28,7 @@ Form = dict[str, str | list[str] | UploadFile]
 
 
 class _FormPart:
-    """One part while it comes."""
+    """Accumulates one part of a multipart form and enforces its size limit."""
 
     def __init__(self, segment: MultipartSegment, max_file_bytes: int | None) -> None:
         self.name = str(segment.name)
@@ -37,8 +37,8 @@ class _FormPart:
         if (segment.charset or "utf-8").lower() not in CHARSETS:
             raise InvalidError(f"{self.name}: expected UTF-8 text", field=self.name)
         if len(segment.filename or "") > MAX_FILE_NAME_LENGTH:
-            limit = f"{self.name}: a file name has at most {MAX_FILE_NAME_LENGTH} characters"
-            raise InvalidError(limit, field=self.name)
+            message = f"{self.name}: a file name has at most {MAX_FILE_NAME_LENGTH} characters"
+            raise InvalidError(message, field=self.name)
         self._text = bytearray()
         self._file = (
             UploadFile(content_type=segment.content_type or "", filename=segment.filename)
@@ -55,8 +55,8 @@ class _FormPart:
             return
         self._text += content
         if len(self._text) > MAX_TEXT_BYTES:
-            limit = f"{self.name}: expected a text of at most {megabytes(MAX_TEXT_BYTES)}"
-            raise TooLargeError(limit, field=self.name)
+            message = f"{self.name}: expected a text of at most {megabytes(MAX_TEXT_BYTES)}"
+            raise TooLargeError(message, field=self.name)
 
     async def value(self) -> str | UploadFile:
         if self._file is not None:
@@ -69,20 +69,20 @@ class _FormPart:
 
 
 def file_limit(size: int) -> dict[str, int]:
-    """Return the option of a handler that limits each file of its form to so many bytes."""
+    """Return the route option that limits each uploaded file to `size` bytes."""
     return {MAX_FILE_BYTES: size}
 
 
 def json_part(text: str, kind: type[T], name: str) -> T:
-    """Return what a form's part of JSON text says.
+    """Decode a form field that contains JSON.
 
     Args:
-        text: the part.
-        kind: its struct.
-        name: what the part is called.
+        text: The field's value.
+        kind: The type to decode into.
+        name: The field's name, for error messages.
 
     Raises:
-        InvalidError: not JSON, or a field of the wrong type.
+        InvalidError: The value is not JSON or does not match the type.
     """
     try:
         return msgspec.json.decode(text.encode(errors="surrogatepass"), type=kind)
@@ -95,7 +95,7 @@ def json_part(text: str, kind: type[T], name: str) -> T:
 
 
 def too_large(handler: HTTPRouteHandler) -> TooLargeError:
-    """Return the refusal of a body that the framework did not read, naming the limit."""
+    """Return the error for an oversized request body, stating the route's size limit."""
     max_file_bytes = handler.opt.get(MAX_FILE_BYTES)
     if max_file_bytes is not None:
         return _file_too_large(_file_field(handler), max_file_bytes)
@@ -104,7 +104,7 @@ def too_large(handler: HTTPRouteHandler) -> TooLargeError:
 
 
 def _file_field(handler: HTTPRouteHandler) -> str:
-    """Return the name of the field of a handler's form that is a file."""
+    """Return the name of the file upload field in a handler's form."""
     data = handler.parsed_data_field
     fields = get_type_hints(data.annotation) if data is not None else {}
     files = (name for name, kind in fields.items() if UploadFile in {kind, *get_args(kind)})
@@ -116,11 +116,11 @@ def _file_too_large(name: str, size: int) -> TooLargeError:
 
 
 async def parse_form(request: Request[Any, Any, Any]) -> None:
-    """Read the form of a request before the framework would.
+    """Parse a request's multipart form and store the result, so that Litestar skips its parser.
 
     Raises:
-        InvalidError: not a form, or one with too many parts, a part twice, or another charset.
-        TooLargeError: a text is too long.
+        InvalidError: The form is malformed, has too many or duplicate parts, or is not UTF-8.
+        TooLargeError: A text field or file exceeds its size limit.
     """
     boundary = request.content_type[1].get("boundary", "")
     max_file_bytes = request.route_handler.opt.get(MAX_FILE_BYTES)
@@ -131,28 +131,28 @@ async def parse_form(request: Request[Any, Any, Any]) -> None:
 async def read(
     chunks: AsyncIterator[bytes], boundary: str, max_file_bytes: int | None = None
 ) -> Form:
-    """Return the fields of a form; nothing at all is a form without fields.
+    """Parse a multipart stream into its fields. An empty stream is a form without fields.
 
     Raises:
-        InvalidError, TooLargeError: as `parse_form`.
+        InvalidError, TooLargeError: See `parse_form`.
     """
     form: Form = {}
     first = await anext(chunks, b"")
     if not first:
         return form
     try:
-        await _read(form, _from(first, chunks), boundary, max_file_bytes)
+        await _read(form, _prepend(first, chunks), boundary, max_file_bytes)
     except ParserLimitReached as error:
-        limit = f"body: expected at most {MAX_PARTS} parts with short headers"
-        raise InvalidError(limit) from error
+        message = f"body: expected at most {MAX_PARTS} parts with short headers"
+        raise InvalidError(message) from error
     except MultipartError as error:
         raise InvalidError("body: expected a multipart form, whole and well-formed") from error
     return form
 
 
-async def _from(first: bytes, others: AsyncIterator[bytes]) -> AsyncIterator[bytes]:
+async def _prepend(first: bytes, rest: AsyncIterator[bytes]) -> AsyncIterator[bytes]:
     yield first
-    async for chunk in others:
+    async for chunk in rest:
         yield chunk
 
 

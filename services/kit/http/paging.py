@@ -1,4 +1,4 @@
-"""Limits and offsets, in the page shapes of the contract."""
+"""Limit and offset pagination."""
 
 from collections.abc import Sequence
 from typing import Generic, TypeVar
@@ -14,14 +14,14 @@ MAX_DIGITS = 12
 
 
 class Window(msgspec.Struct, frozen=True):
-    """Which part of a list is asked for."""
+    """The limit and offset of a requested result page."""
 
     limit: int
     offset: int
 
 
 class Page(msgspec.Struct, Generic[T], frozen=True):
-    """A part of a list, whether more follows, and from where, in the words of its storage."""
+    """One page of results. ``position`` is a storage-specific cursor for the next page."""
 
     items: Sequence[T]
     window: Window
@@ -30,52 +30,57 @@ class Page(msgspec.Struct, Generic[T], frozen=True):
 
 
 def window(limit: str | None, offset: str | None, *, default: int, maximum: int) -> Window:
-    """Return the window that a query names; a limit above the maximum is clamped.
+    """Parse the limit and offset query parameters, clamping the limit to the maximum.
 
     Raises:
-        InvalidError: not whole numbers, a limit below 1 or an offset below 0.
+        InvalidError: A value is not an integer, the limit is below 1, or the offset is negative.
     """
     return Window(
-        limit=min(whole("limit", limit, default, 1), maximum),
-        offset=whole("offset", offset, 0, 0),
+        limit=min(parse_integer("limit", limit, default, 1), maximum),
+        offset=parse_integer("offset", offset, 0, 0),
     )
 
 
 def exact_window(
     limit: str | None, offset: str | None, *, maximum: int, default: int | None = None
 ) -> Window:
-    """Return the window that a query names; without a limit and a default, up to the maximum.
+    """Parse the limit and offset query parameters, rejecting a limit above the maximum.
+
+    A missing limit falls back to `default`, and then to `maximum`.
 
     Raises:
-        InvalidError: not whole numbers, a limit that is not from 1 to the maximum, or an offset
-            below 0.
+        InvalidError: A value is not an integer or is out of range.
     """
     return Window(
-        limit=whole("limit", limit, default or maximum, 1, maximum),
-        offset=whole("offset", offset, 0, 0),
+        limit=parse_integer("limit", limit, default or maximum, 1, maximum),
+        offset=parse_integer("offset", offset, 0, 0),
     )
 
 
-def cut(found: Sequence[T], asked: Window) -> Page[T]:
-    """Return the page of rows that were read with ``limit + 1``."""
-    return Page(found[: asked.limit], asked, len(found) > asked.limit)
+def page_from_lookahead(items: Sequence[T], requested: Window) -> Page[T]:
+    """Build a page from up to ``limit + 1`` items. The extra item signals a next page."""
+    return Page(items[: requested.limit], requested, len(items) > requested.limit)
 
 
-def counted(found: Sequence[T], asked: Window, total: int) -> Page[T]:
-    """Return the page of rows of a list that has `total` in all."""
-    return Page(found, asked, asked.offset + asked.limit < total)
+def page_from_total(items: Sequence[T], requested: Window, total: int) -> Page[T]:
+    """Build a page from its items and the total number of results."""
+    return Page(items, requested, requested.offset + requested.limit < total)
 
 
-def whole(name: str, text: str | None, default: int, least: int, most: int = MAX_OFFSET) -> int:
-    """Return the whole number that a parameter names, the default for an absent or empty one.
+def parse_integer(
+    name: str, text: str | None, default: int, minimum: int, maximum: int = MAX_OFFSET
+) -> int:
+    """Parse an integer query parameter. Return the default if it is missing or empty.
 
     Raises:
-        InvalidError: it is none from the least to the most.
+        InvalidError: The value is not an integer between the minimum and the maximum.
     """
     if text is None or text == "":
         return default
-    plain = text.isascii() and text.isdigit() and len(text) <= MAX_DIGITS
-    number = int(text) if plain else least - 1
-    if not least <= number <= most:
-        raise InvalidError(f"{name}: expected a whole number from {least} to {most}", field=name)
+    is_number = text.isascii() and text.isdigit() and len(text) <= MAX_DIGITS
+    number = int(text) if is_number else minimum - 1
+    if not minimum <= number <= maximum:
+        raise InvalidError(
+            f"{name}: expected a whole number from {minimum} to {maximum}", field=name
+        )
     return number

@@ -1,13 +1,13 @@
-"""``GET /internal/people/{userId}``: everything a service keeps of one person, for other services.
+"""The internal route ``GET /internal/people/{userId}``, which exports a user's personal data.
 
-A context declares what it keeps as an asynchronous iterator of lines; this is the route around it.
-The gateway routes nothing under /internal; here a token of a service is asked for besides.
+The gateway does not expose ``/internal``. The route also requires a service account token.
 """
 
 from collections.abc import AsyncIterator, Callable
 from typing import Any
 
 from litestar import Request, get
+from litestar.handlers import HTTPRouteHandler
 from litestar.params import FromPath
 from litestar.response import Stream
 
@@ -18,23 +18,23 @@ from services.kit.http.app import BEARER, Caller
 from services.kit.http.error_responses import exception_handler, problem
 from services.kit.identity.verifier import Identity
 
-Source = Callable[[str], AsyncIterator[ExportLine]]
+ExportSource = Callable[[str], AsyncIterator[ExportLine]]
 
 
 def check_service(request: Request[Any, Any, Any], caller: Identity) -> None:
-    """Check that a request comes from a service, and not through the gateway.
+    """Check that a request comes directly from another service.
 
     Raises:
-        NotFoundError: through the gateway.
-        ForbiddenError: anybody else's token.
+        NotFoundError: The request came through the gateway.
+        ForbiddenError: The token does not belong to a service account.
     """
     if "x-forwarded-for" in request.headers:
         raise NotFoundError("no such page")
     caller.check_service()
 
 
-def personal_data_route(source: Source) -> Any:
-    """Return the route that exports what `source` yields about a person."""
+def personal_data_route(source: ExportSource) -> HTTPRouteHandler:
+    """Create the route that streams a user's personal data from `source` as NDJSON."""
 
     @get(
         "/internal/people/{user_id:str}",
@@ -42,13 +42,13 @@ def personal_data_route(source: Source) -> Any:
         security=BEARER,
         exception_handlers={Exception: exception_handler(problem)},
     )
-    async def people(
+    async def export_personal_data(
         request: Request[Any, Any, Any], user_id: FromPath[str], caller: Caller
     ) -> Stream:
         check_service(request, caller)
         return Stream(_encoded(source(user_id)), media_type=personal_data.MEDIA_TYPE)
 
-    return people
+    return export_personal_data
 
 
 async def _encoded(lines: AsyncIterator[ExportLine]) -> AsyncIterator[bytes]:

@@ -1,4 +1,4 @@
-"""Base structs of what is on the wire: camelCase names, and what every API answers alike."""
+"""Base classes for API request and response bodies, with camelCase field names."""
 
 from collections.abc import Callable
 from typing import Any, Generic, Self, TypeVar
@@ -11,29 +11,29 @@ T = TypeVar("T")
 V = TypeVar("V")
 
 
-def about(meaning: str, example: object) -> msgspec.Meta:
-    """Return what an API document tells of a field; the viewer offers the example to be sent."""
-    return msgspec.Meta(description=meaning, examples=[example])
+def about(description: str, example: object) -> msgspec.Meta:
+    """Return a field's description and example for the OpenAPI document."""
+    return msgspec.Meta(description=description, examples=[example])
 
 
 class Input(msgspec.Struct, frozen=True, rename="camel"):
-    """What clients send; what is absent has its default."""
+    """Base class of request bodies. Omitted fields take their defaults."""
 
 
 class View(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True):
-    """What clients read; what has its default is absent instead of null."""
+    """Base class of response bodies. Fields that have their default value are omitted."""
 
 
 class Confirmation(View, frozen=True):
-    """What was done."""
+    """A message confirming that the operation succeeded."""
 
     message: str
 
 
 class PageView(View, Generic[V], frozen=True, kw_only=True):
-    """A page of a list.
+    """Base class of paginated responses.
 
-    A subclass declares `items` once more, as API documents do not see the type of an inherited one.
+    Subclasses must redeclare `items`, because the OpenAPI generator cannot resolve its type here.
     """
 
     items: list[V]
@@ -43,12 +43,12 @@ class PageView(View, Generic[V], frozen=True, kw_only=True):
 
     @classmethod
     def of(cls, page: Page[T], view: Callable[[T], V], **fields: Any) -> Self:
-        """Return a page for the wire.
+        """Convert a page of results to a response body.
 
         Args:
-            page: from a use case.
-            view: shows one of its items.
-            fields: what a subclass has besides.
+            page: The page returned by a use case.
+            view: Converts one item to its response type.
+            fields: Additional fields of the subclass.
         """
         return cls(
             items=[view(item) for item in page.items],

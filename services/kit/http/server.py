@@ -1,16 +1,16 @@
-"""The HTTP server of services without sockets."""
+"""The Granian HTTP server, used by services without WebSockets."""
 
 from granian.constants import HTTPModes, Interfaces
 from granian.http import HTTP1Settings
 from granian.server.embed import Server
 from litestar.types import ASGIApp
 
-# For a request's head, and for the next request; whoever keeps connections does so for less.
+# Timeout for request headers and idle connections. Clients need a shorter keep-alive timeout.
 HEADER_MILLISECONDS = 10_000
 
 
 def server(app: ASGIApp, *, address: str, port: int, connections: int) -> Server:
-    """Return what serves an application, with `serve` and `stop`."""
+    """Create an embedded Granian server for an ASGI application."""
     return Server(
         app,
         address=address,

@@ -1,1 +1,1 @@
-"""Tokens: whose a caller's is, and the service's own."""
+"""Authentication: verifies callers' access tokens and obtains the service's own token."""

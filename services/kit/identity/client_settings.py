@@ -1,4 +1,4 @@
-"""The settings of a service that has a confidential client of its own at Keycloak."""
+"""Settings for a service's confidential Keycloak client."""
 
 from typing import Annotated
 
@@ -9,14 +9,14 @@ from services.kit.runtime.settings import Settings, Text
 
 
 class ClientSettings(Settings, frozen=True, kw_only=True):
-    """What a service with a confidential client of its own needs besides."""
+    """Settings of a service that authenticates to Keycloak with a client ID and secret."""
 
     client_id: Text
     client_secret: Text
     client_secret_folder: Annotated[
-        str, msgspec.Meta(description="A file per secret that Keycloak may take.")
+        str, msgspec.Meta(description="Directory with one file per candidate client secret.")
     ] = ""
 
     def client(self) -> ConfidentialClient:
-        """Return the service's client at Keycloak."""
+        """Create the httpx authentication for the service's Keycloak client."""
         return ConfidentialClient(self.client_id, self.client_secret, self.client_secret_folder)

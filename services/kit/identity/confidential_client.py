@@ -1,7 +1,7 @@
-"""The service's confidential client at Keycloak: its id, and each secret that may be valid.
+"""Keycloak client authentication that keeps working during a secret rotation.
 
-A rotation gives pods the new secret before Keycloak has it, beside the one that Keycloak still has.
-A refused client says nothing of the person who signs in.
+During a rotation, pods have both the old and the new secret, and Keycloak accepts only one. A
+rejected client secret is reported as an outage, because the user's credentials are not at fault.
 """
 
 from base64 import b64encode
@@ -14,7 +14,7 @@ import httpx
 from services.contracts.errors import UnavailableError
 from services.kit.runtime import logs
 
-# RFC 6749, 5.2. Keycloak says the second for a wrong secret, the first for a disabled client.
+# Keycloak's errors for a disabled client and for a wrong secret, respectively (RFC 6749, 5.2).
 _CLIENT_ERRORS = frozenset({"invalid_client", "unauthorized_client"})
 _CLIENT_STATUSES = frozenset({httpx.codes.BAD_REQUEST, httpx.codes.UNAUTHORIZED})
 MAX_FILES = 8
@@ -24,15 +24,14 @@ log = logs.get(__name__)
 
 
 class ConfidentialClient(httpx.Auth):
-    """Authenticates requests to the realm with the client's id and secret.
+    """Authenticates requests to Keycloak with the client ID and secret.
 
-    The secret that was accepted last is tried first, on a refusal each other one.
+    Tries the last accepted secret first, and the other known secrets if Keycloak rejects that one.
 
     Args:
-        client_id: the client.
-        secret: the secret that is tried first.
-        folder: holds a file per secret that may be valid, read again when one is refused; empty
-            where there is none.
+        client_id: Keycloak client ID.
+        secret: The initial secret.
+        folder: Optional directory with one file per candidate secret, re-read after a rejection.
     """
 
     requires_response_body = True
@@ -44,42 +43,42 @@ class ConfidentialClient(httpx.Auth):
         self._folder = Path(folder) if folder else None
 
     def auth_flow(self, request: httpx.Request) -> Generator[httpx.Request, httpx.Response]:
-        """Send a request until a secret is accepted.
+        """Send the request with each known secret until Keycloak accepts one.
 
         Raises:
-            UnavailableError: Keycloak refuses the client with every secret.
+            UnavailableError: Keycloak rejected every secret.
         """
         for secret in self._candidates():
-            login = f"{quote_plus(self.client_id)}:{quote_plus(secret)}"
-            request.headers["Authorization"] = f"Basic {b64encode(login.encode()).decode()}"
-            if not _is_client_refused((yield request)):
+            credentials = f"{quote_plus(self.client_id)}:{quote_plus(secret)}"
+            request.headers["Authorization"] = f"Basic {b64encode(credentials.encode()).decode()}"
+            if not _is_client_rejected((yield request)):
                 self._secret = secret
                 return
-        log.error("Keycloak refuses the service's client", client=self.client_id)
+        log.error("keycloak rejected all client secrets", client=self.client_id)
         raise UnavailableError("sign-in is not available right now")
 
     def _candidates(self) -> Iterator[str]:
-        """Yield each known secret once; the files are read only if the first one is refused."""
+        """Yield each known secret once. Files are read only if the first secret is rejected."""
         tried = {self._secret}
         yield self._secret
-        for secret in (*self._mounted(), self._configured):
+        for secret in (*self._read_secret_files(), self._configured):
             if secret not in tried:
                 tried.add(secret)
                 yield secret
 
-    def _mounted(self) -> list[str]:
+    def _read_secret_files(self) -> list[str]:
         if self._folder is None:
             return []
         try:
             paths = sorted(path for path in self._folder.iterdir() if path.is_file())[:MAX_FILES]
-            found = [path.read_bytes()[:MAX_FILE_BYTES].decode() for path in paths]
+            secrets = [path.read_bytes()[:MAX_FILE_BYTES].decode() for path in paths]
         except (OSError, UnicodeDecodeError) as error:
-            log.warning("the client's secrets cannot be read", error=repr(error))
+            log.warning("cannot read client secret files", error=repr(error))
             return []
-        return [secret for secret in found if secret]
+        return [secret for secret in secrets if secret]
 
 
-def _is_client_refused(response: httpx.Response) -> bool:
+def _is_client_rejected(response: httpx.Response) -> bool:
     if response.status_code not in _CLIENT_STATUSES:
         return False
     try:

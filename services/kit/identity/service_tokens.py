@@ -1,4 +1,4 @@
-"""The access token with which a service calls the others."""
+"""Access tokens for service-to-service calls (OAuth client credentials grant)."""
 
 import asyncio
 import time
@@ -11,23 +11,23 @@ from services.contracts.errors import UnavailableError
 from services.kit.identity.confidential_client import ConfidentialClient
 
 FETCH_SECONDS = 5.0
-# Short: a token that was issued while the realm was wrong is refused after its repair, too.
+# Minimum age before a rejected token is replaced. The delay is short, because a token issued by a
+# misconfigured realm stays invalid after the realm is fixed.
 RENEWAL_SECONDS = 1.0
-_REFUSED = {httpx.codes.UNAUTHORIZED, httpx.codes.FORBIDDEN}
+_AUTH_FAILURES = {httpx.codes.UNAUTHORIZED, httpx.codes.FORBIDDEN}
 _CLIENT_CREDENTIALS = {"grant_type": "client_credentials"}
 
 
 class ServiceTokens(httpx.Auth):
-    """A service's own access token, fetched anew shortly before it expires, or once it is refused.
+    """Caches the service's access token, and renews it before expiry or after a rejection.
 
-    A realm that was made anew, or whose keys changed, refuses tokens that are good by the clock.
-    Whoever needs one while it is fetched waits for that fetch and shares its outcome: a silent
-    Keycloak costs each caller one fetch's time, however many there are.
+    An unexpired token is rejected if the realm was re-created or its keys changed. Concurrent
+    callers share one token request and its result.
 
     Args:
-        realm_url: the realm's address for calls inside the cluster.
-        login: the service's confidential client.
-        client: HTTP client for the fetches.
+        realm_url: Cluster-internal URL of the Keycloak realm.
+        login: The service's client credentials.
+        client: HTTP client for token requests.
     """
 
     def __init__(
@@ -38,37 +38,37 @@ class ServiceTokens(httpx.Auth):
         self._client = client
         self._fetching: asyncio.Task[None] | None = None
         self._token = ""
-        self._fetched = 0.0
-        self._good_until = 0.0
+        self._fetched_at = 0.0
+        self._renew_at = 0.0
 
     async def async_auth_flow(
         self, request: httpx.Request
     ) -> AsyncGenerator[httpx.Request, httpx.Response]:
-        """Send a request with the token, once more with a new one if that is refused.
+        """Send the request with the token, and retry once with a new token after a 401 or 403.
 
         Raises:
-            UnavailableError: as `get`.
+            UnavailableError: No token could be obtained.
         """
         token = await self.get()
-        response = yield _bearing(request, token)
-        if response.status_code in _REFUSED and self._forget(token):
-            yield _bearing(request, await self.get())
+        response = yield _with_token(request, token)
+        if response.status_code in _AUTH_FAILURES and self._invalidate(token):
+            yield _with_token(request, await self.get())
 
-    def _forget(self, token: str) -> bool:
-        """Tell whether there may be a better token: not if this one was new."""
-        if token == self._token and time.monotonic() < self._fetched + RENEWAL_SECONDS:
+    def _invalidate(self, token: str) -> bool:
+        """Discard a rejected token unless it was just issued. Return whether to retry."""
+        if token == self._token and time.monotonic() < self._fetched_at + RENEWAL_SECONDS:
             return False
         if token == self._token:
-            self._good_until = 0.0
+            self._renew_at = 0.0
         return True
 
     async def get(self) -> str:
-        """Return a token that is good for at least half a minute.
+        """Return the cached access token, renewing it if it expires within 30 seconds.
 
         Raises:
-            UnavailableError: Keycloak does not answer or refuses the client.
+            UnavailableError: Keycloak is unreachable or rejects the client credentials.
         """
-        if time.monotonic() >= self._good_until:
+        if time.monotonic() >= self._renew_at:
             if self._fetching is None or self._fetching.done():
                 self._fetching = asyncio.create_task(self._fetch())
             await asyncio.shield(self._fetching)
@@ -85,10 +85,10 @@ class ServiceTokens(httpx.Auth):
         except (httpx.HTTPError, TimeoutError, ValueError) as error:
             raise UnavailableError("Keycloak issues no service token") from error
         self._token = str(fields["access_token"])
-        self._fetched = time.monotonic()
-        self._good_until = self._fetched + max(float(fields["expires_in"]) - 30.0, 1.0)
+        self._fetched_at = time.monotonic()
+        self._renew_at = self._fetched_at + max(float(fields["expires_in"]) - 30.0, 1.0)
 
 
-def _bearing(request: httpx.Request, token: str) -> httpx.Request:
+def _with_token(request: httpx.Request, token: str) -> httpx.Request:
     request.headers["Authorization"] = f"Bearer {token}"
     return request

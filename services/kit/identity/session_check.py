@@ -1,8 +1,7 @@
-"""Whether the session that a token came from still lives, as Keycloak says it.
+"""Checks with Keycloak whether the session behind an access token is still active.
 
-A token outlives its session, ended by a sign-out or a new password, by up to its lifetime. That is
-accepted for reading; whoever changes something is asked about once a minute
-(docs/adr/0010-keys.md).
+A token stays valid after a sign-out or password change until it expires. That is accepted for
+reads. For writes, the session is checked about once a minute (docs/adr/0010-keys.md).
 """
 
 import asyncio
@@ -19,39 +18,39 @@ from services.kit.runtime import logs
 from services.kit.runtime.cancellation import timeout_excluding_pauses
 
 ALIVE_SECONDS = 60.0
-ASK_SECONDS = 1.0
-# Waiting for a turn says nothing about Keycloak: a crowd must not switch the check off.
+REQUEST_TIMEOUT_SECONDS = 1.0
+# Queueing has its own, longer timeout, so that high load is not mistaken for a Keycloak outage.
 QUEUE_SECONDS = 10.0
-AWAY_SECONDS = 5.0
-# httpx looks at each connection for each request: with twenty, a question costs twice as much.
-AT_ONCE = 8
+OUTAGE_BACKOFF_SECONDS = 5.0
+# httpx scans all connections for each request. With 20 connections a request costs twice the CPU.
+MAX_CONCURRENT_REQUESTS = 8
 MAX_SESSIONS = 10_000
-# Keycloak refuses a token that has expired by its own clock, whatever became of the session.
+# Tolerated clock skew. Keycloak rejects a token that its own clock considers expired.
 SKEW_SECONDS = 30.0
 
 log = logs.get(__name__)
 
 
-class _Answer(NamedTuple):
+class _SessionStatus(NamedTuple):
     is_alive: bool | None
     until: float
 
 
 def is_expiring(caller: Identity, now: float) -> bool:
-    """Tell whether Keycloak may refuse a token for its age alone; `now` in epoch seconds."""
+    """Return whether Keycloak may already consider the token expired at `now` (epoch seconds)."""
     return caller.expires_at - SKEW_SECONDS <= now
 
 
 class SessionCheck:
-    """Asks OpenID Connect's userinfo endpoint, which refuses tokens of sessions that have ended.
+    """Checks sessions with the OIDC userinfo endpoint, which rejects tokens of ended sessions.
 
-    Its introspection endpoint would want every service to be in the token's audience. While
-    Keycloak does not answer, every session counts as alive and it is left alone for some seconds.
+    Token introspection would require every service to be in the token's audience. The check fails
+    open: after Keycloak fails to respond, sessions count as active for a few seconds.
 
     Args:
-        realm_url: the realm's address for calls inside the cluster.
-        client: HTTP client for the calls.
-        clock: epoch seconds.
+        realm_url: Cluster-internal URL of the Keycloak realm.
+        client: HTTP client for userinfo requests.
+        clock: Returns the time in epoch seconds.
     """
 
     def __init__(
@@ -60,67 +59,67 @@ class SessionCheck:
         self._url = f"{realm_url}/protocol/openid-connect/userinfo"
         self._client = client
         self._clock = clock
-        self._turns = asyncio.Semaphore(AT_ONCE)
-        self._answers: OrderedDict[str, asyncio.Task[_Answer]] = OrderedDict()
-        self._away_until = 0.0
+        self._slots = asyncio.Semaphore(MAX_CONCURRENT_REQUESTS)
+        self._statuses: OrderedDict[str, asyncio.Task[_SessionStatus]] = OrderedDict()
+        self._backoff_until = 0.0
 
     async def check(self, caller: Identity, token: str) -> None:
-        """Check that a caller's session was alive within the last minute.
+        """Check that the caller's session was active within the last minute.
 
-        Services have none, and a token that was issued within the minute proves it by itself.
+        Service account tokens and tokens issued within the last minute need no Keycloak request.
 
         Raises:
-            UnauthenticatedError: as `ask`.
+            UnauthenticatedError: The session has ended.
         """
         if not 0 <= self._clock() - caller.issued_at < ALIVE_SECONDS:
-            await self.ask(caller, token)
+            await self.verify(caller, token)
 
-    async def ask(self, caller: Identity, token: str) -> bool:
-        """Check a session by Keycloak's word of the last minute, however new the token is.
+    async def verify(self, caller: Identity, token: str) -> bool:
+        """Check the session with Keycloak even if the token is new. Results are cached for 60 s.
 
         Returns:
-            ``False`` if it only counts as alive because Keycloak does not answer.
+            ``False`` if Keycloak is unavailable and the session is only assumed to be active.
 
         Raises:
-            UnauthenticatedError: it has ended, or the account is disabled or gone.
+            UnauthenticatedError: The session has ended, or the account is disabled or deleted.
         """
         now = self._clock()
         if not caller.session:
             return True
-        # The refusal of a token at its end must not count for the other tokens of its session.
+        # Cache an expiring token separately, so its rejection does not affect the whole session.
         key = (
             f"{caller.session} {caller.expires_at}" if is_expiring(caller, now) else caller.session
         )
-        answer = await self._answer(key, token)
-        if answer.is_alive is False:
+        status = await self._status(key, token)
+        if status.is_alive is False:
             raise UnauthenticatedError("this session has ended; sign in again")
-        return answer.is_alive is True
+        return status.is_alive is True
 
-    async def _answer(self, session: str, token: str) -> _Answer:
-        """Return what is known of a session; who needs it at the same moment shares one call."""
-        asked = self._answers.get(session)
-        if asked is None or (asked.done() and asked.result().until <= self._clock()):
-            asked = self._answers[session] = asyncio.create_task(self._ask_in_turn(token))
-            self._answers.move_to_end(session)
-            if len(self._answers) > MAX_SESSIONS:
-                self._answers.popitem(last=False)
-        return await asyncio.shield(asked)
+    async def _status(self, session: str, token: str) -> _SessionStatus:
+        """Return a session's cached or fetched status. Concurrent callers share one request."""
+        task = self._statuses.get(session)
+        if task is None or (task.done() and task.result().until <= self._clock()):
+            task = self._statuses[session] = asyncio.create_task(self._fetch_limited(token))
+            self._statuses.move_to_end(session)
+            if len(self._statuses) > MAX_SESSIONS:
+                self._statuses.popitem(last=False)
+        return await asyncio.shield(task)
 
-    async def _ask_in_turn(self, token: str) -> _Answer:
+    async def _fetch_limited(self, token: str) -> _SessionStatus:
         try:
-            async with asyncio.timeout(QUEUE_SECONDS), self._turns:
-                if self._away_until <= self._clock():
-                    return await self._ask(token)
-        except (httpx.HTTPError, OSError) as error:  # timeouts too, and what TLS raises amid a read
-            log.warning("Keycloak does not say whether a session lives", error=repr(error))
-            self._away_until = self._clock() + AWAY_SECONDS
-        return _Answer(is_alive=None, until=self._away_until)
+            async with asyncio.timeout(QUEUE_SECONDS), self._slots:
+                if self._backoff_until <= self._clock():
+                    return await self._fetch(token)
+        except (httpx.HTTPError, OSError) as error:  # OSError covers timeouts and TLS errors.
+            log.warning("keycloak session check failed", error=repr(error))
+            self._backoff_until = self._clock() + OUTAGE_BACKOFF_SECONDS
+        return _SessionStatus(is_alive=None, until=self._backoff_until)
 
-    async def _ask(self, token: str) -> _Answer:
+    async def _fetch(self, token: str) -> _SessionStatus:
         until = self._clock() + ALIVE_SECONDS
         headers = {"Authorization": f"Bearer {token}"}
-        async with timeout_excluding_pauses(ASK_SECONDS):
+        async with timeout_excluding_pauses(REQUEST_TIMEOUT_SECONDS):
             response = await self._client.get(self._url, headers=headers, timeout=QUEUE_SECONDS)
         if response.is_server_error:
             response.raise_for_status()
-        return _Answer(response.status_code != httpx.codes.UNAUTHORIZED, until)
+        return _SessionStatus(response.status_code != httpx.codes.UNAUTHORIZED, until)

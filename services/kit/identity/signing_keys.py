@@ -1,8 +1,7 @@
-"""Keycloak's signing keys (JWKS), cached: tokens are still verified while Keycloak is away.
+"""A cache of Keycloak's signing keys (JWKS), so that tokens can be verified during an outage.
 
-Callers cause at most one fetch of the keys per half minute, whether Keycloak answers or not, and
-wait for one less than a second; until there are any, the service itself looks every few seconds
-(docs/adr/0010-keys.md).
+Requests trigger at most one fetch every 30 seconds, and wait for it for less than a second. Until
+the first fetch succeeds, a background job retries every few seconds (docs/adr/0010-keys.md).
 """
 
 import asyncio
@@ -24,16 +23,16 @@ WAIT_SECONDS = 0.8
 REFETCH_SECONDS = 30.0
 FIRST_FETCH_INTERVAL_SECONDS = 6.0
 REFRESH_INTERVAL_SECONDS = 300.0
-_NO_KEY_SET = (ValueError, KeyError, TypeError)
+_MALFORMED_JWKS_ERRORS = (ValueError, KeyError, TypeError)
 
 
 class SigningKeys:
-    """The realm's public keys, fetched when first needed and kept fresh.
+    """The realm's public signing keys, fetched on first use and refreshed periodically.
 
     Args:
-        realm_url: the realm's address for calls inside the cluster.
-        client: HTTP client for the fetches.
-        clock: monotonic seconds.
+        realm_url: Cluster-internal URL of the Keycloak realm.
+        client: HTTP client for JWKS requests.
+        clock: Returns monotonic time in seconds.
     """
 
     def __init__(
@@ -48,30 +47,30 @@ class SigningKeys:
         self.revocations = 0
 
     async def get(self, kid: str) -> RSAKey:
-        """Return the signing key of an id.
+        """Return the signing key with the given key ID.
 
         Raises:
-            UnauthenticatedError: the realm has no such key.
-            UnavailableError: no key was ever fetched and Keycloak does not answer.
+            UnauthenticatedError: The realm has no such key.
+            UnavailableError: No keys are cached and Keycloak is unreachable.
         """
         if kid not in self._keys:
             await self._refresh()
         if kid in self._keys:
             return self._keys[kid]
-        self._check_any()
+        self._require_keys()
         raise UnauthenticatedError("token: signed with an unknown key")
 
     async def all(self) -> Mapping[str, str]:
-        """Return every RSA key by id, as base64 of its DER SPKI form."""
+        """Return all RSA public keys by key ID, as base64-encoded DER (SPKI)."""
         if not self._keys:
             await self._refresh()
-        self._check_any()
+        self._require_keys()
         return {kid: _spki(key) for kid, key in self._keys.items()}
 
-    async def keep_fresh(self) -> None:
-        """Fetch the keys again and again, so that a revoked one stops being accepted.
+    async def refresh_periodically(self) -> None:
+        """Refresh the keys until cancelled, so that revoked keys stop being accepted.
 
-        The first ones are asked for more often: no request has a part in that.
+        The interval is shorter until the first fetch succeeds.
         """
         while True:
             await self._refresh(REFETCH_SECONDS if self._keys else FIRST_FETCH_INTERVAL_SECONDS)
@@ -79,13 +78,13 @@ class SigningKeys:
                 REFRESH_INTERVAL_SECONDS if self._keys else FIRST_FETCH_INTERVAL_SECONDS
             )
 
-    def _check_any(self) -> None:
+    def _require_keys(self) -> None:
         if not self._keys:
             raise UnavailableError("the realm's keys cannot be fetched")
 
-    async def _refresh(self, pause: float = REFETCH_SECONDS) -> None:
-        """Start a fetch unless one was started within the pause, and wait for it a little."""
-        if self._clock() - self._tried_at >= pause:
+    async def _refresh(self, min_interval: float = REFETCH_SECONDS) -> None:
+        """Fetch the keys at most once per `min_interval` seconds, and wait briefly for them."""
+        if self._clock() - self._tried_at >= min_interval:
             self._tried_at = self._clock()
             self._fetching = asyncio.create_task(self._fetch())
         if self._fetching is not None and not self._fetching.done():
@@ -96,13 +95,11 @@ class SigningKeys:
             async with asyncio.timeout(FETCH_SECONDS):
                 response = await self._client.get(self._url, timeout=FETCH_SECONDS)
             response.raise_for_status()
-            found = KeySet.import_key_set(response.json())
-        except (httpx.HTTPError, JoseError, TimeoutError, *_NO_KEY_SET) as error:
-            log.warning(
-                "the realm's keys could not be fetched", address=self._url, error=repr(error)
-            )
+            key_set = KeySet.import_key_set(response.json())
+        except (httpx.HTTPError, JoseError, TimeoutError, *_MALFORMED_JWKS_ERRORS) as error:
+            log.warning("cannot fetch signing keys", address=self._url, error=repr(error))
             return
-        keys = {key.kid: key for key in found.keys if isinstance(key, RSAKey) and key.kid}
+        keys = {key.kid: key for key in key_set.keys if isinstance(key, RSAKey) and key.kid}
         self.revocations += not self._keys.keys() <= keys.keys()
         self._keys = keys
 

@@ -15,27 +15,27 @@ from services.contracts.errors import ForbiddenError, InvalidError, Unauthentica
 from services.contracts.roles import PLATFORM, SERVICE
 from services.kit.identity.signing_keys import SigningKeys
 
-VERDICT_SECONDS = 60.0
-MAX_CACHED_VERDICTS = 10_000
+CACHE_SECONDS = 60.0
+MAX_CACHED_TOKENS = 10_000
 TOKEN_BYTES = 8_192
 ALGORITHM = "RS256"
 LEEWAY_SECONDS = 5.0
-# What a logout token is about: OpenID Connect Back-Channel Logout 1.0, section 2.4.
+# The event type that identifies a logout token (OpenID Connect Back-Channel Logout 1.0, 2.4).
 LOGOUT_EVENT = "http://schemas.openid.net/event/backchannel-logout"
 
 
 class Identity(msgspec.Struct, frozen=True):
-    """A verified caller.
+    """An authenticated caller, built from the claims of a verified access token.
 
     Args:
-        subject: Keycloak's id of the account.
-        user_id: the application's id; ``None`` for service accounts.
-        roles: realm roles.
-        client: the client that the token was issued to.
-        expires_at: epoch seconds.
-        session: Keycloak's id of the session; empty for service accounts.
-        issued_at: epoch seconds.
-        has_verified_email: the token's ``email_verified`` claim.
+        subject: Keycloak account ID.
+        user_id: Application user ID, or ``None`` for service accounts.
+        roles: Realm roles.
+        client: The OAuth client that the token was issued to.
+        expires_at: Token expiry in epoch seconds.
+        session: Keycloak session ID. Empty for service accounts.
+        issued_at: Token issue time in epoch seconds.
+        has_verified_email: The token's ``email_verified`` claim.
     """
 
     subject: str
@@ -58,37 +58,25 @@ class Identity(msgspec.Struct, frozen=True):
             raise ForbiddenError(message, code="email-not-verified", field="email")
 
     def check_self(self, user_id: str) -> None:
-        """Check that the caller is the user in question.
-
-        Raises:
-            ForbiddenError: for somebody else.
-        """
+        """Raise `ForbiddenError` unless the caller is the given user."""
         if self.user_id != user_id:
             raise ForbiddenError("userId: is not yours")
 
     def check_service(self) -> None:
-        """Check that the caller is a service.
-
-        Raises:
-            ForbiddenError: anybody else.
-        """
+        """Raise `ForbiddenError` unless the caller is a service account."""
         if SERVICE not in self.roles:
             raise ForbiddenError("services only")
 
     def check_platform(self) -> None:
-        """Check that the caller runs the product.
-
-        Raises:
-            ForbiddenError: anybody else.
-        """
+        """Raise `ForbiddenError` unless the caller is a platform administrator."""
         if PLATFORM not in self.roles:
             raise ForbiddenError("for those who run the product")
 
     def as_user(self) -> str:
-        """Return the application's id of a caller who is a user.
+        """Return the caller's user ID.
 
         Raises:
-            ForbiddenError: a service.
+            ForbiddenError: The caller is a service account.
         """
         if self.user_id is None:
             raise ForbiddenError("users only")
@@ -132,13 +120,13 @@ _header = msgspec.json.Decoder(_Header)
 
 
 class TokenVerifier:
-    """Checks signature, issuer, audience and expiry; remembers verdicts for up to a minute.
+    """Verifies a token's signature, issuer, audience and expiry. Caches successes for a minute.
 
     Args:
-        keys: the realm's public keys.
-        issuer: the only accepted ``iss``.
-        audience: must be in ``aud``.
-        clock: epoch seconds.
+        keys: The realm's public keys.
+        issuer: The required ``iss`` claim.
+        audience: A value that the ``aud`` claim must contain.
+        clock: Returns the time in epoch seconds.
     """
 
     def __init__(
@@ -153,51 +141,52 @@ class TokenVerifier:
         self._issuer = issuer
         self._audience = audience
         self._clock = clock
-        self._verdicts: OrderedDict[bytes, tuple[Identity, float]] = OrderedDict()
+        self._cache: OrderedDict[bytes, tuple[Identity, float]] = OrderedDict()
         self._revocations = 0
 
     async def verify(self, token: str) -> Identity:
-        """Return whose token it is.
+        """Verify an access token and return the caller's identity.
 
         Raises:
-            UnauthenticatedError: not a valid access token of this realm for this audience.
-            UnavailableError: no key is known yet and Keycloak does not answer.
+            UnauthenticatedError: The token is not valid for this realm and audience.
+            UnavailableError: No signing keys are cached and Keycloak is unreachable.
         """
         if len(token) > TOKEN_BYTES or not token.isascii():
             raise UnauthenticatedError(f"token: expected at most {TOKEN_BYTES} ASCII characters")
         if self._revocations != self._keys.revocations:
             self._revocations = self._keys.revocations
-            self._verdicts.clear()
+            self._cache.clear()
         digest = hashlib.sha256(token.encode()).digest()
-        known = self._verdicts.get(digest)
-        if known is not None and self._clock() < known[1]:
-            return known[0]
+        cached = self._cache.get(digest)
+        if cached is not None and self._clock() < cached[1]:
+            return cached[0]
         identity = self._identity(await self._signed_payload(token))
-        self._remember(digest, identity)
+        self._cache_identity(digest, identity)
         return identity
 
     async def ended_session(self, logout_token: str) -> str:
-        """Return which session ended, as Keycloak tells it.
+        """Verify a back-channel logout token and return the ID of the ended session.
 
-        For which client and until when the token counts does not matter: a session that ended has
-        ended for all clients and for good.
+        Audience and expiry are not checked, because a logout is permanent and affects all clients.
 
         Raises:
-            InvalidError: not a logout token of this realm.
-            UnavailableError: as `verify`.
+            InvalidError: The token is not a logout token of this realm.
+            UnavailableError: No signing keys are cached and Keycloak is unreachable.
         """
-        wrong = InvalidError("logout_token: expected one of this realm", field="logout_token")
+        invalid_token = InvalidError(
+            "logout_token: expected one of this realm", field="logout_token"
+        )
         try:
             claims = _logout.decode(await self._signed_payload(logout_token[:TOKEN_BYTES]))
         except (UnauthenticatedError, msgspec.DecodeError) as error:
-            raise wrong from error
+            raise invalid_token from error
         if claims.iss != self._issuer or LOGOUT_EVENT not in claims.events:
-            raise wrong
+            raise invalid_token
         return claims.sid
 
-    async def keep_fresh(self) -> None:
-        """Keep the realm's keys fresh until cancelled."""
-        await self._keys.keep_fresh()
+    async def refresh_periodically(self) -> None:
+        """Refresh the realm's signing keys until cancelled."""
+        await self._keys.refresh_periodically()
 
     async def _signed_payload(self, token: str) -> bytes:
         try:
@@ -226,7 +215,7 @@ class TokenVerifier:
             raise UnauthenticatedError("token: expired or not yet valid")
         return Identity(
             claims.sub,
-            # An attribute on its account at Keycloak must not make a service into a person.
+            # A service account must never act as a user, even if its token has a user_id claim.
             None if SERVICE in claims.realm_access.roles else claims.user_id,
             frozenset(claims.realm_access.roles),
             claims.azp,
@@ -236,17 +225,17 @@ class TokenVerifier:
             claims.email_verified,
         )
 
-    def _remember(self, digest: bytes, identity: Identity) -> None:
-        self._verdicts[digest] = (
+    def _cache_identity(self, digest: bytes, identity: Identity) -> None:
+        self._cache[digest] = (
             identity,
-            min(identity.expires_at, self._clock() + VERDICT_SECONDS),
+            min(identity.expires_at, self._clock() + CACHE_SECONDS),
         )
-        while len(self._verdicts) > MAX_CACHED_VERDICTS:
-            self._verdicts.popitem(last=False)
+        while len(self._cache) > MAX_CACHED_TOKENS:
+            self._cache.popitem(last=False)
 
 
 def bearer_token(authorization: str) -> str:
-    """Return the token in an `Authorization` header, an empty text where there is none."""
+    """Return the bearer token of an `Authorization` header, or an empty string."""
     scheme, _, token = authorization.partition(" ")
     return token.strip() if scheme.lower() == "bearer" else ""
 

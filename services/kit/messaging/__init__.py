@@ -1,1 +1,1 @@
-"""Messages between services: outbox, relay, consumers, inbox."""
+"""Messaging over RabbitMQ: transactional outbox, relay, consumers and inbox."""

@@ -1,4 +1,4 @@
-"""The AsyncAPI 3.0 document of the broker, from the event types and what contexts declare."""
+"""Generates the AsyncAPI 3.0 document from the message types and queue declarations."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -12,7 +12,7 @@ REF = "#/components/schemas/{name}"
 
 
 def document(queues: Sequence[Queue], version: str) -> dict[str, Any]:
-    """Return the document; every event is a channel, every queue that reads it is named there."""
+    """Return the AsyncAPI document, with one channel per message type."""
     _, schemas = msgspec.json.schema_components(list(ENVELOPES.values()), ref_template=REF)
     return {
         "asyncapi": "3.0.0",
@@ -32,11 +32,11 @@ def document(queues: Sequence[Queue], version: str) -> dict[str, Any]:
 
 
 def _channel(message: type[Message], queues: Sequence[Queue]) -> dict[str, Any]:
-    readers = [queue.name for queue in queues if message in queue.messages]
+    queue_names = [queue.name for queue in queues if message in queue.messages]
     name = message.__name__
     return {
         "address": message.routing_key,
-        "description": f"Read by: {', '.join(readers) or 'nobody yet'}.",
+        "description": f"Routed to these queues: {', '.join(queue_names) or 'none'}.",
         "messages": {name: {"$ref": f"#/components/messages/{name}"}},
         "bindings": {
             "amqp": {
@@ -60,7 +60,10 @@ def _operations(queues: Sequence[Queue]) -> dict[str, Any]:
         f"{queue.owner}.{message.routing_key}": {
             "action": "receive",
             "channel": {"$ref": f"#/channels/{message.routing_key}"},
-            "summary": f"{queue.owner} reads it from {queue.name}.",
+            "summary": (
+                f"The {queue.owner} service consumes {message.routing_key} "
+                f"from the queue {queue.name}."
+            ),
         }
         for queue in queues
         for message in queue.messages

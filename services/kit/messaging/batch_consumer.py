@@ -1,8 +1,8 @@
-"""Consumes a queue in batches: all messages that have come meanwhile share one transaction.
+"""A consumer that processes all waiting messages in one transaction (ADR 42).
 
-For what comes by the hundreds per second and may be handled in any order. A batch that fails is
-handled again one message at a time, so that only the one that fails goes back to the broker, behind
-the others. A process that dies costs each message in its hands a delivery (ADR 42).
+Intended for high-volume messages whose order does not matter. A failed batch is retried one message
+at a time, so that only the failing message is requeued. If the process crashes, every prefetched
+message uses up one delivery attempt.
 """
 
 import asyncio
@@ -18,7 +18,7 @@ from services.kit.runtime import logs
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage.ports import Transaction
 
-if TYPE_CHECKING:  # as in `consumer`
+if TYPE_CHECKING:  # Services without a database do not import PyMongo.
     from services.kit.messaging.inbox import Inbox
 
 MAX_BATCH_SIZE = 100
@@ -26,14 +26,14 @@ MAX_BATCH_SIZE = 100
 log = logs.get(__name__)
 
 
-class Batches(NamedTuple):
-    """How batches are handled.
+class BatchConfig(NamedTuple):
+    """The configuration of a `BatchConsumer`.
 
     Args:
-        types: of the messages that may be in one.
-        handler: takes each message of a batch with its delivery.
-        inbox: remembers which messages have had their effect.
-        transaction: in which a batch is claimed and handled.
+        types: Message types that may be batched.
+        handler: Processes a batch of (message, delivery) pairs.
+        inbox: Deduplicates messages.
+        transaction: Runs the inbox write and the handler atomically.
     """
 
     types: Collection[type[Message]]
@@ -43,14 +43,14 @@ class Batches(NamedTuple):
 
 
 class BatchConsumer(Consumer):
-    """Reads one queue and hands what waits to one handler; a single message never waits.
+    """Consumes a queue in batches, without ever waiting for a batch to fill.
 
     Args:
-        broker: where the queue is.
-        queue: the broker's name of it.
-        handlers: for messages that are handled alone.
-        batches: for the others.
-        service: label of the metrics.
+        broker: The RabbitMQ client.
+        queue: Queue name.
+        handlers: Handlers for messages that are processed individually.
+        config: The batch handler with its inbox and transaction.
+        service: Service name for metric labels.
     """
 
     prefetch = MAX_BATCH_SIZE
@@ -60,16 +60,16 @@ class BatchConsumer(Consumer):
         broker: Broker,
         queue: str,
         handlers: Mapping[type[Message], Handler],
-        batches: Batches,
+        config: BatchConfig,
         *,
         service: str,
     ) -> None:
-        inbox = batches.inbox
-        transaction = batches.transaction
+        inbox = config.inbox
+        transaction = config.transaction
         super().__init__(
             broker, queue, handlers, service=service, inbox=inbox, transaction=transaction
         )
-        self._batches = batches
+        self._config = config
         self._backoffs: set[asyncio.Task[None]] = set()
 
     async def _work(self, inbound: asyncio.Queue[AbstractIncomingMessage]) -> None:
@@ -77,25 +77,25 @@ class BatchConsumer(Consumer):
             while True:
                 messages = [await inbound.get()]
                 messages += [inbound.get_nowait() for _ in range(inbound.qsize())]
-                if len(messages) == 1 or not await self._handle_together(messages):
+                if len(messages) == 1 or not await self._handle_batch(messages):
                     for message in messages:
                         await self.handle(message)
         finally:
             await cancel_and_wait(*self._backoffs)
 
     async def _requeue(self, message: AbstractIncomingMessage) -> None:
-        """Wait out the backoff beside the other messages, which need not keep their order."""
+        """Requeue a message in the background, so that its backoff does not block the queue."""
         backoff = asyncio.create_task(super()._requeue(message))
         self._backoffs.add(backoff)
         backoff.add_done_callback(self._backoffs.discard)
 
-    async def _handle_together(self, messages: Sequence[AbstractIncomingMessage]) -> bool:
-        """Process and acknowledge all messages, or tell that none was acknowledged."""
+    async def _handle_batch(self, messages: Sequence[AbstractIncomingMessage]) -> bool:
+        """Process and acknowledge a batch. On failure, acknowledge nothing and return False."""
         try:
-            batch = [self._read(message) for message in messages]
-            handled = await self._batches.transaction(lambda: self._effect(batch))
-        except Exception as error:  # noqa: BLE001 - it is raised again for the message that it is about
-            log.warning("a batch failed, its messages are handled one by one", error=repr(error))
+            batch = [self._decode(message) for message in messages]
+            handled = await self._config.transaction(lambda: self._process_new(batch))
+        except Exception as error:  # noqa: BLE001 - the messages are retried individually
+            log.warning("batch failed, retrying messages individually", error=repr(error))
             return False
         for message, (payload, delivery) in zip(messages, batch, strict=True):
             with self._span(delivery, payload.routing_key, message.headers):
@@ -107,17 +107,17 @@ class BatchConsumer(Consumer):
                     await self._settle(message.ack(), "duplicate")
         return True
 
-    def _read(self, message: AbstractIncomingMessage) -> tuple[Message, Delivery]:
+    def _decode(self, message: AbstractIncomingMessage) -> tuple[Message, Delivery]:
         envelope = decode(message.body)
         delivery = delivery_of(envelope, message)
-        if type(envelope.payload) not in self._batches.types or not delivery.id:
-            raise ValueError(f"{envelope.routing_key}: expected a message of batches, with an id")
+        if type(envelope.payload) not in self._config.types or not delivery.id:
+            raise ValueError(f"{envelope.routing_key}: expected a batchable message with an ID")
         return envelope.payload, delivery
 
-    async def _effect(self, batch: Sequence[tuple[Message, Delivery]]) -> set[str]:
-        """Handle each message that has not had its effect, once; return their ids."""
+    async def _process_new(self, batch: Sequence[tuple[Message, Delivery]]) -> set[str]:
+        """Pass the messages that are not duplicates to the handler, and return their IDs."""
         by_id = {delivery.id: (payload, delivery) for payload, delivery in batch}
-        new = await self._batches.inbox.claim_new(list(by_id))
-        if new:
-            await self._batches.handler([by_id[message_id] for message_id in new])
-        return set(new)
+        new_ids = await self._config.inbox.claim_new(list(by_id))
+        if new_ids:
+            await self._config.handler([by_id[message_id] for message_id in new_ids])
+        return set(new_ids)

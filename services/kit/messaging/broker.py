@@ -1,7 +1,4 @@
-"""The connection of one service to RabbitMQ, on which its messages go out.
-
-Topology is the operator's: here queues and exchanges are only used.
-"""
+"""A service's RabbitMQ client. Queues and exchanges are created by the operator, not here."""
 
 import ssl
 from urllib.parse import urlsplit
@@ -16,17 +13,17 @@ from services.kit import tracing
 from services.kit.messaging.publisher import ConfirmedPublisher
 
 CONNECT_SECONDS = 5.0
-# A replica that hangs keeps its queues, and all wait, until the broker has missed two or three.
-# RabbitMQ advises against less than five: a busy replica would be taken for a dead one.
+# A hung replica blocks its queues until it has missed two or three heartbeats. RabbitMQ advises
+# against intervals below five seconds, which can disconnect a replica that is merely busy.
 HEARTBEAT_SECONDS = 5
 
 
 class Broker:
-    """Connections of one service to one vhost.
+    """Opens connections to one RabbitMQ virtual host and publishes messages.
 
     Args:
-        url: AMQP address with credentials and vhost.
-        service: the connection's name on the broker's page.
+        url: AMQP URL with credentials and virtual host.
+        service: Service name, shown as the connection name in the management UI.
     """
 
     def __init__(self, url: str, *, service: str) -> None:
@@ -36,10 +33,10 @@ class Broker:
         self._publisher = ConfirmedPublisher(self.connect)
 
     async def connect(self) -> AbstractConnection:
-        """Return a new connection.
+        """Open a new AMQP connection.
 
         Raises:
-            OSError, AMQPError, TimeoutError: the broker does not answer or refuses us.
+            OSError, AMQPError, TimeoutError: The broker is unreachable or rejects the connection.
         """
         try:
             return await aio_pika.connect(
@@ -56,10 +53,10 @@ class Broker:
             raise
 
     async def publish(self, routing_key: str, body: bytes, *, message_id: str, key: str) -> None:
-        """Publish persistently and return once the broker has confirmed; see outbox.Publisher.
+        """Publish a persistent message and wait for the publisher confirm.
 
         Raises:
-            OSError, AMQPError, TimeoutError: not confirmed; publish it again.
+            OSError, AMQPError, TimeoutError: The message was not confirmed and must be republished.
         """
         headers: FieldTable = {"key": key, "event-type": routing_key, "schema": "1"}
         properties = Basic.Properties(
@@ -77,7 +74,7 @@ class Broker:
             await self._publisher.publish(routing_key, body, properties)
 
     async def ping(self) -> None:
-        """Raise unless the broker answers and accepts messages."""
+        """Raise an exception unless the broker is reachable and accepts messages."""
         await self._publisher.ping()
 
     async def close(self) -> None:
@@ -86,6 +83,5 @@ class Broker:
 
 
 def _without_credentials(url: str) -> str:
-    """Return an address without credentials."""
     parts = urlsplit(url)
     return f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}"

@@ -1,7 +1,7 @@
-"""Consumes a queue without loss, one message at a time, in its order.
+"""Consumes a queue in order, one message at a time, with at-least-once delivery.
 
-While the store is away the consumer holds the message and tries again; a message that fails for any
-other reason goes back to the broker, which counts deliveries and ends in the dead letters.
+During a dependency outage the consumer holds the message and retries. After any other failure it
+requeues the message. RabbitMQ dead-letters a message that reaches the delivery limit.
 """
 
 import asyncio
@@ -19,15 +19,16 @@ from services.contracts.messages import Envelope, Message, decode
 from services.kit import tracing
 from services.kit.messaging import dlq, publisher
 from services.kit.messaging.broker import CONNECT_SECONDS, Broker
+from services.kit.messaging.errors import DuplicateMessageError
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import parse_instant, utc_now
 from services.kit.runtime.outages import is_outage
 from services.kit.storage.ports import Transaction
 
-if TYPE_CHECKING:  # they stand on MongoDB's driver, which a context without a database leaves out
+if TYPE_CHECKING:  # Services without a database do not import PyMongo.
     from services.kit.messaging.inbox import Inbox
-    from services.kit.messaging.partition_shares import PartitionShares
+    from services.kit.messaging.partition_balancer import PartitionBalancer
 
 PROBE_SECONDS = 5.0
 MAX_ATTEMPT_SECONDS = 60.0
@@ -38,12 +39,8 @@ MAX_PROCESSING_SECONDS = 600.0
 log = logs.get(__name__)
 
 
-class DuplicateMessageError(Exception):
-    """The message has had its effect already."""
-
-
 class Delivery(msgspec.Struct, frozen=True):
-    """Id, key, version and time of a delivered message, for handlers."""
+    """The envelope metadata that is passed to a message handler."""
 
     id: str
     key: str
@@ -55,29 +52,28 @@ Handler = Callable[[Any, Delivery], Awaitable[None]]
 
 
 def delivery_of(envelope: Envelope, message: AbstractIncomingMessage) -> Delivery:
-    """Return what handlers are told of a message; other publishers give its id to the broker."""
+    """Extract a message's metadata. If the envelope has no ID, use the AMQP message ID."""
     message_id = envelope.id or message.message_id or ""
     return Delivery(message_id, envelope.key, envelope.version, envelope.occurred_at)
 
 
 class Consumer:
-    """Reads one physical queue and calls the handlers of its events, one message at a time.
+    """Consumes one RabbitMQ queue and dispatches each message to its handler.
 
     Args:
-        broker: where the queue is.
-        queue: the broker's name of it.
-        handlers: per event type a coroutine function (payload, message).
-        service: label of the metrics.
-        inbox: remembers which messages have had their effect; without it, handlers must be
-            idempotent by themselves.
-        transaction: with it, the message is claimed and the handler run in one transaction, so the
-            effect happens once; without it, the message is noted after the handler, which may call
-            the network and is called again only if the process died in between.
-        grouped: per event type the group commit that is the transaction in place of that.
-        shares: tells which partitions are left to other replicas; ``None`` of a queue without any.
+        broker: The RabbitMQ client.
+        queue: Name of the queue or partition.
+        handlers: An async function of (payload, delivery) for each message type.
+        service: Service name for metric labels.
+        inbox: Deduplicates messages. Without an inbox, handlers must be idempotent.
+        transaction: Runs the inbox write and the handler atomically. If omitted, the inbox is
+            written after the handler, which may then call other systems but can run again after a
+            crash.
+        grouped: Group commits that replace `transaction` for some message types.
+        balancer: Decides when to hand this partition to another replica, if partitioned.
     """
 
-    # The broker counts a delivery for all that a dead process held: others must not pay for one.
+    # A crash uses up a delivery attempt of every prefetched message, so prefetch only one.
     prefetch = 1
 
     def __init__(
@@ -90,9 +86,9 @@ class Consumer:
         inbox: "Inbox | None" = None,
         transaction: Transaction | None = None,
         grouped: Mapping[type[Message], Transaction] = MappingProxyType({}),
-        shares: "PartitionShares | None" = None,
+        balancer: "PartitionBalancer | None" = None,
     ) -> None:
-        self._shares = shares
+        self._balancer = balancer
         self._grouped = grouped
         self._broker = broker
         self._queue = queue
@@ -107,9 +103,9 @@ class Consumer:
         self.name = f"consumer {queue}"
 
     async def run(self) -> None:
-        """Consume until cancelled; a lost connection ends the run and is left to the supervisor.
+        """Consume until cancelled or until the connection is lost.
 
-        A partition that is left to another replica is asked for again at once: it may come back.
+        After handing a partition to another replica, the consumer reconnects as a standby.
         """
         while True:
             connection = await self._broker.connect()
@@ -117,8 +113,8 @@ class Consumer:
                 await self._consume(connection)
             finally:
                 await publisher.close(connection)
-                if self._shares is not None:
-                    self._shares.leave(self._queue)
+                if self._balancer is not None:
+                    self._balancer.release(self._queue)
 
     async def _consume(self, connection: AbstractConnection) -> None:
         inbound: asyncio.Queue[AbstractIncomingMessage] = asyncio.Queue()
@@ -138,22 +134,22 @@ class Consumer:
                 raise outcome
 
     async def _work(self, inbound: asyncio.Queue[AbstractIncomingMessage]) -> None:
-        """Handle messages until the partition is left to another replica.
+        """Handle messages until the partition must be handed to another replica.
 
-        The message in hand goes back as the connection closes, and is the other's first. A consumer
-        that is only cancelled keeps it, while the other has the next one already.
+        The handover closes the connection, which requeues the current message at the front. Only
+        cancelling the consumer would let the other replica receive the next message first.
         """
         while True:
             message = await inbound.get()
-            if self._shares is not None and not self._shares.keeps(self._queue):
-                log.info("a partition is left to another replica", queue=self._queue)
+            if self._balancer is not None and not self._balancer.should_consume(self._queue):
+                log.info("handing partition to another replica", queue=self._queue)
                 return
             await self.handle(message)
 
     async def _watch(
         self, connection: AbstractConnection, channel: AbstractChannel, tag: str
     ) -> None:
-        """Raise once nothing can be delivered any more; record what waits meanwhile."""
+        """Update the queue depth metrics, and raise when the connection or consumer is lost."""
         while True:
             if connection.is_closed or channel.is_closed:
                 raise ConnectionError(f"the connection to {self._queue} is closed")
@@ -163,8 +159,8 @@ class Consumer:
                 state = await channel.declare_queue(self._queue, passive=True)
             depth = state.declaration_result.message_count or 0
             metrics.QUEUE_MESSAGES_READY.labels(*self._labels).set(depth)
-            owner, letters = await dlq.depth_of(connection, self._queue)
-            metrics.DEAD_LETTERS.labels(self._service, owner).set(letters)
+            logical_queue, dead_letters = await dlq.depth_of(connection, self._queue)
+            metrics.DEAD_LETTERS.labels(self._service, logical_queue).set(dead_letters)
             with suppress(TimeoutError):
                 async with asyncio.timeout(PROBE_SECONDS):
                     await channel.closed()
@@ -175,7 +171,7 @@ class Consumer:
             envelope = decode(message.body)
             handler = self._handlers[type(envelope.payload)]
         except (msgspec.DecodeError, KeyError):
-            log.exception("a message cannot be read, it goes to the dead letters")
+            log.exception("undecodable or unknown message, dead-lettering")
             await self._settle(message.reject(requeue=False), "dead_lettered")
             return
         delivery = delivery_of(envelope, message)
@@ -203,16 +199,16 @@ class Consumer:
         except DuplicateMessageError:
             await self._settle(message.ack(), "duplicate")
         except Exception:
-            log.exception("a message failed and goes back to the broker")
+            log.exception("message handler failed, requeueing")
             await self._requeue(message)
         else:
             await self._settle(message.ack(), "done")
             self._record_delivery(delivery)
 
     async def _requeue(self, message: AbstractIncomingMessage) -> None:
-        """Give a message back after a backoff that grows with its deliveries."""
-        await asyncio.sleep(_backoff(_deliveries(message)))
-        # Not a nack, which from RabbitMQ 4.3 on does not count towards the delivery limit.
+        """Requeue a message after a backoff that grows with its delivery count."""
+        await asyncio.sleep(_backoff(_delivery_count(message)))
+        # Use reject, because since RabbitMQ 4.3 a nack does not count towards the delivery limit.
         await self._settle(message.reject(requeue=True), "requeued")
 
     async def _retry_while_unavailable(
@@ -222,7 +218,7 @@ class Consumer:
         while True:
             try:
                 async with asyncio.timeout(MAX_ATTEMPT_SECONDS):
-                    await self._once(payload, delivery, handler)
+                    await self._handle_once(payload, delivery, handler)
             except Exception as error:
                 if not (isinstance(error, UnavailableError) or is_outage(error)):
                     raise
@@ -233,7 +229,7 @@ class Consumer:
             else:
                 return
 
-    async def _once(self, payload: Message, delivery: Delivery, handler: Handler) -> None:
+    async def _handle_once(self, payload: Message, delivery: Delivery, handler: Handler) -> None:
         inbox = self._inbox
         transaction = self._grouped.get(type(payload), self._transaction)
         if inbox is None or not delivery.id:
@@ -243,14 +239,14 @@ class Consumer:
             if await inbox.seen(delivery.id):
                 raise DuplicateMessageError(delivery.id)
             await handler(payload, delivery)
-            await inbox.once(delivery.id)
+            await inbox.claim(delivery.id)
             return
 
-        async def effect() -> None:
-            await inbox.once(delivery.id)
+        async def claim_and_handle() -> None:
+            await inbox.claim(delivery.id)
             await handler(payload, delivery)
 
-        await transaction(effect)
+        await transaction(claim_and_handle)
 
     async def _settle(self, settlement: Awaitable[None], outcome: str) -> None:
         await settlement
@@ -259,12 +255,12 @@ class Consumer:
             self._tracer.record_outcome(outcome)
 
     def _record_delivery(self, delivery: Delivery) -> None:
-        with suppress(ValueError):  # other publishers may have clocks that write another form
+        with suppress(ValueError):  # External publishers may use another timestamp format.
             age = utc_now() - parse_instant(delivery.occurred_at)
             self._delivery_time.observe(max(age.total_seconds(), 0.0))
 
 
-def _deliveries(message: AbstractIncomingMessage) -> int:
+def _delivery_count(message: AbstractIncomingMessage) -> int:
     count = message.headers.get("x-delivery-count", 0)
     return count if isinstance(count, int) else 0
 

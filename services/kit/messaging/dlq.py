@@ -1,4 +1,4 @@
-"""Dead letters for people: how many, what they are, and back to the queue they came from."""
+"""Counts, shows and replays the messages in dead-letter queues."""
 
 import asyncio
 import re
@@ -23,7 +23,7 @@ from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.messaging.broker import Broker
 
 SUFFIX = ".dlq"
-ORIGIN = "x-first-death-queue"
+ORIGIN_HEADER = "x-first-death-queue"
 CALL_SECONDS = 5.0
 PREVIEW_CHARACTERS = 300
 _PARTITION = re.compile(r"\.\d+$")
@@ -41,19 +41,20 @@ class DeadLetter(msgspec.Struct, frozen=True):
 async def depth(broker: Broker, queue: str) -> int:
     """Return how many dead letters a queue has."""
     async with _channel(broker) as channel:
-        return (await _dead(channel, queue)).declaration_result.message_count or 0
+        return (await _dead_letter_queue(channel, queue)).declaration_result.message_count or 0
 
 
 async def depth_of(connection: AbstractConnection, partition: str) -> tuple[str, int]:
-    """Return the queue that a physical one is part of, and how many dead letters that one has.
+    """Return a partition's logical queue name and that queue's number of dead letters.
 
-    A queue without a place for them has none. That costs the channel, so each look has its own.
+    A missing dead-letter queue counts as empty. RabbitMQ closes the channel in that case, so each
+    call opens its own channel.
     """
     queue = _PARTITION.sub("", partition)
     if connection.transport is None:
         raise ConnectionError("the connection to the broker is closed")
     async with asyncio.timeout(CALL_SECONDS):
-        # aiormq's own: of each channel of aio-pika's, 4 KB stay for as long as its connection does.
+        # Use an aiormq channel, because aio-pika leaks 4 KB per channel until it disconnects.
         channel = await connection.transport.connection.channel(publisher_confirms=False)
         try:
             state = await channel.queue_declare(queue + SUFFIX, passive=True)
@@ -64,61 +65,63 @@ async def depth_of(connection: AbstractConnection, partition: str) -> tuple[str,
 
 
 async def show(broker: Broker, queue: str, *, limit: int) -> list[DeadLetter]:
-    """Return the first dead letters of a queue; they stay where they are."""
+    """Return a queue's oldest dead letters without removing them."""
     async with _channel(broker) as channel:
-        return [_describe(message) for message in await _take(channel, queue, limit)]
+        return [_describe(message) for message in await _receive(channel, queue, limit)]
 
 
 async def replay(broker: Broker, queue: str, *, limit: int) -> int:
-    """Send dead letters back to their queue, oldest first, and return how many went.
+    """Republish dead letters to their original queue, oldest first, and return the count.
 
-    Of a queue with partitions each goes back to its own, where its key's order is kept. A letter is
-    removed only after the broker has confirmed its copy.
+    Each message returns to its original partition. A dead letter is removed only after the broker
+    has confirmed its copy.
 
     Raises:
-        UnavailableError: no queue takes a letter; it stays, and those after it.
+        UnavailableError: The target queue is missing or full. The remaining dead letters are kept.
     """
     async with _channel(broker) as channel:
-        messages = await _take(channel, queue, limit)
+        messages = await _receive(channel, queue, limit)
         for message in messages:
             message.headers.pop("x-delivery-count", None)
-            await _send_back(channel, message, queue)
+            await _republish(channel, message, queue)
             await message.ack()
         return len(messages)
 
 
-async def _send_back(
+async def _republish(
     channel: AbstractChannel, message: AbstractIncomingMessage, queue: str
 ) -> None:
-    """Publish a letter to where it died; after a change of partitions, to the first there is."""
-    for name in dict.fromkeys((str(message.headers.get(ORIGIN, queue)), queue, f"{queue}.0")):
+    """Publish a dead letter to its original queue, or to the first partition if that is gone."""
+    for name in dict.fromkeys(
+        (str(message.headers.get(ORIGIN_HEADER, queue)), queue, f"{queue}.0")
+    ):
         try:
             await channel.default_exchange.publish(
                 message, routing_key=name, mandatory=True, timeout=CALL_SECONDS
             )
-        except PublishError:  # returned: there is no such queue
+        except PublishError:  # The queue does not exist.
             continue
-        except DeliveryError:  # full: in another partition it would lose its key's order
+        except DeliveryError:  # The queue is full. Another partition would break key order.
             break
         return
-    raise UnavailableError(f"{queue} is missing or full: its dead letters stay where they are")
+    raise UnavailableError(f"{queue} is missing or full: remaining dead letters not replayed")
 
 
 @asynccontextmanager
 async def _channel(broker: Broker) -> AsyncIterator[AbstractChannel]:
-    """Open a channel for a minute at most; raises `UnavailableError` if the broker is silent."""
+    """Open a channel for up to a minute. Raise `UnavailableError` if the broker is unreachable."""
     try:
         async with await broker.connect() as connection, asyncio.timeout(60):
             yield await connection.channel(publisher_confirms=True, on_return_raises=True)
     except (AMQPConnectionError, TimeoutError) as error:
-        raise UnavailableError(f"the broker does not answer: {error!r}") from error
+        raise UnavailableError(f"the broker is unreachable: {error!r}") from error
 
 
-async def _dead(channel: AbstractChannel, queue: str) -> AbstractQueue:
-    """Return the queue of another's dead letters.
+async def _dead_letter_queue(channel: AbstractChannel, queue: str) -> AbstractQueue:
+    """Return the dead-letter queue of a queue.
 
     Raises:
-        NotFoundError: there is no such queue.
+        NotFoundError: The dead-letter queue does not exist.
     """
     try:
         return await channel.declare_queue(queue + SUFFIX, passive=True, timeout=CALL_SECONDS)
@@ -126,27 +129,29 @@ async def _dead(channel: AbstractChannel, queue: str) -> AbstractQueue:
         raise NotFoundError(f"no queue {queue}") from error
 
 
-async def _take(channel: AbstractChannel, queue: str, limit: int) -> list[AbstractIncomingMessage]:
-    """Take the oldest dead letters; what is not acknowledged returns to its place.
+async def _receive(
+    channel: AbstractChannel, queue: str, limit: int
+) -> list[AbstractIncomingMessage]:
+    """Receive the oldest dead letters without acknowledging them.
 
-    They are taken by one consumer: a quorum queue counts each `basic.get` as a consumer of its own,
-    and takes back what several of them held in any order.
+    Uses a single consumer so that unacknowledged messages return in order. A quorum queue treats
+    each `basic.get` as a separate consumer and requeues their messages in any order.
     """
-    dead = await _dead(channel, queue)
-    count = min(limit, dead.declaration_result.message_count or 0)
+    dead_letter_queue = await _dead_letter_queue(channel, queue)
+    count = min(limit, dead_letter_queue.declaration_result.message_count or 0)
     if count == 0:
         return []
     arrived: asyncio.Queue[AbstractIncomingMessage] = asyncio.Queue()
     await channel.set_qos(prefetch_count=count, timeout=CALL_SECONDS)
-    tag = await dead.consume(arrived.put, timeout=CALL_SECONDS)
-    taken: list[AbstractIncomingMessage] = []
-    # Somebody else may have taken some since they were counted.
+    tag = await dead_letter_queue.consume(arrived.put, timeout=CALL_SECONDS)
+    messages: list[AbstractIncomingMessage] = []
+    # Another client may have consumed some dead letters since they were counted.
     with suppress(TimeoutError):
-        while len(taken) < count:
+        while len(messages) < count:
             async with asyncio.timeout(CALL_SECONDS):
-                taken.append(await arrived.get())
-    await dead.cancel(tag, timeout=CALL_SECONDS)
-    return taken
+                messages.append(await arrived.get())
+    await dead_letter_queue.cancel(tag, timeout=CALL_SECONDS)
+    return messages
 
 
 def _describe(message: AbstractIncomingMessage) -> DeadLetter:

@@ -1,4 +1,4 @@
-"""Inbox: ids of processed messages, so that a redelivered one has no second effect."""
+"""The inbox pattern: stores the IDs of processed messages to detect redeliveries."""
 
 from collections.abc import Sequence
 from datetime import timedelta
@@ -6,7 +6,7 @@ from datetime import timedelta
 from pymongo import IndexModel
 from pymongo.errors import DuplicateKeyError
 
-from services.kit.messaging.consumer import DuplicateMessageError
+from services.kit.messaging.errors import DuplicateMessageError
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
@@ -16,28 +16,30 @@ RETENTION = timedelta(days=30)
 
 INDEXES: mongo.Indexes = {
     COLLECTION: [
-        IndexModel("receivedAt", expireAfterSeconds=int(RETENTION.total_seconds()), name="expiry")
+        IndexModel(
+            "receivedAt", expireAfterSeconds=int(RETENTION.total_seconds()), name="receivedAt_ttl"
+        )
     ]
 }
 
 
 class Inbox:
-    """Remembers which messages have had their effect, in the transaction of that effect."""
+    """Records processed message IDs, normally in the same transaction as the handler's writes."""
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
         self._clock = clock
 
     async def seen(self, message_id: str) -> bool:
-        """Tell whether a message has had its effect, and a majority of the members has it."""
+        """Return whether a message is recorded as processed, using a majority read."""
         return await self._rows.find_one({"_id": message_id}, {"_id": 1}) is not None
 
-    async def once(self, message_id: str) -> None:
-        """Record a message in the running transaction, or after an effect in another system.
+    async def claim(self, message_id: str) -> None:
+        """Record a message as processed, in the current transaction if there is one.
 
         Raises:
-            DuplicateMessageError: it was claimed by an earlier, committed transaction.
-            UnavailableError: by one that is not replicated yet: a failover may still undo it.
+            DuplicateMessageError: The message was already recorded.
+            UnavailableError: An earlier record is not replicated yet, so a failover could undo it.
         """
         row = {"_id": message_id, "receivedAt": self._clock()}
         try:
@@ -47,12 +49,12 @@ class Inbox:
             raise DuplicateMessageError(message_id) from error
 
     async def claim_new(self, message_ids: Sequence[str]) -> Sequence[str]:
-        """Record in the running transaction those messages that are new; return them in order."""
+        """Record the unseen message IDs in the current transaction, and return them in order."""
         query = {"_id": {"$in": list(message_ids)}}
         rows = self._rows.find(query, {"_id": 1}, session=mongo.session()).limit(len(message_ids))
         seen = {row["_id"] async for row in rows}
         now = self._clock()
-        new = [message_id for message_id in message_ids if message_id not in seen]
-        if new:
-            await mongo.insert(self._rows, [{"_id": key, "receivedAt": now} for key in new])
-        return new
+        new_ids = [message_id for message_id in message_ids if message_id not in seen]
+        if new_ids:
+            await mongo.insert(self._rows, [{"_id": key, "receivedAt": now} for key in new_ids])
+        return new_ids

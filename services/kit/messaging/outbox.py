@@ -1,10 +1,11 @@
-"""Transactional outbox: messages are stored with the change they announce and published afterwards.
+"""Transactional outbox: stores messages atomically with a change and publishes them afterwards.
 
-One relay per service publishes pending rows while it holds a lease, and stops before the lease can
-end, so that two relays never publish at once. Order is kept per key: rows of a key go out by
-version, whatever the writers' clocks said. Commits of its own process wake the relay at once, those
-of other replicas by a change stream; polling is what it relies on. A published row keeps its
-metadata until it expires, and loses its body.
+One relay per service publishes pending rows while it holds a lease. The relay stops before the
+lease can expire, so two relays never publish concurrently. Messages with the same key are published
+in version order.
+
+The relay polls. Local commits, and a change stream for other replicas' commits, wake it sooner.
+Publishing removes a row's body, and a TTL index later deletes the row.
 """
 
 import asyncio
@@ -34,11 +35,11 @@ COLLECTION = "outbox"
 BATCH = 500
 IN_FLIGHT = 100
 POLL_SECONDS = 2.0
-# A delay per published message makes fewer, fuller batches under load; a single one never waits.
+# Pause after a batch, per published message, so that batches grow under load.
 BATCH_DELAY_SECONDS = 0.01
 MAX_BATCH_DELAY_SECONDS = 0.1
-SAFE_SHARE = 0.8
-MEASURE_SECONDS = 1.0
+USABLE_LEASE_FRACTION = 0.8
+METRICS_INTERVAL_SECONDS = 1.0
 RETENTION = timedelta(days=7)
 
 INSERTS: list[Document] = [{"$match": {"operationType": "insert"}}, {"$project": {"_id": 1}}]
@@ -47,14 +48,16 @@ INDEXES: mongo.Indexes = {
         IndexModel(
             [("pending", ASCENDING), ("_id", ASCENDING)],
             partialFilterExpression={"pending": True},
-            name="pending",
+            name="pending_id",
         ),
         IndexModel(
             [("key", ASCENDING), ("version", ASCENDING), ("position", ASCENDING)],
             partialFilterExpression={"pending": True},
-            name="pending_by_key",
+            name="key_version_position",
         ),
-        IndexModel("publishedAt", expireAfterSeconds=int(RETENTION.total_seconds()), name="expiry"),
+        IndexModel(
+            "publishedAt", expireAfterSeconds=int(RETENTION.total_seconds()), name="publishedAt_ttl"
+        ),
     ]
 }
 
@@ -62,21 +65,21 @@ log = logs.get(__name__)
 
 
 class Publisher(Protocol):
-    """Hands one message to the broker."""
+    """Publishes one message to the broker."""
 
     async def __call__(self, routing_key: str, body: bytes, *, message_id: str, key: str) -> None:
-        """Return once the broker has confirmed the message, raise otherwise; never hang."""
+        """Return once the broker confirms the message. Must raise on failure or timeout."""
         ...
 
 
 class Outbox:
-    """Stores messages in the transaction of the use case that appends them.
+    """Stores outgoing messages in the caller's transaction.
 
     Args:
-        database: the service's own.
-        clock: tells when something happened.
-        changed: told of each change that this process has committed: its key, and the event that
-            it is about.
+        database: The service's database.
+        clock: Returns the time for ``occurredAt``.
+        changed: Called after each commit with the affected aggregate and event IDs, to invalidate
+            caches.
     """
 
     def __init__(
@@ -90,30 +93,30 @@ class Outbox:
         self._clock = clock
         self._tracer = tracing.tracer_of(database.service)
         self._changed = changed
-        # Set whenever this process has committed messages: its relay need not hear of it first.
+        # Set after this process commits messages, to wake the local relay immediately.
         self.committed = asyncio.Event()
 
     async def append(self, *messages: Message, key: str, version: int) -> None:
-        """Store the messages of one aggregate's change; published once the transaction commits.
+        """Store messages about one aggregate, to be published after the transaction commits.
 
         Args:
-            messages: in the order in which they are to arrive.
-            key: the aggregate's id; order is kept per key.
-            version: the aggregate's version after the change.
+            messages: The messages in delivery order.
+            key: The aggregate's ID. Messages with the same key are published in order.
+            version: The aggregate's version after the change.
         """
         now = self._clock()
-        place = {"key": key, "version": version, "createdAt": now, "pending": True}
+        metadata = {"key": key, "version": version, "createdAt": now, "pending": True}
         if self._tracer is not None and (trace := self._tracer.carrier()):
-            place["trace"] = trace
+            metadata["trace"] = trace
         rows = [
-            {**place, "position": position, **_row(message, instant_text(now), key, version)}
+            {**metadata, "position": position, **_row(message, instant_text(now), key, version)}
             for position, message in enumerate(messages)
         ]
         await mongo.insert(self._rows, rows)
         mongo.after_commit(self.committed.set)
         if self._changed is not None:
-            about = {key, *(getattr(message, "event_id", key) for message in messages)}
-            mongo.after_commit(functools.partial(self._changed, about))
+            changed_ids = {key, *(getattr(message, "event_id", key) for message in messages)}
+            mongo.after_commit(functools.partial(self._changed, changed_ids))
 
 
 def _row(message: Message, occurred_at: str, key: str, version: int) -> Document:
@@ -123,13 +126,13 @@ def _row(message: Message, occurred_at: str, key: str, version: int) -> Document
 
 
 class Relay:
-    """Publishes a service's outbox while it holds the lease.
+    """Publishes pending outbox messages while holding the service's relay lease.
 
     Args:
-        database: the service's own.
-        publish: hands a message to the broker and returns once it is confirmed.
-        service: label of the metrics.
-        committed: set when this process has committed something to publish.
+        database: The service's database.
+        publish: Publishes a message and waits for the broker's confirmation.
+        service: Service name for metric labels.
+        committed: Set when this process commits new messages.
     """
 
     def __init__(
@@ -146,13 +149,13 @@ class Relay:
         self._service = service
         self._tracer = tracing.tracer_of(service)
         self._lease = Lease(database, "outbox-relay")
-        self._good_until = 0.0
+        self._lease_deadline = 0.0
         self._wake = committed or asyncio.Event()
         self._listening = asyncio.Event()
-        self._measure_next = 0.0
+        self._next_metrics_at = 0.0
 
     async def run(self) -> None:
-        """Relay until cancelled; failures end the run and are left to the supervisor."""
+        """Publish messages until cancelled. Errors propagate, and the job is then restarted."""
         listener = asyncio.create_task(self._listen())
         try:
             while True:
@@ -165,51 +168,51 @@ class Relay:
                         min(published * BATCH_DELAY_SECONDS, MAX_BATCH_DELAY_SECONDS)
                     )
         finally:
-            self._good_until = 0.0
+            self._lease_deadline = 0.0
             await cancel_and_wait(listener)
             with suppress(PyMongoError):
                 await self._lease.release()
 
     async def _wait_for_insert(self) -> None:
-        """Wait for an insert or the next poll; a relay without the lease only polls."""
-        if not self._good_until:
+        """Wait for a new outbox row or the next poll. A relay without the lease only polls."""
+        if not self._lease_deadline:
             await asyncio.sleep(POLL_SECONDS)
             return
-        # Each open stream has the database look at every write of every service once more.
+        # A change stream makes MongoDB scan every write, so open one only with several replicas.
         if self._lease.is_contested:
             self._listening.set()
         await _within(POLL_SECONDS, self._wake.wait)
         self._listening.clear()
 
     async def _drain_under_lease(self) -> int:
-        """Publish one batch if the lease is ours, cut off before another process can have it."""
+        """Publish one batch if this relay holds the lease, and abort before the lease expires."""
         if not await self._holds_lease():
-            # Whoever holds it may hang: every replica tells how old the oldest message is.
-            await self._measure()
+            # Standby replicas also report the backlog, in case the lease holder hangs.
+            await self._update_metrics()
             return 0
-        # Not renewed in the background: a process that hangs would renew and publish out of turn.
-        async with asyncio.timeout_at(self._good_until):
+        # The lease is not renewed in the background, so that a stuck relay loses it.
+        async with asyncio.timeout_at(self._lease_deadline):
             return await self.drain()
 
     async def _holds_lease(self) -> bool:
-        """Tell whether the lease is ours for long enough, renewed if it was not."""
+        """Acquire or renew the lease if necessary, and return whether this relay holds it."""
         now = asyncio.get_running_loop().time()
-        safe = SAFE_SHARE * self._lease.seconds
-        if self._good_until - now < safe / 2:
-            self._good_until = now + safe if await self._lease.claim() else 0.0
-        return self._good_until > now
+        usable_seconds = USABLE_LEASE_FRACTION * self._lease.seconds
+        if self._lease_deadline - now < usable_seconds / 2:
+            self._lease_deadline = now + usable_seconds if await self._lease.claim() else 0.0
+        return self._lease_deadline > now
 
     async def drain(self) -> int:
-        """Publish one batch and return how many messages went out.
+        """Publish one batch and return the number of messages.
 
-        What was confirmed is marked even if the rest failed or was cut off.
+        Confirmed messages are marked as published even if the rest of the batch fails.
         """
         pending = await self._pending()
         try:
             await self._publish_all(pending)
         finally:
-            # Last, as people wait for what is published.
-            await self._measure()
+            # Update the metrics last, so that they do not delay publishing.
+            await self._update_metrics()
         return len(pending)
 
     async def _publish_all(self, pending: Iterable[Document]) -> None:
@@ -222,18 +225,18 @@ class Relay:
         try:
             outcomes = await asyncio.gather(*chains, return_exceptions=True)
         finally:
-            await confirmed.all_marked()
+            await confirmed.flush()
         for outcome in outcomes:
             if isinstance(outcome, BaseException):
                 raise outcome
 
     async def _pending(self) -> list[Document]:
-        """Return rows by key, version and position, none without those that go before it."""
+        """Return pending rows in publishing order, never skipping an earlier row of a key."""
         oldest = self._rows.find({"pending": True}, batch_size=BATCH).sort("_id").limit(BATCH)
-        found = await oldest.to_list()
-        if len(found) < BATCH:
-            return sorted(found, key=operator.itemgetter("key", "version", "position"))
-        keys = list({row["key"]: None for row in found})
+        rows = await oldest.to_list()
+        if len(rows) < BATCH:
+            return sorted(rows, key=operator.itemgetter("key", "version", "position"))
+        keys = list({row["key"]: None for row in rows})
         by_key = self._rows.find({"pending": True, "key": {"$in": keys}}, batch_size=2 * BATCH)
         ordered = by_key.sort([("key", 1), ("version", 1), ("position", 1)]).limit(2 * BATCH)
         return await ordered.to_list()
@@ -243,15 +246,15 @@ class Relay:
     ) -> None:
         for row in rows:
             async with window:
-                with self._attached(row):
+                with self._trace_context(row):
                     await self._publish(
                         row["routingKey"], row["body"], message_id=row["messageId"], key=row["key"]
                     )
             confirmed.append(row["_id"])
-            _published(self._service, row["routingKey"]).inc()
+            _published_counter(self._service, row["routingKey"]).inc()
 
-    def _attached(self, row: Document) -> AbstractContextManager[Any]:
-        """Be in the trace in which a row was stored."""
+    def _trace_context(self, row: Document) -> AbstractContextManager[Any]:
+        """Restore the trace context of the request that stored an outbox row."""
         return (
             tracing.NULL_SPAN
             if self._tracer is None
@@ -259,17 +262,17 @@ class Relay:
         )
 
     async def _mark(self, ids: list[object]) -> None:
-        done: Document = {
+        update: Document = {
             "$currentDate": {"publishedAt": True},
             "$unset": {"pending": "", "body": ""},
         }
-        await self._rows.update_many({"_id": {"$in": ids}}, done)
+        await self._rows.update_many({"_id": {"$in": ids}}, update)
 
-    async def _measure(self) -> None:
+    async def _update_metrics(self) -> None:
         now = asyncio.get_running_loop().time()
-        if now < self._measure_next:
+        if now < self._next_metrics_at:
             return
-        self._measure_next = now + MEASURE_SECONDS
+        self._next_metrics_at = now + METRICS_INTERVAL_SECONDS
         oldest = await self._rows.find_one({"pending": True}, {"createdAt": 1}, sort=[("_id", 1)])
         depth = await self._rows.count_documents({"pending": True}, limit=100_000) if oldest else 0
         age = (utc_now() - oldest["createdAt"]).total_seconds() if oldest else 0.0
@@ -277,34 +280,33 @@ class Relay:
         metrics.OUTBOX_AGE.labels(self._service).set(max(age, 0.0))
 
     async def _listen(self) -> None:
-        """Wake the relay on inserts; without a change stream polling still serves.
+        """Wake the relay when a change stream reports a new outbox row.
 
-        The stream is read only while there is nothing to publish: a busy relay looks anyway. One
-        that is not read for a while is closed, or it would later tell of all that came meanwhile.
-        Each step of the stream has the driver's time limit to itself: iterating over it would put
-        one limit on the whole wait for the next insert, and end the stream of an idle service.
+        The stream is read only while the relay is idle. An unread stream is closed, because it
+        would build up a backlog. `try_next` gives each read its own timeout. Iterating would apply
+        one timeout to the whole wait, and so close the stream of an idle service.
         """
         while True:
             await self._listening.wait()
             try:
                 async with await self._rows.watch(INSERTS, max_await_time_ms=1_000) as changes:
-                    self._wake.set()  # for what was inserted before it was open
+                    self._wake.set()  # Rows may have been inserted before the stream opened.
                     while changes.alive and await _within(POLL_SECONDS, self._listening.wait):
                         if await changes.try_next() is not None:
                             self._wake.set()
             except PyMongoError as error:
-                log.info("change stream ended, polling goes on", error=str(error))
+                log.info("outbox change stream failed, falling back to polling", error=str(error))
                 await asyncio.sleep(POLL_SECONDS)
 
 
 @functools.cache
-def _published(service: str, routing_key: str) -> Counter:
-    """Return the count of one kind of event; the contract has few."""
+def _published_counter(service: str, routing_key: str) -> Counter:
+    """Return the counter of published messages for a routing key."""
     return metrics.PUBLISHED.labels(service, routing_key)
 
 
 class _ConfirmationMarker:
-    """Marks confirmed rows as published, many at a time, while others are still being sent."""
+    """Marks confirmed outbox rows as published, in batches, while publishing continues."""
 
     def __init__(self, mark: Callable[[list[object]], Coroutine[Any, Any, None]]) -> None:
         self._mark = mark
@@ -314,21 +316,21 @@ class _ConfirmationMarker:
     def append(self, row_id: object) -> None:
         self._ids.append(row_id)
         if len(self._ids) >= IN_FLIGHT:
-            self._begin()
+            self._start_marking()
 
-    async def all_marked(self) -> None:
+    async def flush(self) -> None:
         if self._ids:
-            self._begin()
+            self._start_marking()
         await asyncio.gather(*self._marking)
 
-    def _begin(self) -> None:
+    def _start_marking(self) -> None:
         ids = self._ids
         self._ids = []
         self._marking.append(asyncio.create_task(self._mark(ids)))
 
 
 async def _within(seconds: float, wait: Callable[[], Awaitable[object]]) -> bool:
-    """Wait for something, and tell whether it came in time."""
+    """Await `wait()` and return whether it finished before the timeout."""
     try:
         async with asyncio.timeout(seconds):
             await wait()

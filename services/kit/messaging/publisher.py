@@ -1,7 +1,7 @@
-"""Publisher confirms on one shared connection, reopened when it can no longer be trusted.
+"""Publishes with publisher confirms on one shared connection, and reconnects after failures.
 
-A broker that dies closes its connections; one that hangs, or whose host is gone, does not. So an
-unconfirmed message costs its connection, unless the broker said that it accepts none for now.
+A hung or vanished broker does not close its connections. The connection is therefore dropped when a
+confirm times out, unless the broker has blocked publishers because of a resource alarm.
 """
 
 import asyncio
@@ -31,31 +31,31 @@ class PublisherConnection(NamedTuple):
 
 
 class ConfirmedPublisher:
-    """Publishes on one connection, shared by everybody in the process.
+    """Publishes a service's messages on one shared connection.
 
     Args:
-        connect: returns a new connection.
+        connect: Opens a new connection.
     """
 
     def __init__(self, connect: Callable[[], Awaitable[AbstractConnection]]) -> None:
         self._connect = connect
-        self._opened: PublisherConnection | None = None
+        self._current: PublisherConnection | None = None
         self._lock = asyncio.Lock()
 
     async def publish(self, routing_key: str, body: bytes, properties: Basic.Properties) -> None:
-        """Publish and return once the broker has confirmed.
+        """Publish a message and wait for the publisher confirm.
 
-        Confirmation alone is waited for: that the line takes what is sent is known by it too.
+        Does not wait separately for the socket write, because the confirm implies the write.
 
         Raises:
-            OSError, AMQPError, TimeoutError: not confirmed; publish it again.
+            OSError, AMQPError, TimeoutError: The message was not confirmed and must be republished.
         """
         with connection_loss_as_error():
-            opened = await self._open()
+            current = await self._open()
             try:
                 async with asyncio.timeout(CONFIRM_SECONDS):
-                    await _accepting(opened)
-                    await opened.raw_channel.basic_publish(
+                    await _wait_until_unblocked(current)
+                    await current.raw_channel.basic_publish(
                         body,
                         exchange=EXCHANGE,
                         routing_key=routing_key,
@@ -63,18 +63,16 @@ class ConfirmedPublisher:
                         wait=False,
                     )
             except TimeoutError:
-                await self._discard(opened)
+                await self._discard(current)
                 raise
 
     async def ping(self) -> None:
-        """Raise unless the broker answers and accepts messages."""
+        """Raise an exception unless the broker is reachable and accepts messages."""
         with connection_loss_as_error():
-            opened = await self._open()
-            if await _is_blocked(opened):
-                raise ConnectionError(
-                    "the broker accepts no messages: it is short of disk or memory"
-                )
-            await opened.control_channel.get_exchange(EXCHANGE, ensure=True)
+            current = await self._open()
+            if await _is_blocked(current):
+                raise ConnectionError("the broker is blocking publishers: low on disk or memory")
+            await current.control_channel.get_exchange(EXCHANGE, ensure=True)
 
     async def close(self) -> None:
         """Close the connection."""
@@ -82,15 +80,15 @@ class ConfirmedPublisher:
             await self._drop()
 
     async def _open(self) -> PublisherConnection:
-        if self._opened is not None and _is_open(self._opened):
-            return self._opened
+        if self._current is not None and _is_open(self._current):
+            return self._current
         async with self._lock:
-            if self._opened is None or not _is_open(self._opened):
+            if self._current is None or not _is_open(self._current):
                 await self._drop()
-                self._opened = await self._open_anew()
-            return self._opened
+                self._current = await self._reconnect()
+            return self._current
 
-    async def _open_anew(self) -> PublisherConnection:
+    async def _reconnect(self) -> PublisherConnection:
         connection = await self._connect()
         try:
             async with asyncio.timeout(OPEN_SECONDS):
@@ -104,31 +102,31 @@ class ConfirmedPublisher:
             await close(connection)
             raise
 
-    async def _discard(self, opened: PublisherConnection) -> None:
+    async def _discard(self, current: PublisherConnection) -> None:
         async with self._lock:
-            if opened is self._opened and not await _is_blocked(opened):
+            if current is self._current and not await _is_blocked(current):
                 await self._drop()
 
     async def _drop(self) -> None:
-        dropped = self._opened
-        self._opened = None
+        dropped = self._current
+        self._current = None
         if dropped is not None:
             await close(dropped.connection)
 
 
 async def close(connection: AbstractConnection) -> None:
-    """Close a connection, politely if the other side answers in time."""
+    """Close a connection gracefully, or abort it if the broker does not respond in time."""
     closing = asyncio.create_task(connection.close())
     try:
         await asyncio.wait([closing], timeout=CLOSE_SECONDS)
     finally:
-        # Cancelled once, aio-pika waits on until the broker has read what is buffered.
+        # After one cancellation aio-pika still waits for its buffer to drain, so cancel repeatedly.
         await cancel_and_wait(closing)
 
 
 @contextmanager
 def connection_loss_as_error() -> Iterator[None]:
-    """Raise `ConnectionError` where the client library cancels the waits of a lost connection."""
+    """Convert the `CancelledError` that aiormq raises on connection loss to `ConnectionError`."""
     try:
         yield
     except asyncio.CancelledError as error:
@@ -137,22 +135,24 @@ def connection_loss_as_error() -> Iterator[None]:
         raise ConnectionError("the connection to the broker was lost") from error
 
 
-def _is_open(opened: PublisherConnection) -> bool:
+def _is_open(current: PublisherConnection) -> bool:
     return not (
-        opened.connection.is_closed or opened.channel.is_closed or opened.control_channel.is_closed
+        current.connection.is_closed
+        or current.channel.is_closed
+        or current.control_channel.is_closed
     )
 
 
-async def _accepting(opened: PublisherConnection) -> None:
-    """Return once the broker reads what is published; it says when it does not."""
-    if opened.connection.transport is not None:
-        await opened.connection.transport.connection.ready()
+async def _wait_until_unblocked(current: PublisherConnection) -> None:
+    """Wait until the broker is no longer blocking publishers on this connection."""
+    if current.connection.transport is not None:
+        await current.connection.transport.connection.ready()
 
 
-async def _is_blocked(opened: PublisherConnection) -> bool:
+async def _is_blocked(current: PublisherConnection) -> bool:
     try:
         async with asyncio.timeout(0):
-            await _accepting(opened)
+            await _wait_until_unblocked(current)
     except TimeoutError:
         return True
     return False

@@ -1,6 +1,6 @@
-"""Subscriptions: a context's queue and the handler of each message type, declared in one place.
+"""Declares a service's queues and the handler of each message type.
 
-They are known without building a service, so that the broker's topology is derived from them.
+The declarations are available at import time, so the broker topology can be generated from them.
 """
 
 import functools
@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from services.contracts.messages import Message
 from services.contracts.topology import Queue
-from services.kit.messaging.batch_consumer import BatchConsumer, Batches
+from services.kit.messaging.batch_consumer import BatchConfig, BatchConsumer
 from services.kit.messaging.broker import Broker
 from services.kit.messaging.consumer import Consumer, Delivery, Handler
 from services.kit.storage.ports import Transaction
 
-if TYPE_CHECKING:  # as in `consumer`
+if TYPE_CHECKING:  # Services without a database do not import PyMongo.
     from services.kit.messaging.inbox import Inbox
-    from services.kit.messaging.partition_shares import PartitionShares
+    from services.kit.messaging.partition_balancer import PartitionBalancer
 
 U = TypeVar("U")
 M = TypeVar("M", bound=Message)
@@ -25,14 +25,14 @@ BatchSubscriber = Callable[[U, Sequence[tuple[Any, Delivery]]], Awaitable[None]]
 
 
 class Subscriptions(Generic[U]):
-    """What one context reads; its handlers are called with its use cases, `U`.
+    """A registry of message handlers. Each handler receives the service's use cases, `U`.
 
     Args:
-        queue: the queue's name on the broker.
-        owner: the context.
-        transactional: a message's effect and its note in the inbox are one transaction. Otherwise
-            the note follows the effect, which may call the network and must be safe to repeat.
-        partitions: see `Queue`.
+        queue: Queue name.
+        owner: Name of the consuming service.
+        transactional: Whether the handler and the inbox write share a transaction. If false,
+            handlers may call other systems and must be idempotent.
+        partitions: Number of partitions. See `Queue`.
     """
 
     def __init__(
@@ -45,38 +45,38 @@ class Subscriptions(Generic[U]):
         self._handlers: dict[type[Message], Subscriber[U, Any]] = {}
         self._messages: list[type[Message]] = []
         self._grouped: set[type[Message]] = set()
-        self._besides: list[Subscriptions[U]] = []
+        self._extra_queues: list[Subscriptions[U]] = []
         self._batch_handlers: dict[str, BatchSubscriber[U]] = {}
 
-    def beside(self, queue: str, *, partitions: int = 1) -> "Subscriptions[U]":
-        """Return subscriptions by another queue, whose messages do not wait for those of this one.
+    def add_queue(self, queue: str, *, partitions: int = 1) -> "Subscriptions[U]":
+        """Declare an additional, independently consumed queue and return its registry.
 
-        Each queue's consumer has the handlers of all: a message may still be in the queue by which
-        it came before.
+        All queues share their handlers, because messages can remain in the old queue after their
+        type is moved to another one.
         """
         other = Subscriptions[U](
             queue, owner=self._owner, transactional=self._transactional, partitions=partitions
         )
         other._handlers = self._handlers
         other._grouped = self._grouped
-        self._besides.append(other)
+        self._extra_queues.append(other)
         return other
 
     def on(
         self, *types: type[M], grouped: bool = False
     ) -> Callable[[Subscriber[U, M]], Subscriber[U, M]]:
-        """Declare the decorated function as the handler of messages of these types.
+        """Register the decorated function as the handler of the given message types.
 
         Args:
-            types: of the messages.
-            grouped: whether many come at once about the same, so that a context with a group commit
-                handles them in that; see there what it asks of the handler.
+            types: The message types.
+            grouped: Run the handler in the service's `GroupCommit`. Suits bursts of messages that
+                update the same documents.
 
         Raises:
-            ValueError: one of them has a handler.
+            ValueError: One of the types already has a handler.
         """
 
-        def declare(handler: Subscriber[U, M]) -> Subscriber[U, M]:
+        def register(handler: Subscriber[U, M]) -> Subscriber[U, M]:
             for message_type in types:
                 if message_type in self._handlers:
                     raise ValueError(f"{self._name}: {message_type.__name__} has a handler already")
@@ -85,30 +85,30 @@ class Subscriptions(Generic[U]):
             self._grouped.update(types if grouped else ())
             return handler
 
-        return declare
+        return register
 
     def on_batch(
         self, queue: str, *types: type[Message]
     ) -> Callable[[BatchSubscriber[U]], BatchSubscriber[U]]:
-        """Declare the decorated function as the handler of batches, which come by a queue beside.
+        """Register the decorated function as a batch handler with its own queue.
 
-        It takes pairs of message and delivery, in any order, inside one transaction with the inbox:
-        see `BatchConsumer`.
+        The handler receives (message, delivery) pairs in any order, and runs in one transaction
+        with the inbox write. See `BatchConsumer`.
 
         Raises:
-            ValueError: one of the types has a handler.
+            ValueError: One of the types already has a handler.
         """
 
-        def declare(handler: BatchSubscriber[U]) -> BatchSubscriber[U]:
-            self.beside(queue).on(*types)(lambda use_cases, *pair: handler(use_cases, [pair]))
+        def register(handler: BatchSubscriber[U]) -> BatchSubscriber[U]:
+            self.add_queue(queue).on(*types)(lambda use_cases, *pair: handler(use_cases, [pair]))
             self._batch_handlers[queue] = handler
             return handler
 
-        return declare
+        return register
 
     @property
     def queue(self) -> Queue:
-        """The queue, bound to the declared messages."""
+        """The main queue, bound to the registered message types."""
         return Queue(
             name=self._name,
             owner=self._owner,
@@ -118,11 +118,11 @@ class Subscriptions(Generic[U]):
 
     @property
     def queues(self) -> list[Queue]:
-        """The queue, and those beside it."""
-        return [self.queue, *(other.queue for other in self._besides)]
+        """The main queue and all additional queues."""
+        return [self.queue, *(other.queue for other in self._extra_queues)]
 
     def handlers(self, use_cases: U) -> dict[type[Message], Handler]:
-        """Return the handler per message type, ready for a consumer."""
+        """Return the handler of each message type, with the use cases bound as first argument."""
         return {
             message_type: functools.partial(handler, use_cases)
             for message_type, handler in self._handlers.items()
@@ -136,9 +136,9 @@ class Subscriptions(Generic[U]):
         inbox: "Inbox | None" = None,
         transaction: Transaction | None = None,
         group_commit: Transaction | None = None,
-        shares: "PartitionShares | None" = None,
+        balancer: "PartitionBalancer | None" = None,
     ) -> list[Consumer]:
-        """Return a consumer per physical queue; see `Consumer` for what each is given."""
+        """Create one consumer per queue or partition. See `Consumer` for the arguments."""
         grouped = dict.fromkeys(self._grouped, group_commit) if group_commit is not None else {}
         handlers = self.handlers(use_cases)
         owner = self._owner
@@ -146,11 +146,11 @@ class Subscriptions(Generic[U]):
         def consumer(queue: Queue, name: str) -> Consumer:
             handler = self._batch_handlers.get(name)
             if handler is not None and inbox is not None and transaction is not None:
-                # Outside of the group commit, a batch would be the rival of grouped messages.
+                # Outside the group commit, a batch would conflict with grouped messages' writes.
                 commit = group_commit or transaction
                 handle = functools.partial(handler, use_cases)
-                batches = Batches(queue.messages, handle, inbox, commit)
-                return BatchConsumer(broker, name, handlers, batches, service=owner)
+                config = BatchConfig(queue.messages, handle, inbox, commit)
+                return BatchConsumer(broker, name, handlers, config, service=owner)
             return Consumer(
                 broker,
                 name,
@@ -159,7 +159,7 @@ class Subscriptions(Generic[U]):
                 inbox=inbox,
                 transaction=transaction if self._transactional else None,
                 grouped=grouped,
-                shares=shares if queue.partitions > 1 else None,
+                balancer=balancer if queue.partitions > 1 else None,
             )
 
         return [consumer(queue, name) for queue in self.queues for name in queue.physical_names]

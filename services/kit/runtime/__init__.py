@@ -1,1 +1,1 @@
-"""What a process needs whatever it serves."""
+"""Process-level utilities: settings, logging, metrics, health checks, time and concurrency."""

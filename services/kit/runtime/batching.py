@@ -1,14 +1,14 @@
 """Batches calls that arrive while an earlier batch is running.
 
-A single call starts at once. A batch holds only items that came before it started, so nobody gets a
-result that was read before they asked.
+A single call starts immediately. A batch contains only items submitted before it started, so a
+caller never receives data that was read before its call.
 """
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Generic, TypeVar
 
-# A batch that hangs must not hold up what comes after it.
+# Limits how long a hung batch can delay the next batch.
 PREVIOUS_BATCH_TIMEOUT_SECONDS = 0.05
 
 Item = TypeVar("Item")
@@ -16,12 +16,12 @@ Result = TypeVar("Result")
 
 
 class Batcher(Generic[Item, Result]):
-    """Runs one function for the items of many callers.
+    """Combines concurrent calls into one call of a batch function.
 
     Args:
-        work: returns an answer for each item, in order; it limits its own time.
-        max_size: as many items a batch holds at most.
-        patience: seconds that a batch waits at most for the one before.
+        work: Returns one result per item, in order. Must enforce its own timeout.
+        max_size: Maximum number of items in a batch.
+        max_wait: Maximum seconds that a batch waits for the previous batch.
     """
 
     def __init__(
@@ -29,33 +29,33 @@ class Batcher(Generic[Item, Result]):
         work: Callable[[Sequence[Item]], Awaitable[Sequence[Result]]],
         *,
         max_size: int,
-        patience: float = PREVIOUS_BATCH_TIMEOUT_SECONDS,
+        max_wait: float = PREVIOUS_BATCH_TIMEOUT_SECONDS,
     ) -> None:
         self._work = work
         self._max_size = max_size
-        self._patience = patience
-        self._gathering: list[tuple[Item, asyncio.Future[Result]]] = []
+        self._max_wait = max_wait
+        self._next_batch: list[tuple[Item, asyncio.Future[Result]]] = []
         self._latest: asyncio.Task[None] | None = None
 
     async def __call__(self, item: Item) -> Result:
-        """Return the answer to an item, or raise what the work for its batch raised."""
-        if not self._gathering or len(self._gathering) == self._max_size:
-            self._gathering = []
-            # A task of its own: a caller that is cancelled takes no other with it.
-            self._latest = asyncio.create_task(self._do(self._gathering, self._latest))
+        """Submit an item and return its result, or raise the exception of its batch."""
+        if not self._next_batch or len(self._next_batch) == self._max_size:
+            self._next_batch = []
+            # Use a separate task, so that cancelling one caller does not cancel the batch.
+            self._latest = asyncio.create_task(self._run_batch(self._next_batch, self._latest))
         future: asyncio.Future[Result] = asyncio.get_running_loop().create_future()
-        self._gathering.append((item, future))
+        self._next_batch.append((item, future))
         return await future
 
-    async def _do(
+    async def _run_batch(
         self,
         batch: list[tuple[Item, asyncio.Future[Result]]],
-        before: asyncio.Task[None] | None,
+        previous: asyncio.Task[None] | None,
     ) -> None:
-        if before is not None and not before.done():
-            await asyncio.wait([before], timeout=self._patience)
-        if self._gathering is batch:
-            self._gathering = []
+        if previous is not None and not previous.done():
+            await asyncio.wait([previous], timeout=self._max_wait)
+        if self._next_batch is batch:
+            self._next_batch = []
         pending = [(item, future) for item, future in batch if not future.done()]
         try:
             results = await self._work([item for item, _ in pending]) if pending else ()
@@ -67,6 +67,6 @@ class Batcher(Generic[Item, Result]):
                 if not future.done():
                     future.set_exception(error)
         finally:
-            # Whatever ended the batch, nobody waits for it any longer.
+            # Release any callers that are still waiting, for example after a cancellation.
             for _, future in pending:
                 future.cancel()

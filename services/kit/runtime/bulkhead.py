@@ -1,4 +1,4 @@
-"""Bulkhead: costly work of one kind runs a few at a time, and leaves the process to the rest."""
+"""Limits the concurrency of expensive work, so that it cannot starve other requests."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -10,30 +10,30 @@ WAIT_SECONDS = 10
 
 
 class Bulkhead:
-    """Lets callers in by the order in which they came.
+    """A first-in, first-out concurrency limit with a bounded wait.
 
     Args:
-        what: names the work in the refusal, in the plural: ``calendars``.
-        at_once: how many are inside at most.
+        name: Plural noun for the error message, such as ``calendars``.
+        max_concurrent: Number of slots.
     """
 
-    def __init__(self, what: str, at_once: int) -> None:
-        self._refusal = f"many {what} are being made: try again"
-        self._places = asyncio.Semaphore(at_once)
+    def __init__(self, name: str, max_concurrent: int) -> None:
+        self._error_message = f"many {name} are being made: try again"
+        self._slots = asyncio.Semaphore(max_concurrent)
 
     @asynccontextmanager
-    async def turn(self) -> AsyncIterator[None]:
-        """Hold a place for the length of a block.
+    async def slot(self) -> AsyncIterator[None]:
+        """Hold one concurrency slot for the duration of the block.
 
         Raises:
-            TooManyRequestsError: none was free within ten seconds.
+            TooManyRequestsError: No slot became free within ten seconds.
         """
         try:
             async with asyncio.timeout(WAIT_SECONDS):
-                await self._places.acquire()
+                await self._slots.acquire()
         except TimeoutError as error:
-            raise TooManyRequestsError(self._refusal, retry_after=WAIT_SECONDS) from error
+            raise TooManyRequestsError(self._error_message, retry_after=WAIT_SECONDS) from error
         try:
             yield
         finally:
-            self._places.release()
+            self._slots.release()

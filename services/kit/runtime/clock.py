@@ -1,6 +1,6 @@
-"""Time as one port, and the only date texts that existing clients can read.
+"""The injectable clock, and the date formats of the API.
 
-Clients revive ``YYYY-MM-DDTHH:MM:SS[.mmm][Z]``: never microseconds, never an offset.
+API clients parse only ``YYYY-MM-DDTHH:MM:SS[.mmm][Z]``, without microseconds or offsets.
 """
 
 import re
@@ -13,38 +13,38 @@ _LOCAL = re.compile(r"\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(:\d{2}(\.\d{1,3})?)?", re.AS
 
 
 def utc_now() -> datetime:
-    """Return the present instant in UTC, cut to milliseconds as databases keep it."""
+    """Return the current UTC time, truncated to MongoDB's millisecond precision."""
     now = datetime.now(UTC)
     return now.replace(microsecond=now.microsecond // 1000 * 1000)
 
 
 def instant_text(moment: datetime) -> str:
-    """Return an instant as ``YYYY-MM-DDTHH:MM:SS[.mmm]Z``; naive input counts as UTC."""
+    """Format an instant as ``YYYY-MM-DDTHH:MM:SS[.mmm]Z``. Naive input is treated as UTC."""
     aware = moment if moment.tzinfo else moment.replace(tzinfo=UTC)
     return local_text(aware.astimezone(UTC).replace(tzinfo=None)) + "Z"
 
 
 def local_text(moment: datetime) -> str:
-    """Return a date-time without zone as ``YYYY-MM-DDTHH:MM:SS[.mmm]``."""
+    """Format a datetime as ``YYYY-MM-DDTHH:MM:SS[.mmm]``, ignoring its time zone."""
     naive = moment.replace(tzinfo=None)
     spec = "milliseconds" if naive.microsecond // 1000 else "seconds"
     return naive.isoformat(timespec=spec)
 
 
 def parse_instant(text: str) -> datetime:
-    """Return the UTC instant of an ISO 8601 text; without zone it counts as UTC.
+    """Parse an ISO 8601 timestamp into UTC. A timestamp without an offset is treated as UTC.
 
     Raises:
-        ValueError: not an ISO 8601 date-time of the years 1 to 9999.
+        ValueError: The text is malformed, or the year is outside 1 to 9999.
     """
     return utc(datetime.fromisoformat(text))
 
 
 def utc(moment: datetime) -> datetime:
-    """Return an instant in UTC; one without zone counts as UTC.
+    """Convert a datetime to UTC. Naive input is treated as UTC.
 
     Raises:
-        ValueError: it is not in the years 1 to 9999 there.
+        ValueError: The resulting year is outside 1 to 9999.
     """
     try:
         return (moment if moment.tzinfo else moment.replace(tzinfo=UTC)).astimezone(UTC)
@@ -53,10 +53,10 @@ def utc(moment: datetime) -> datetime:
 
 
 def parse_local(text: str) -> datetime:
-    """Return the naive date-time of ``YYYY-MM-DDTHH:MM[:SS[.mmm]]``.
+    """Parse ``YYYY-MM-DDTHH:MM[:SS[.mmm]]`` into a naive datetime.
 
     Raises:
-        ValueError: any other form, one with a zone among them.
+        ValueError: The text has another format or includes a time zone.
     """
     if not _LOCAL.fullmatch(text):
         raise ValueError("expected YYYY-MM-DDTHH:MM:SS without a zone")

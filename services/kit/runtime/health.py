@@ -1,4 +1,4 @@
-"""Probes: live (the process runs), ready (dependencies answer), serving (may get traffic)."""
+"""Dependency checks and process state for the health endpoints."""
 
 import asyncio
 import time
@@ -11,19 +11,19 @@ Check = Callable[[], Awaitable[object]]
 
 CHECK_SECONDS = 2.0
 REFRESH_INTERVAL_SECONDS = 0.5
-# Anybody may ask; what exactly a driver says is for the log.
-UNUSABLE = "does not answer as it should"
+# Health endpoints are public, so they return this generic message. Driver errors are only logged.
+GENERIC_ERROR = "does not answer as it should"
 
 log = logs.get(__name__)
 
 
 class Health:
-    """Asks the dependencies of one service, at most once per half second.
+    """Checks a service's dependencies and caches the results for half a second.
 
     Args:
-        service: label of the metrics.
-        checks: a coroutine function per dependency that raises when it is not usable.
-        optional: dependencies without which requests are served all the same.
+        service: Service name for metric labels.
+        checks: For each dependency, an async function that raises if the dependency is unavailable.
+        optional: Dependencies that are not required for receiving traffic.
     """
 
     def __init__(
@@ -33,7 +33,7 @@ class Health:
         self._optional = optional
         self._checks = dict(checks)
         self._lock = asyncio.Lock()
-        self._verdict: dict[str, str | None] = {}
+        self._results: dict[str, str | None] = {}
         self._checked_at = float("-inf")
         self._has_been_ready = False
         self.prepared = False
@@ -41,44 +41,43 @@ class Health:
 
     @property
     def state(self) -> str:
-        """What the process itself says: ``starting`` until it is prepared, ``draining`` at last."""
+        """The process's lifecycle state: ``starting``, ``OK`` or ``draining``."""
         if self.draining:
             return "draining"
         return "OK" if self.prepared else "starting"
 
     async def serving(self) -> bool:
-        """Tell whether requests should come to this process.
+        """Return whether this replica should receive traffic.
 
-        Every dependency that is not optional has to have answered once, so that a wrong setting
-        stops a rollout. After that an outage does not take the process out: all replicas share the
-        dependency, and without any of them clients would not even get errors. It is still checked,
-        for the metric.
+        All required dependencies must have been reachable once, so that a wrong setting stops a
+        rollout. A later outage does not remove the replica. All replicas share the dependency, and
+        removing them all would leave none to return errors. The checks still run, for the metrics.
         """
-        found = await self.dependencies()
-        away = any(error for name, error in found.items() if name not in self._optional)
-        if self.state == "OK" and not away:
+        errors = await self.dependencies()
+        has_outage = any(error for name, error in errors.items() if name not in self._optional)
+        if self.state == "OK" and not has_outage:
             self._has_been_ready = True
         return self._has_been_ready and not self.draining
 
     async def dependencies(self) -> dict[str, str | None]:
-        """Return per dependency ``None`` when it answers, else why not."""
+        """Return each dependency's error message, or ``None`` for a healthy dependency."""
         async with self._lock:
             if time.monotonic() - self._checked_at > REFRESH_INTERVAL_SECONDS:
                 names = list(self._checks)
-                errors = await asyncio.gather(*(self._ask(name) for name in names))
-                self._verdict = dict(zip(names, errors, strict=True))
+                errors = await asyncio.gather(*(self._run_check(name) for name in names))
+                self._results = dict(zip(names, errors, strict=True))
                 self._checked_at = time.monotonic()
-            return self._verdict
+            return self._results
 
-    async def _ask(self, name: str) -> str | None:
+    async def _run_check(self, name: str) -> str | None:
         try:
             async with asyncio.timeout(CHECK_SECONDS):
                 await self._checks[name]()
         except TimeoutError:
             error: str | None = f"no answer within {CHECK_SECONDS:g} s"
             self._log(name, error)
-        except Exception as failure:  # noqa: BLE001 - whatever a dependency raises, it is not usable
-            error = failure.message if isinstance(failure, RefusedError) else UNUSABLE
+        except Exception as failure:  # noqa: BLE001 - any error means unavailable
+            error = failure.message if isinstance(failure, RefusedError) else GENERIC_ERROR
             self._log(name, repr(failure)[:500])
         else:
             error = None
@@ -86,7 +85,7 @@ class Health:
         return error
 
     def _log(self, name: str, error: object) -> None:
-        # A process that starts is still connecting, and does not wait for what is optional.
+        # During startup, optional dependencies may still be connecting.
         is_expected = name in self._optional and not self._has_been_ready
         write = log.info if is_expected else log.warning
-        write("a dependency is not usable", dependency=name, error=error)
+        write("dependency unavailable", dependency=name, error=error)

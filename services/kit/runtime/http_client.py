@@ -1,80 +1,57 @@
-"""The HTTP client for calls to other services, on a connection pool that survives cancellation.
+"""The HTTP client for service-to-service calls, with a cancellation-safe connection pool.
 
-httpcore's own pool loses a connection for good where a call is cancelled at the wrong moment
-(encode/httpcore#1093): one burst of calls that run out of time leaves it without any. Its queue
-also takes processor time by the square of its length.
+httpcore's pool leaks a connection if a request is cancelled at the wrong moment
+(encode/httpcore#1093), so one burst of timeouts can exhaust the pool permanently. The CPU cost of
+its wait queue is also quadratic in the queue length. See ADR 47.
 """
 
 import asyncio
-import os
 import ssl
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import contextmanager
 from functools import cache, partial
-from typing import Any, cast
+from typing import cast
 
-import certifi
 import httpx
 
 from services.kit import tracing
 
-# As httpx has them by default.
+# The same connection limits as httpx's defaults.
 MAX_CONNECTIONS = 100
 MAX_IDLE = 20
 
 _Origin = tuple[str, bytes]
-# It serves one call at a time, so its own pool never has a queue or a second connection.
+# Each transport serves one request at a time, so it holds one connection and never queues.
 _Connection = httpx.AsyncHTTPTransport
 
 
 def new_client(service: str, ca_file: str = "") -> httpx.AsyncClient:
-    """Return a new client; its calls are part of the caller's trace when tracing is on.
+    """Create an HTTP client. If tracing is enabled, its requests join the current trace.
 
     Args:
-        service: who calls.
-        ca_file: the authorities that vouch for servers; without it, those that are publicly known.
+        service: Name of the calling service.
+        ca_file: Path of a PEM bundle of trusted CAs. Defaults to the public CAs.
     """
-    verify = ssl.create_default_context(cafile=ca_file) if ca_file else public_trust()
+    verify = ssl.create_default_context(cafile=ca_file) if ca_file else default_ssl_context()
     tracer = tracing.tracer_of(service)
     if tracer is None:
         client = httpx.AsyncClient(verify=verify)
     else:
-        from services.kit.tracing.client import TracedClient  # noqa: PLC0415 - only when on
+        from services.kit.tracing.client import TracedClient  # noqa: PLC0415 - tracing is optional
 
         client = TracedClient(tracer, verify=verify)
-    client._transport = ConnectionPool(verify)  # noqa: SLF001 - as an argument it turns HTTPS_PROXY off
+    client._transport = ConnectionPool(verify)  # noqa: SLF001 - transport= would disable HTTPS_PROXY
     return client
 
 
 @cache
-def public_trust() -> ssl.SSLContext:
-    """Return the process' TLS context for servers that publicly known authorities vouch for."""
-    return _PublicTrust(ssl.PROTOCOL_TLS_CLIENT)
-
-
-class _PublicTrust(ssl.SSLContext):
-    """Reads the authorities, 1 MiB, for its first handshake: most services never make one.
-
-    Until then it trusts nobody. They are those of httpx: ``SSL_CERT_FILE``, else
-    ``SSL_CERT_DIR``, else certifi's.
-    """
-
-    _is_loaded = False
-
-    def wrap_bio(self, *args: Any, **options: Any) -> ssl.SSLObject:
-        if not self._is_loaded:
-            file = os.environ.get("SSL_CERT_FILE")
-            folder = os.environ.get("SSL_CERT_DIR")
-            if folder and not file:
-                self.load_verify_locations(capath=folder)
-            else:
-                self.load_verify_locations(file or certifi.where())
-            self._is_loaded = True
-        return super().wrap_bio(*args, **options)
+def default_ssl_context() -> ssl.SSLContext:
+    """Return a shared TLS context that trusts ``SSL_CERT_FILE``, ``SSL_CERT_DIR`` or certifi."""
+    return httpx.create_ssl_context()
 
 
 class ConnectionPool(httpx.AsyncBaseTransport):
-    """Lends each call a connection, and uses that again only if the call came to its end."""
+    """A connection pool that reuses a connection only if its last request completed."""
 
     def __init__(self, verify: ssl.SSLContext, max_connections: int = MAX_CONNECTIONS) -> None:
         self._verify = verify
@@ -83,7 +60,7 @@ class ConnectionPool(httpx.AsyncBaseTransport):
         self._closing: set[asyncio.Task[None]] = set()
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-        """Send a request; its connection is lent until the response is closed."""
+        """Send a request. The connection stays checked out until the response is closed."""
         origin = request.url.scheme, request.url.netloc
         connection = await self._acquire(origin, request.extensions.get("timeout", {}).get("pool"))
         release = partial(self._release, connection, origin)
@@ -102,14 +79,14 @@ class ConnectionPool(httpx.AsyncBaseTransport):
                 await self._slots.acquire()
         except TimeoutError as error:
             raise httpx.PoolTimeout("every connection is in use") from error
-        for connection, its_origin in reversed(self._idle.items()):
-            if its_origin == origin:
+        for connection, idle_origin in reversed(self._idle.items()):
+            if idle_origin == origin:
                 del self._idle[connection]
                 return connection
         return _Connection(verify=self._verify)
 
     def _release(self, connection: _Connection, origin: _Origin, *, is_reusable: bool) -> None:
-        """Give a slot back without awaiting anything, so that no cancellation comes between."""
+        """Release a pool slot. This is synchronous, so a cancellation cannot interrupt it."""
         self._slots.release()
         if not is_reusable:
             self._close(connection)
@@ -156,7 +133,7 @@ class _Body(httpx.AsyncByteStream):
 
 @contextmanager
 def _tls_error_as_read_error() -> Iterator[None]:
-    """Raise what callers of httpx expect; httpcore does that only during the handshake."""
+    """Convert TLS errors to `httpx.ReadError`. httpcore converts only handshake errors."""
     try:
         yield
     except ssl.SSLError as error:

@@ -1,4 +1,4 @@
-"""Structured logs on standard output, each line with the ids of what it belongs to."""
+"""Structured logging to standard output, with request, message and trace IDs."""
 
 import json
 import logging
@@ -16,11 +16,11 @@ from services.kit import tracing
 NO_IDS: Final[Mapping[str, str]] = MappingProxyType({})
 
 bind = structlog.contextvars.bound_contextvars
-# The ids of the request that is served; `bind` costs more than some requests do.
+# Log fields of the current request. One context variable is cheaper than `bind` per request.
 request_ids: ContextVar[Mapping[str, str]] = ContextVar("request_ids", default=NO_IDS)
 
 Logger = structlog.typing.FilteringBoundLogger
-CHATTY = ("aio_pika", "aiormq", "httpx", "httpcore", "pymongo", "stripe", "_granian")
+NOISY_LOGGERS = ("aio_pika", "aiormq", "httpx", "httpcore", "pymongo", "stripe", "_granian")
 
 _encoder = msgspec.json.Encoder(enc_hook=repr)
 
@@ -28,14 +28,14 @@ _encoder = msgspec.json.Encoder(enc_hook=repr)
 def configure(
     *, service: str, level: str = "info", style: Literal["json", "console"] = "json"
 ) -> None:
-    """Send the logs of this process, libraries' included, to standard output.
+    """Send application and library logs to standard output.
 
-    Every request writes a line, so ours do not pass through the standard library's logging.
+    Application logs bypass the standard `logging` module to keep request logging cheap.
 
     Args:
-        service: the value of ``service`` in every line that is not bound to another.
-        level: lowest level that is written.
-        style: ``json`` for machines, ``console`` for people.
+        service: Default value of the ``service`` field.
+        level: Minimum log level.
+        style: ``json``, or ``console`` for human-readable output.
     """
     structlog.configure(
         processors=[
@@ -54,10 +54,10 @@ def configure(
         cache_logger_on_first_use=True,
     )
     root = logging.getLogger()
-    root.handlers[:] = [_Libraries()]
+    root.handlers[:] = [_StructlogHandler()]
     root.setLevel(level.upper())
-    for chatty in CHATTY:
-        logging.getLogger(chatty).setLevel("WARNING")
+    for name in NOISY_LOGGERS:
+        logging.getLogger(name).setLevel("WARNING")
 
 
 def get(name: str) -> Logger:
@@ -66,8 +66,8 @@ def get(name: str) -> Logger:
     return logger
 
 
-class _Libraries(logging.Handler):
-    """Writes what libraries log the way we write ours."""
+class _StructlogHandler(logging.Handler):
+    """Forwards standard library log records to structlog."""
 
     def emit(self, record: logging.LogRecord) -> None:
         level = min(record.levelno // 10 * 10, logging.CRITICAL)

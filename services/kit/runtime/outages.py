@@ -1,13 +1,12 @@
-"""Tells a dependency that cannot serve for now from a failure that another try would not mend."""
+"""Distinguishes temporary dependency outages from permanent failures."""
 
 from functools import singledispatch
 
 
 @singledispatch
 def is_outage(error: BaseException) -> bool:
-    """Tell whether trying again later makes sense.
+    """Return whether an error indicates a temporary outage, so that a retry may succeed.
 
-    The module that wraps a driver registers its errors here, so that a service without that driver
-    does not import it.
+    Driver modules register their own error types, so this module imports no driver.
     """
     return isinstance(error, TimeoutError)

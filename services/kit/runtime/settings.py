@@ -1,4 +1,4 @@
-"""Configuration from the environment, checked as a whole before anything starts."""
+"""Settings read from environment variables and validated at startup."""
 
 from collections.abc import Mapping
 from datetime import timedelta
@@ -11,7 +11,7 @@ T = TypeVar("T", bound=msgspec.Struct)
 Port = Annotated[int, msgspec.Meta(ge=1, le=65535)]
 Text = Annotated[str, msgspec.Meta(min_length=1, max_length=4096)]
 Url = Annotated[str, msgspec.Meta(pattern=r"^https?://[^/\s]+", max_length=2048)]
-# It goes into a page's policy, where a space or a semicolon would begin something else.
+# The tile host goes into the Content Security Policy, so it must have no spaces or semicolons.
 TileUrl = Annotated[
     str, msgspec.Meta(pattern=r"^(https?://[A-Za-z0-9.:-]+/\S+)?$", max_length=2048)
 ]
@@ -21,13 +21,13 @@ Peers = Annotated[
     msgspec.Meta(
         pattern=r"^[a-z]+=https?://[^,\s]+(,[a-z]+=https?://[^,\s]+)*$",
         max_length=4096,
-        description="Every other service: name=address, separated by commas.",
+        description="All other services, as comma-separated name=URL pairs.",
     ),
 ]
 CaFile = Annotated[
     str,
     msgspec.Meta(
-        max_length=4096, description="The authorities that vouch for it, PEM; else public ones."
+        max_length=4096, description="PEM file of trusted CAs. Defaults to the public CAs."
     ),
 ]
 RedisUrl = Annotated[str, msgspec.Meta(pattern=r"^(rediss?://.*)?$", max_length=2048)]
@@ -35,11 +35,11 @@ AmqpUrl = Annotated[str, msgspec.Meta(pattern=r"^amqps?://", max_length=2048)]
 
 
 class SettingsError(Exception):
-    """Every wrong or missing variable, one line each."""
+    """Environment variables are missing or invalid. The message has one line per variable."""
 
 
 class ServerSettings(msgspec.Struct, frozen=True, kw_only=True):
-    """Where a service listens and is reached, and how it logs and ends."""
+    """Settings for a service's listener, public host, logging and shutdown."""
 
     port: Port
     host: Text
@@ -47,19 +47,19 @@ class ServerSettings(msgspec.Struct, frozen=True, kw_only=True):
     bind: Text = "127.0.0.1"
     log_level: Literal["debug", "info", "warning", "error"] = "info"
     log_format: Literal["json", "console"] = "json"
-    # The gateway logs every request; a service one in so many, and see `ServiceMiddleware`.
+    # Log one in this many requests (see `ServiceMiddleware`). The gateway logs all requests.
     log_every: Annotated[int, msgspec.Meta(ge=1, le=1_000_000)] = 100
-    # How long to go on once told to end: until proxies send nothing more on connections they keep.
+    # How long to keep serving after SIGTERM, so that proxies can stop sending requests.
     linger_seconds: Annotated[float, msgspec.Meta(ge=0, le=300)] = 0.0
     drain_seconds: Annotated[float, msgspec.Meta(ge=0, le=300)] = 10.0
 
     def public_url(self, service: str) -> str:
-        """Return the address that clients use for a service, without a trailing slash."""
+        """Return a service's public URL, without a trailing slash."""
         return f"{self.public_scheme}://{service}.{self.host}"
 
 
 class CallerSettings(ServerSettings, frozen=True, kw_only=True):
-    """What a service needs that checks who calls it."""
+    """Settings of a service that verifies access tokens."""
 
     keycloak_url: Url
     keycloak_ca_file: CaFile = ""
@@ -69,37 +69,37 @@ class CallerSettings(ServerSettings, frozen=True, kw_only=True):
 
     @property
     def realm_url(self) -> str:
-        """The realm's address for calls inside the cluster."""
+        """The cluster-internal URL of the Keycloak realm."""
         return f"{self.keycloak_url.rstrip('/')}/realms/{self.keycloak_realm}"
 
 
 class Settings(CallerSettings, frozen=True, kw_only=True):
-    """What every context needs; each adds its own fields."""
+    """Settings shared by all services that use the broker. Each service adds its own fields."""
 
     amqp_url: AmqpUrl
     intent_grace_seconds: Annotated[float, msgspec.Meta(ge=1, le=3600)] = 60.0
 
     @property
     def intent_grace(self) -> timedelta:
-        """How long an intent may stand before its process counts as dead."""
+        """How long an intent may stay open before the sweeper treats it as abandoned."""
         return timedelta(seconds=self.intent_grace_seconds)
 
 
-def addresses(peers: str) -> dict[str, str]:
-    """Return the address of every service that `Peers` names."""
-    return dict(one.split("=", 1) for one in peers.split(","))
+def parse_peers(peers: str) -> dict[str, str]:
+    """Parse comma-separated ``name=URL`` pairs into a dictionary."""
+    return dict(pair.split("=", 1) for pair in peers.split(","))
 
 
-def load(kind: type[T], environ: Mapping[str, str]) -> T:
-    """Return settings read from variables named like the fields in upper case.
+def load(settings_type: type[T], environ: Mapping[str, str]) -> T:
+    """Load settings from environment variables, named after the fields in upper case.
 
     Raises:
-        SettingsError: names every variable that is missing or wrong, and what was expected.
+        SettingsError: Variables are missing or invalid. The message lists all of them.
     """
-    hints = get_type_hints(kind, include_extras=True)
+    hints = get_type_hints(settings_type, include_extras=True)
     values: dict[str, object] = {}
     problems: list[str] = []
-    for field in msgspec.structs.fields(kind):
+    for field in msgspec.structs.fields(settings_type):
         name = field.name.upper()
         text = environ.get(name, "")
         if text == "":
@@ -111,12 +111,14 @@ def load(kind: type[T], environ: Mapping[str, str]) -> T:
         except msgspec.ValidationError as error:
             problems.append(f"{name}: {error}")
     if problems:
-        raise SettingsError("wrong settings\n  " + "\n  ".join(problems))
-    return kind(**values)
+        raise SettingsError("invalid settings\n  " + "\n  ".join(problems))
+    return settings_type(**values)
 
 
 def _expected(hint: object) -> str:
     schema = msgspec.json.schema(hint)
-    words = [str(schema.get("type", "one of " + ", ".join(map(str, schema.get("enum", [])))))]
-    words += [f"{key} {value}" for key, value in schema.items() if key not in {"type", "enum"}]
-    return ", ".join(words)
+    constraints = [str(schema.get("type", "one of " + ", ".join(map(str, schema.get("enum", [])))))]
+    constraints += [
+        f"{key} {value}" for key, value in schema.items() if key not in {"type", "enum"}
+    ]
+    return ", ".join(constraints)

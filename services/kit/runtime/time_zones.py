@@ -1,9 +1,9 @@
-"""The time zone of a place, by coordinates or country; packages know both, as of their release."""
+"""Offline time zone lookup by coordinates (tzfpy) or by country (tzdata)."""
 
 from functools import cache
 from importlib import resources
 
-# Of these countries, zone.tab names a zone at their edge first.
+# Overrides for countries whose first zone in zone.tab is not the most populous one.
 MOST_POPULOUS = {
     "AU": "Australia/Sydney",
     "BR": "America/Sao_Paulo",
@@ -14,9 +14,9 @@ MOST_POPULOUS = {
 
 
 def zone_at(lat: float, lon: float) -> str | None:
-    """Return the IANA name of the zone at a position in degrees, ``None`` where there is none.
+    """Return the IANA time zone at coordinates in degrees, or ``None`` if there is none.
 
-    The first call of a process reads the borders: a tenth of a second, and 33 MiB that stay.
+    The first call loads the zone boundaries, which takes 0.1 s and retains 33 MiB.
     """
     import tzfpy  # noqa: PLC0415
 
@@ -24,10 +24,7 @@ def zone_at(lat: float, lon: float) -> str | None:
 
 
 def zone_of(country_code: str) -> str | None:
-    """Return the IANA name of the zone that most people of a country live in, by its ISO 3166 code.
-
-    ``None`` for an unknown one.
-    """
+    """Return the most populous IANA time zone of an ISO 3166 country, or ``None`` if unknown."""
     return _zones_by_country().get(country_code.upper())
 
 

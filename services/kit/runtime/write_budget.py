@@ -1,7 +1,7 @@
-"""A budget of writes: work that may be too much for one transaction is done in several passes.
+"""Limits the writes of one transaction, so that a large job runs in several passes.
 
-Each step takes its rows from the budget around it. Once one step is cut short, all later ones get
-nothing, so steps end in their order. Outside of `limited` nothing is cut.
+Each step of a job takes its rows from the current budget. Once a step is truncated, later steps get
+no rows, so the steps complete in order. There is no limit outside a `limited` block.
 """
 
 from collections.abc import Iterator, Sequence
@@ -10,9 +10,10 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Final, TypeVar
 
-# A tenth of the time that a transaction has, on a slow machine.
+# Writing this many rows takes about a tenth of the transaction timeout on a slow machine.
 ROWS_PER_PASS = 1_000
-# Costs, in small rows of a bulk write: a row with many indexes, and one with commands of its own.
+# Costs relative to one small row in a bulk write. LARGE_ROW is for a row with many indexes, and
+# ROUND_TRIPS for a row that needs its own database commands.
 LARGE_ROW: Final = 5
 ROUND_TRIPS: Final = 20
 ROWS_PER_SHORT_PASS: Final = 2 * ROUND_TRIPS
@@ -21,7 +22,7 @@ T = TypeVar("T")
 
 @dataclass
 class Budget:
-    """What is left to write, and whether more was asked for: then another pass has to follow."""
+    """The remaining write budget of a pass. ``is_exceeded`` means another pass is needed."""
 
     left: int
     is_exceeded: bool = False
@@ -33,7 +34,7 @@ _is_short: ContextVar[bool] = ContextVar("write_budget_is_short", default=False)
 
 @contextmanager
 def shortened() -> Iterator[None]:
-    """Make the passes inside short: a long one never gets to a busy row before somebody else."""
+    """Use a smaller write budget in this block, because long transactions lose write conflicts."""
     token = _is_short.set(True)
     try:
         yield
@@ -43,7 +44,7 @@ def shortened() -> Iterator[None]:
 
 @contextmanager
 def limited() -> Iterator[Budget]:
-    """Yield the budget of one pass."""
+    """Apply a new write budget to the block, and yield the budget."""
     budget = Budget(ROWS_PER_SHORT_PASS if _is_short.get() else ROWS_PER_PASS)
     token = _current.set(budget)
     try:
@@ -53,13 +54,16 @@ def limited() -> Iterator[Budget]:
 
 
 def affordable(cost: int) -> int | None:
-    """Return how many rows of a cost may still be written, ``None`` for any number."""
+    """Return how many rows of the given cost fit in the budget, or ``None`` if unlimited."""
     budget = _current.get()
     return None if budget is None else budget.left // cost
 
 
 def take(rows: Sequence[T], cost: int) -> Sequence[T]:
-    """Return the first rows that this pass can write; the next pass must not find them again."""
+    """Return the leading rows that fit in the write budget, and deduct their cost.
+
+    The caller must update or delete the returned rows, so that the next pass skips them.
+    """
     taken = rows[: affordable(cost)]
     if budget := _current.get():
         budget.is_exceeded |= len(taken) < len(rows)

@@ -1,1 +1,1 @@
-"""MongoDB: connection and transactions, and what replicas agree on through it."""
+"""MongoDB infrastructure: connections, transactions, and coordination between replicas."""

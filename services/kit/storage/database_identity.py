@@ -1,8 +1,7 @@
-"""Ends the process when its database was made anew, so that the next one prepares the new database.
+"""Terminates the process when its database has been re-created, so that it restarts cleanly.
 
-A replica set that lost its data counts its elections from one, and the driver takes its primary
-for one of the past for good. What the process keeps in memory, that indexes are there included,
-speaks of rows that are gone. A process that starts afresh knows nothing of the past.
+A replica set that lost its data restarts its election counter, and PyMongo then rejects the primary
+as stale forever. The indexes are also missing, and in-memory caches refer to lost documents.
 """
 
 import asyncio
@@ -20,55 +19,55 @@ log = logs.get(__name__)
 
 
 def end_process() -> None:
-    """End this process as its supervisor would: it drains first."""
+    """Start a graceful shutdown by sending SIGTERM to this process."""
     signal.raise_signal(signal.SIGTERM)
 
 
 class DatabaseIdentity:
-    """A random key in the database, which a database in its place does not have.
+    """Detects a re-created database by storing a random ID in it and polling that ID.
 
     Args:
-        database: the process' own connections.
-        end: called once the database is another one, or only new connections reach it.
+        database: The service's database.
+        end: Called when the ID changes, or when only a new client can reach the database.
     """
 
     def __init__(self, database: Mongo, end: Callable[[], None] = end_process) -> None:
         self._database = database
         self._end = end
-        self._known = SharedKey(database, NAME)
+        self._expected_id = SharedKey(database, NAME)
 
     async def prepare(self) -> None:
-        """Read the database's identity; one that has none is given one."""
-        await self._known.prepare()
+        """Read the database's ID, creating the ID if it is missing."""
+        await self._expected_id.prepare()
 
     async def watch(self) -> None:
-        """Look every few seconds until this process is of no more use, then end it."""
+        """Poll the database's ID, and terminate the process if the database was re-created."""
         replaced = False
         while not replaced:
             await asyncio.sleep(CHECK_SECONDS)
             replaced = await self._is_replaced()
-        log.error("the database was made anew: this process ends, the next one prepares it")
+        log.error("database was re-created, terminating to reinitialize")
         self._end()
         await asyncio.Event().wait()
 
     async def _is_replaced(self) -> bool:
-        found = await _read(self._database)
-        if found is not None:
-            return found != self._known()
-        # What a new connection cannot reach either is an outage.
-        opened = self._database.reopened()
+        stored_id = await _read_id(self._database)
+        if stored_id is not None:
+            return stored_id != self._expected_id()
+        # If a new client cannot reach the database either, this is an ordinary outage.
+        new_client = self._database.reopened()
         try:
-            anew = await _read(opened)
+            new_id = await _read_id(new_client)
         finally:
-            await opened.close()
-        if anew is None:
+            await new_client.close()
+        if new_id is None:
             return False
-        # Else the outage has ended meanwhile.
-        return anew != self._known() or await _read(self._database) is None
+        # Try the original client again, because an outage may have just ended.
+        return new_id != self._expected_id() or await _read_id(self._database) is None
 
 
-async def _read(database: Mongo) -> str | None:
-    """Return a database's identity, empty where it has none, ``None`` if it does not answer."""
+async def _read_id(database: Mongo) -> str | None:
+    """Return the database's ID, an empty string if it has none, or ``None`` if unreachable."""
     try:
         return await SharedKey(database, NAME).stored()
     except FAILURES:

@@ -1,7 +1,7 @@
-"""Aggregates as documents, read and written by the types of their fields.
+"""Converts msgspec structs to and from MongoDB documents (ADR 26).
 
-A document has the fields of its struct, under the names that the struct gives them (``rename``),
-and ``_id`` for ``id``. What else is in it, to be searched by, say, is no matter to the aggregate.
+Documents use the struct's encoded field names, with ``id`` stored as ``_id``. Extra document
+fields, such as search keys, are ignored when reading.
 """
 
 from datetime import datetime
@@ -15,15 +15,15 @@ T = TypeVar("T", bound=msgspec.Struct)
 
 
 def to_document(aggregate: msgspec.Struct) -> Document:
-    """Return the document of an aggregate."""
+    """Convert a struct to a MongoDB document."""
     fields = msgspec.to_builtins(aggregate, builtin_types=(datetime,))
     return {"_id": fields.pop("id"), **fields}
 
 
 def from_document(document: Document, kind: type[T]) -> T:
-    """Return the aggregate of a document.
+    """Convert a MongoDB document to a struct of the given type.
 
     Raises:
-        msgspec.ValidationError: a field is missing or of another type.
+        msgspec.ValidationError: A field is missing or has the wrong type.
     """
     return msgspec.convert({**document, "id": document["_id"]}, kind)

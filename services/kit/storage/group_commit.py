@@ -1,8 +1,7 @@
-"""Group commit: concurrent transactions run as one and share the cost of a commit.
+"""Group commit: runs concurrent transactions as one, to share the cost of the commit (ADR 18).
 
-It took creating events from 0.55 to 0.8 of what the bare driver does. Its price: what a group
-inserts and counts cannot be read back before the commit (`mongo.WriteBuffer`). Without such a load,
-use `Mongo.transaction`.
+Buffered inserts and increments cannot be read back before the commit (see `mongo.WriteBuffer`). Use
+`Mongo.transaction` unless the write rate is high.
 """
 
 import asyncio
@@ -18,7 +17,7 @@ from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo, WriteBuffer
 
 MAX_GROUP_SIZE = 32
-# Groups side by side would wait for each other where they write the same documents.
+# A group waits this long for the previous one, because concurrent groups cause write conflicts.
 PREVIOUS_GROUP_TIMEOUT_SECONDS = 1.0
 T = TypeVar("T")
 Work = Callable[[], Awaitable[T]]
@@ -26,91 +25,94 @@ Outcome = asyncio.Future[Any]
 
 
 class _Member(NamedTuple):
-    """What one caller wants done, and the caller's log ids and trace."""
+    """One caller's work in a group commit, with the caller's logging and tracing context."""
 
     work: Work[Any]
     context: Context
 
 
 class GroupCommit:
-    """A `Transaction` for short work that seldom fails, such as storing something new.
+    """A `Transaction` that commits concurrent callers together.
 
+    Suits short, rarely failing work.
     Work that arrives while a group commits forms the next group. If a member fails, the group is
-    rolled back and its halves run again one after the other, until whoever fails is alone: none
-    suffers for another, and writers of the same document do not become rivals.
+    rolled back and split in half until the failing member runs alone. The halves run sequentially,
+    so that they do not conflict with each other.
     """
+
+    max_group_size = MAX_GROUP_SIZE
 
     def __init__(self, database: Mongo) -> None:
         self._transaction = database.transaction
-        self._together = Batcher(
-            self._commit, max_size=MAX_GROUP_SIZE, patience=PREVIOUS_GROUP_TIMEOUT_SECONDS
+        self._batcher = Batcher(
+            self._commit, max_size=self.max_group_size, max_wait=PREVIOUS_GROUP_TIMEOUT_SECONDS
         )
 
     async def __call__(self, work: Work[T]) -> T:
-        """Return what the work returns, once its writes are durable on a majority."""
+        """Run the work and return its result once its writes are majority-committed."""
         if mongo.session() is not None:
             return await work()
-        ended: asyncio.Future[T] = await self._together(_Member(work, copy_context()))
-        return ended.result()
+        outcome: asyncio.Future[T] = await self._batcher(_Member(work, copy_context()))
+        return outcome.result()
 
     async def _commit(self, members: Sequence[_Member]) -> Sequence[Outcome]:
         if len(members) == 1:
-            return [await self._alone(members[0])]
+            return [await self._commit_single(members[0])]
         group = _Group(members)
         try:
             return await self._transaction(group.run)
-        except Exception as error:  # noqa: BLE001 - each member gets it, or runs again
-            # Without a failed member it came to the commit, and may be stored: not once more, then.
+        except Exception as error:  # noqa: BLE001 - passed to the members, or retried below
+            # If no member failed, the commit may have been applied, so a retry is not safe.
             if not group.failed or mongo.is_outage(error):
                 return [_failed(error)] * len(members)
         middle = len(members) // 2
         return [*await self._commit(members[:middle]), *await self._commit(members[middle:])]
 
-    async def _alone(self, member: _Member) -> Outcome:
-        ran = asyncio.create_task(self._transaction(member.work), context=member.context)
-        await asyncio.wait([ran])
-        return ran
+    async def _commit_single(self, member: _Member) -> Outcome:
+        task = asyncio.create_task(self._transaction(member.work), context=member.context)
+        await asyncio.wait([task])
+        return task
 
 
 def _failed(error: Exception) -> Outcome:
     future: Outcome = asyncio.get_running_loop().create_future()
     future.set_exception(error)
-    future.exception()  # or it would be logged as one that nobody looked at
+    future.exception()  # Suppresses asyncio's "exception was never retrieved" log.
     return future
 
 
 class _Group:
-    """Members in one transaction, within the time that one has."""
+    """The members that share one transaction and its deadline."""
 
     def __init__(self, members: Sequence[_Member]) -> None:
         self._members = members
-        self._until = asyncio.get_running_loop().time() + mongo.TRANSACTION_SECONDS
+        self._deadline = asyncio.get_running_loop().time() + mongo.TRANSACTION_SECONDS
         self.failed = False
 
     async def run(self) -> Sequence[Outcome]:
-        """Run the members one after the other, since a session does one thing at a time.
+        """Run the members sequentially, because a MongoDB session is not concurrency-safe.
 
         Raises:
-            Exception: what the first failed member raised, or the database about their rows.
+            Exception: The error of the first failed member, or of writing the buffer.
         """
         self.failed = True
         buffer = WriteBuffer()
-        ran = await asyncio.create_task(self._run_members(buffer), context=Context())
+        outcomes = await asyncio.create_task(self._run_members(buffer), context=Context())
         await buffer.flush()
         self.failed = False
-        return ran
+        return outcomes
 
     async def _run_members(self, buffer: WriteBuffer) -> Sequence[Outcome]:
-        """Run all in one task, each with its caller's context variables and nobody else's.
+        """Run all members in one task, each with only its own caller's context variables.
 
-        A task for each would take three iterations of the event loop. Under load these are long,
-        and all that time the transaction keeps other replicas from what it has written.
+        A task per member would add three event loop iterations each. Under load, the transaction
+        would then hold its write locks much longer.
         """
         loop = asyncio.get_running_loop()
         outcomes = [loop.create_future() for _ in self._members]
         for member, outcome in zip(self._members, outcomes, strict=True):
-            left = max(self._until - loop.time(), 0.001)
-            with _variables_of(member.context), buffer.active(), pymongo.timeout(left):
+            remaining = max(self._deadline - loop.time(), 0.001)
+            with _variables_of(member.context), buffer.active(), pymongo.timeout(remaining):
                 outcome.set_result(await member.work())
         return outcomes
 

@@ -1,11 +1,11 @@
-"""Intents: work that spans several systems is finished or undone, even if the process dies midway.
+"""Intents: write-ahead records for completing or undoing multi-system work after a crash.
 
-An intent is stored before the first outside write and deleted in the transaction of the last one.
-One older than its grace period, by the database's clock, belonged to a process that died; the
-sweeper (one process at a time) hands it to the recovery handler of its kind.
+An intent is stored before the first external write, and deleted in the transaction of the last
+write. An intent older than the grace period, by the database's clock, counts as abandoned. The
+sweeper passes it to the recovery handler for its kind.
 
-A request of the dead process may still be under way then (frozen in Keycloak, say). What a handler
-leaves open is therefore recovered a second time, one grace period later.
+A request from the crashed process may still be in flight, for example in a frozen Keycloak. If the
+handler leaves the intent open, recovery therefore runs once more after another grace period.
 """
 
 import asyncio
@@ -30,10 +30,10 @@ GRACE = timedelta(seconds=60)
 SWEEP_SECONDS = 15.0
 LEASE_TERM = timedelta(seconds=30)
 BATCH = 100
-# Of one sweep: recoveries that wait for a server that hangs must not starve the other kinds.
+# Time limit per intent kind in one sweep, so that one hung dependency cannot starve other kinds.
 SECONDS_PER_KIND = 15.0
 
-INDEXES: mongo.Indexes = {COLLECTION: [IndexModel("openedAt", name="opened")], **leases.INDEXES}
+INDEXES: mongo.Indexes = {COLLECTION: [IndexModel("openedAt", name="openedAt")], **leases.INDEXES}
 
 log = logs.get(__name__)
 
@@ -41,31 +41,31 @@ RecoveryHandler = Callable[[str, Mapping[str, Any]], Awaitable[None]]
 
 
 class Intents:
-    """The open intents of one service."""
+    """Stores the records of a service's unfinished multi-system operations in MongoDB."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
         self._mutex = Mutex(database)
 
     def hold(self, kind: str, subject: str) -> AbstractAsyncContextManager[None]:
-        """Return a block that no other process is in for the same matter: the others wait.
+        """Return a context manager that locks this kind and subject across all replicas.
 
         Raises:
-            UnavailableError: others are in it for longer than anybody should wait.
+            UnavailableError: The lock could not be acquired in time.
         """
         return self._mutex.hold(f"{kind}:{subject}")
 
     async def open(self, kind: str, subject: str, **data: object) -> None:
-        """Store an intent before the first outside write, with the data that a recovery needs.
+        """Store an intent with its recovery data. Call this before the first external write.
 
-        An intent that is open already keeps its data, which describe the state before any write.
+        An intent that is already open keeps its data, which describes the state before any write.
 
         Raises:
-            UnavailableError: it is being recovered at this moment.
+            UnavailableError: The sweeper is currently recovering this intent.
         """
-        known = {"$literal": {"kind": kind, "subject": subject, **data}}
-        anew = {"openedAt": "$$NOW", "recovered": False, "fenced": False}
-        opened = {"$mergeObjects": [known, "$$ROOT", anew]}
+        initial = {"$literal": {"kind": kind, "subject": subject, **data}}
+        reset = {"openedAt": "$$NOW", "recovered": False, "fenced": False}
+        opened = {"$mergeObjects": [initial, "$$ROOT", reset]}
         row = await self._rows.find_one_and_update(
             {"_id": f"{kind}:{subject}"},
             [{"$replaceWith": {"$cond": ["$recovering", "$$ROOT", opened]}}],
@@ -77,10 +77,11 @@ class Intents:
             raise UnavailableError(f"an earlier {kind} is being settled, try again in a moment")
 
     async def close(self, kind: str, subject: str) -> bool:
-        """Delete an intent, best in the transaction that finishes the work.
+        """Delete an intent, preferably in the transaction that completes the work.
 
         Returns:
-            ``False`` if the sweeper took this process for dead: its outside writes may be undone.
+            ``False`` if the intent is gone or its recovery has started. The caller's external
+                writes may then have been undone.
         """
         row = await self._rows.find_one_and_delete(
             {"_id": f"{kind}:{subject}"}, session=mongo.session()
@@ -88,32 +89,34 @@ class Intents:
         return row is not None and not row.get("fenced")
 
     async def exists(self, kind: str, subject: str) -> bool:
-        """Tell whether an intent is open."""
-        found = await self._rows.find_one({"_id": f"{kind}:{subject}"}, session=mongo.session())
-        return found is not None
+        """Return whether an intent is open for this kind and subject."""
+        row = await self._rows.find_one({"_id": f"{kind}:{subject}"}, session=mongo.session())
+        return row is not None
 
     async def stale(self, grace: timedelta) -> list[Document]:
-        """Return intents older than a grace period, oldest first, at most ``BATCH`` of a kind."""
+        """Return intents older than the grace period, oldest first, up to ``BATCH`` per kind."""
         grace_ms = int(grace.total_seconds() * 1000)
-        old = {"$expr": {"$lt": ["$openedAt", {"$subtract": ["$$NOW", grace_ms]}]}}
-        found = [
+        is_stale = {"$expr": {"$lt": ["$openedAt", {"$subtract": ["$$NOW", grace_ms]}]}}
+        rows = [
             row
-            for kind in await self._rows.distinct("kind", old)
-            async for row in self._rows.find({**old, "kind": kind}).sort("openedAt").limit(BATCH)
+            for kind in await self._rows.distinct("kind", is_stale)
+            async for row in self._rows.find({**is_stale, "kind": kind})
+            .sort("openedAt")
+            .limit(BATCH)
         ]
-        return sorted(found, key=lambda row: row["openedAt"])
+        return sorted(rows, key=lambda row: row["openedAt"])
 
     async def lock(self, row: Document) -> bool:
-        """Lock a stale intent against being opened anew; ``False`` if somebody just has."""
+        """Lock a stale intent for recovery. Return ``False`` if it was just reopened or closed."""
         locked = await self._rows.update_one(
             {"_id": row["_id"], "openedAt": row["openedAt"]},
-            # Its process may only be slow. The fence outlasts the lock, so that `close` tells it.
+            # The owner may only be slow. `fenced` outlasts the lock, so its `close` returns False.
             [{"$set": {"recovering": True, "fenced": True, "openedAt": "$$NOW"}}],
         )
         return locked.modified_count == 1
 
     async def release(self, row: Document, *, recovered: bool) -> None:
-        """Unlock an intent; the sweeper comes back to it after one more grace period."""
+        """Unlock an intent after a recovery attempt. It is swept again after the grace period."""
         await self._rows.update_one(
             {"_id": row["_id"], "recovering": True},
             {"$set": {"recovered": recovered}, "$unset": {"recovering": True}},
@@ -121,14 +124,14 @@ class Intents:
 
 
 class Sweeper:
-    """Recovers the intents of dead processes.
+    """Periodically recovers abandoned intents. A lease limits sweeping to one replica.
 
     Args:
-        database: the service's own.
-        recovery_handlers: a coroutine function per kind, called with subject and data. It must be
-            idempotent, and closes the intent once the matter is certain to be finished; what it
-            leaves open is handed to it once more, then forgotten. One that raises is called again.
-        grace: how long an intent may stand before its process counts as dead.
+        database: The service's database.
+        recovery_handlers: For each intent kind, an idempotent async function of (subject, data). A
+            handler closes the intent if the work is certainly complete. Otherwise it is called once
+            more, and the intent is then deleted. A handler that raises is retried.
+        grace: How long an intent may stay open before it counts as abandoned.
     """
 
     def __init__(
@@ -141,20 +144,20 @@ class Sweeper:
         self._intents = Intents(database)
         self._recovery_handlers = recovery_handlers
         self._grace = grace
-        self._pause = min(SWEEP_SECONDS, grace.total_seconds())
+        self._interval = min(SWEEP_SECONDS, grace.total_seconds())
         self._lease = Lease(database, "intent-sweeper", term=LEASE_TERM)
 
     async def run(self) -> None:
-        """Sweep until cancelled."""
+        """Recover abandoned intents periodically until cancelled."""
         try:
             while True:
                 await self.sweep()
-                await asyncio.sleep(self._pause)
+                await asyncio.sleep(self._interval)
         finally:
             await self._lease.release()
 
     async def sweep(self) -> int:
-        """Recover stale intents, unless another process does, and return how many were."""
+        """Recover stale intents if this replica gets the lease, and return their number."""
         count = 0
         spent: defaultdict[str, float] = defaultdict(float)
         if await self._lease.claim():
@@ -180,7 +183,7 @@ class Sweeper:
             log.exception("intent recovery failed", kind=kind, subject=subject)
             await self._intents.release(row, recovered=recovered)
             return False
-        # Only the second time is it certain that no late write of the dead process follows.
+        # Close only after the second recovery, which catches late writes of the crashed process.
         if recovered:
             await self._intents.close(kind, subject)
         else:

@@ -1,4 +1,4 @@
-"""A named right that one process holds at a time, judged by the database's clock alone."""
+"""Leases: named, expiring locks in MongoDB that rely only on the database's clock."""
 
 import os
 import socket
@@ -13,26 +13,29 @@ from services.kit.storage.mongo import Mongo
 
 COLLECTION = "leases"
 TERM = timedelta(seconds=6)
-FORGET_SECONDS = 3_600
-# Longer than a rollout takes from the end of one replica to the start of the next.
+RETENTION_SECONDS = 3_600
+# How long a lease counts as contested. This exceeds the gap between two replicas in a rollout.
 CONTESTED = timedelta(minutes=2)
 
 INDEXES: mongo.Indexes = {
-    COLLECTION: [IndexModel("expiresAt", expireAfterSeconds=FORGET_SECONDS, name="expiry")]
+    COLLECTION: [
+        IndexModel("expiresAt", expireAfterSeconds=RETENTION_SECONDS, name="expiresAt_ttl")
+    ]
 }
 
 
 class Lease:
-    """One process's claim to a lease; renewing is claiming again.
+    """A named lease that at most one process holds at a time.
 
     Args:
-        database: where the lease is kept.
-        name: what the right is for.
-        term: how long a claim lasts without renewal.
+        database: The database that stores the lease.
+        name: Lease name.
+        term: How long the lease lasts without renewal.
 
-    The owner's name tells people which process it is: host, process id, something random.
-    `is_contested` tells its holder whether, within two minutes before the last claim, another
-    process asked for the lease or this one got it: the service may have several replicas.
+    Attributes:
+        owner: This process's host name, process ID and a random suffix.
+        is_contested: Whether the lease was acquired, or requested by another process, in the two
+            minutes before the last claim. If so, the service may have several replicas.
     """
 
     def __init__(self, database: Mongo, name: str, *, term: timedelta = TERM) -> None:
@@ -41,41 +44,41 @@ class Lease:
         self._term = term
         self.seconds = term.total_seconds()
         self.owner = f"{socket.gethostname()}:{os.getpid()}:{uuid.uuid4().hex[:12]}"
-        ended = {"$lt": [{"$ifNull": ["$expiresAt", datetime.fromtimestamp(0, UTC)]}, "$$NOW"]}
-        holds = {"$eq": ["$owner", self.owner]}
-        may_hold = {"$or": [holds, ended]}
-        until = {"$add": ["$$NOW", int(self.seconds * 1000)]}
-        # One update decides and renews by the server's time: clocks of processes may differ.
+        is_expired = {"$lt": [{"$ifNull": ["$expiresAt", datetime.fromtimestamp(0, UTC)]}, "$$NOW"]}
+        is_owner = {"$eq": ["$owner", self.owner]}
+        may_hold = {"$or": [is_owner, is_expired]}
+        expires_at = {"$add": ["$$NOW", int(self.seconds * 1000)]}
+        # Check and renew in one atomic update using server time, because host clocks can differ.
         self._claim = {
             "owner": {"$cond": [may_hold, self.owner, "$owner"]},
-            "expiresAt": {"$cond": [may_hold, until, "$expiresAt"]},
-            "contestedAt": {"$cond": [holds, "$contestedAt", "$$NOW"]},
+            "expiresAt": {"$cond": [may_hold, expires_at, "$expiresAt"]},
+            "contestedAt": {"$cond": [is_owner, "$contestedAt", "$$NOW"]},
         }
         self.is_contested = False
 
     async def claim(self) -> bool:
-        """Take or renew the lease; ``False`` while another process holds it."""
+        """Acquire or renew the lease. Return ``False`` if another process holds it."""
         try:
-            held = await self._leases.find_one_and_update(
+            lease = await self._leases.find_one_and_update(
                 {"_id": self._name},
                 [{"$set": self._claim}],
                 upsert=True,
                 return_document=ReturnDocument.AFTER,
             )
-        except DuplicateKeyError:  # two processes made a lease that nobody had held before
+        except DuplicateKeyError:  # Another process created the lease concurrently.
             return False
-        if held is None or held["owner"] != self.owner:
+        if lease is None or lease["owner"] != self.owner:
             return False
-        self.is_contested = held["expiresAt"] - self._term - held["contestedAt"] < CONTESTED
+        self.is_contested = lease["expiresAt"] - self._term - lease["contestedAt"] < CONTESTED
         return True
 
     async def release(self) -> None:
-        """Give the lease back, if it is held."""
+        """Release the lease if this process holds it."""
         await self._leases.delete_one({"_id": self._name, "owner": self.owner})
 
 
 async def count(database: Mongo, prefix: str) -> int:
-    """Return how many leases are held now whose names begin with a prefix."""
-    named = {"_id": {"$gte": prefix, "$lt": f"{prefix}\uffff"}}
-    held = {"$expr": {"$gt": ["$expiresAt", "$$NOW"]}}
-    return await database[COLLECTION].count_documents({**named, **held})
+    """Count the unexpired leases whose names start with the prefix."""
+    has_prefix = {"_id": {"$gte": prefix, "$lt": f"{prefix}\uffff"}}
+    unexpired = {"$expr": {"$gt": ["$expiresAt", "$$NOW"]}}
+    return await database[COLLECTION].count_documents({**has_prefix, **unexpired})

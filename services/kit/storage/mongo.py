@@ -1,7 +1,7 @@
-"""The one door to MongoDB: connection, transactions, indexes, and which failures are outages.
+"""MongoDB access: the client, transactions, index management and outage detection.
 
-Everything else of a context's storage works on plain collections with ``session=mongo.session()``,
-so that a repository takes part in whatever transaction its caller has opened.
+Repositories use plain PyMongo collections and pass ``session=mongo.session()`` to join the caller's
+transaction.
 """
 
 import asyncio
@@ -34,34 +34,34 @@ Collection = AsyncCollection[Document]
 Indexes = Mapping[str, Sequence[IndexModel]]
 T = TypeVar("T")
 Key = TypeVar("Key")
-Found = TypeVar("Found")
+Result = TypeVar("Result")
 
 OPERATION_MS = 5_000
 TRANSACTION_SECONDS = 7.0
-# Of that, what is left for the commit: one that is cut off may be stored, though it failed.
+# The part of the transaction timeout reserved for the commit, whose outcome is unknown on timeout.
 COMMIT_SECONDS = 1.0
-# The server keeps what a snapshot needs for five minutes.
+# Timeout for snapshot reads. Must be below MongoDB's five minutes of snapshot history.
 SNAPSHOT_SECONDS = 60.0
 WRITE_CONFLICT = 112
-# How long a transaction waits at most before it tries a document again that another one writes.
+# Maximum random delay before a transaction is retried after a write conflict.
 CONFLICT_PAUSE_SECONDS = 0.02
-# A transaction that has lost conflicts for so long gets a smaller `write_budget`.
+# A transaction that has been retrying for this long gets a smaller `write_budget`.
 CONTENDED_SECONDS = 1.5
 INDEXING_SECONDS = 600.0
 INDEXES_CHECK_SECONDS = 60.0
 DISK_CHECK_SECONDS = 30.0
 SELECTION_MS = 3_000
 POOL_SIZE = 50
-MAX_TOGETHER = 100
-MAX_ID = 1_000
-# NotWritablePrimary and its kin, shutdowns, writes that an administrator blocks, a disk without
-# room, and an account (11, 13, 18) that is as it should be again soon: the server cannot, for now.
+MAX_BATCH_SIZE = 100
+MAX_ID_LENGTH = 1_000
+# MongoDB error codes that count as a temporary outage: failovers, shutdowns, blocked writes, a full
+# disk, and authentication or authorization errors (11, 13, 18), which the operator repairs.
 OUTAGE_CODES = frozenset(
     {6, 7, 11, 13, 18, 89, 91, 189, 262, 371, 9001, 10107, 11600, 11602, 13435, 13436, 14031}
 )
-# An update without meaning, as SELECT FOR UPDATE: a transaction conflicts only over what it writes.
+# A dummy update that acts like SELECT FOR UPDATE, because transactions conflict only on writes.
 LOCK: Document = {"$inc": {"locks": 1}}
-# Whatever a call of the driver may raise.
+# The exceptions that a PyMongo call can raise.
 FAILURES = (errors.PyMongoError, TimeoutError)
 
 pymongo_patch.apply()
@@ -76,43 +76,44 @@ _after_commit: WeakKeyDictionary[AsyncClientSession, list[Callable[[], object]]]
 
 
 def session() -> AsyncClientSession | None:
-    """Return the session of the transaction around the caller, if there is one."""
+    """Return the current transaction's session, or ``None`` outside a transaction."""
     return _session.get()
 
 
-def after_commit(call: Callable[[], object]) -> None:
-    """Call something once the transaction around the caller has committed; at once without one.
+def after_commit(callback: Callable[[], object]) -> None:
+    """Run a callback after the current transaction commits, or immediately if there is none.
 
-    A process that dies in between never calls it: what has to happen belongs in the outbox.
+    The callback is lost if the process crashes. Use the outbox for effects that must happen.
     """
-    opened = session()
-    if opened is None:
-        call()
+    client_session = session()
+    if client_session is None:
+        callback()
     else:
-        _after_commit.setdefault(opened, []).append(call)
+        _after_commit.setdefault(client_session, []).append(callback)
 
 
 async def insert(collection: Collection, rows: Sequence[Document]) -> None:
-    """Insert rows in the caller's transaction; a group commit buffers them until its end."""
+    """Insert documents in the current transaction. A group commit buffers them until commit."""
     buffer = _write_buffer.get()
     if buffer is not None:
         buffer.add(collection, rows)
-    elif len(rows) == 1:  # the usual case; the driver's bulks cost more
+    elif len(rows) == 1:  # insert_one is cheaper than a bulk write.
         await collection.insert_one(rows[0], session=session())
     else:
         await collection.insert_many(rows, session=session())
 
 
 async def wait_until_replicated(collection: Collection, key: str) -> None:
-    """Wait until a majority has a document; to be called before a duplicate key is believed.
+    """Wait until a document is majority-committed. Call this before trusting a duplicate key.
 
-    An insert meets what only the primary has, too, and a failover rolls that back.
+    A duplicate key error can come from an unreplicated document, which a failover would roll back.
 
     Raises:
-        UnavailableError: it was not replicated in time, or is gone.
+        UnavailableError: The document was not replicated in time, or no longer exists.
     """
     with suppress(*FAILURES):
-        for level in ("majority", "linearizable"):  # the second waits, and costs a write
+        # A linearizable read waits for replication but costs a write, so try a majority read first.
+        for level in ("majority", "linearizable"):
             rows = collection.with_options(read_concern=ReadConcern(level))
             if await rows.find_one({"_id": key}, {"_id": 1}):
                 return
@@ -120,15 +121,15 @@ async def wait_until_replicated(collection: Collection, key: str) -> None:
 
 
 async def increment(collection: Collection, counts: Mapping[str, Mapping[str, int]]) -> None:
-    """Add to counters of documents in the caller's transaction; one that is missing is made.
+    """Increment counter fields in the current transaction, creating missing documents.
 
-    A group commit adds them up until its end.
+    A group commit sums the increments and writes them just before the commit.
 
     Args:
-        collection: where they are.
-        counts: by how much each field grows, by the document's id.
+        collection: The collection with the counters.
+        counts: The increment of each field, by document ID.
     """
-    if not counts:  # which the driver refuses to write
+    if not counts:  # PyMongo rejects an empty bulk write.
         return
     buffer = _write_buffer.get()
     if buffer is not None:
@@ -139,32 +140,38 @@ async def increment(collection: Collection, counts: Mapping[str, Mapping[str, in
 
 
 async def within_budget(collection: Collection, query: Document, cost: int = 1) -> Document:
-    """Return a query for as many of its rows as the caller's `write_budget` allows."""
-    most = write_budget.affordable(cost)
-    if most is None:
+    """Narrow a filter to as many documents as the current `write_budget` allows."""
+    limit = write_budget.affordable(cost)
+    if limit is None:
         return query
-    rows = collection.find(query, {"_id": 1}, session=session()).limit(most + 1)
+    rows = collection.find(query, {"_id": 1}, session=session()).limit(limit + 1)
     return {"_id": {"$in": write_budget.take([row["_id"] async for row in rows], cost)}}
 
 
 async def delete_within_budget(collection: Collection, query: Document, cost: int = 1) -> int:
-    """Delete rows `within_budget`, in the caller's transaction; return how many."""
-    some = await within_budget(collection, query, cost)
-    return (await collection.delete_many(some, session=session())).deleted_count
+    """Delete as many matching documents as the write budget allows, and return the count."""
+    limited_query = await within_budget(collection, query, cost)
+    return (await collection.delete_many(limited_query, session=session())).deleted_count
 
 
 async def update_within_budget(
     collection: Collection, query: Document, change: Document, cost: int = 1
 ) -> int:
-    """Change rows `within_budget` so that the query no longer finds them; return how many."""
-    some = await within_budget(collection, query, cost)
-    return (await collection.update_many(some, change, session=session())).modified_count
+    """Update as many matching documents as the write budget allows, and return the count.
+
+    Updated documents must stop matching the query, or the next pass would select them again.
+    """
+    limited_query = await within_budget(collection, query, cost)
+    return (await collection.update_many(limited_query, change, session=session())).modified_count
 
 
-async def keep_newest(collection: Collection, query: Document, field: str, most: int) -> None:
-    """Delete what a query finds beyond so many, by a date's field; to be called after an insert."""
+async def trim_to_newest(collection: Collection, query: Document, field: str, limit: int) -> None:
+    """Delete matching documents beyond the newest `limit`, ordered by a date field.
+
+    Deletes at most 100 documents, so call this after every insert.
+    """
     rows = collection.find(query, {"_id": 1}).sort(field, pymongo.DESCENDING)
-    if older := [row["_id"] async for row in rows.skip(most).limit(MAX_TOGETHER)]:
+    if older := [row["_id"] async for row in rows.skip(limit).limit(MAX_BATCH_SIZE)]:
         await collection.delete_many({**query, "_id": {"$in": older}})
 
 
@@ -176,14 +183,17 @@ async def claim_due(
     until: datetime | Document,
     first_by: Sequence[str] = (),
 ) -> Document | None:
-    """Put off the row whose ``dueAt`` is longest past and return it: a queue's visibility timeout.
+    """Claim the most overdue job by postponing its ``dueAt``, like a visibility timeout.
 
     Args:
-        collection: the queue.
-        query: which of its rows count.
-        now: the caller's time.
-        until: when the row is due again if its taker dies; a moment, or an expression for one.
-        first_by: fields that order the rows before their time does.
+        collection: The job queue.
+        query: Filter for eligible jobs.
+        now: The current time.
+        until: When the job is due again if the worker crashes, as a time or an expression.
+        first_by: Sort fields that take precedence over ``dueAt``.
+
+    Returns:
+        The job as it was before the update, or ``None`` if no job is due.
     """
     return await collection.find_one_and_update(
         {**query, "dueAt": {"$lte": now}},
@@ -192,13 +202,13 @@ async def claim_due(
     )
 
 
-def shared() -> Document | None:
-    """Return what the members of a group commit tell each other, ``None`` outside of one.
+def group_state() -> Document | None:
+    """Return a dictionary shared by the members of the current group commit, or ``None``.
 
-    What one of them has buffered is in no read of the others.
+    Members use the dictionary to track buffered writes, which database reads cannot see.
     """
     buffer = _write_buffer.get()
-    return None if buffer is None else buffer.shared
+    return None if buffer is None else buffer.group_state
 
 
 def _increment(key: str, fields: Mapping[str, int]) -> UpdateOne:
@@ -206,76 +216,76 @@ def _increment(key: str, fields: Mapping[str, int]) -> UpdateOne:
 
 
 class WriteBuffer:
-    """Buffers inserts and increments of a group commit and writes them just before commit.
+    """Buffers the inserts and increments of a group commit, to write them in bulk.
 
-    One bulk write per collection is what makes a group cheap. Reads inside the transaction see
-    nothing of what is buffered.
+    Reads inside the transaction do not see buffered writes.
     """
 
     def __init__(self) -> None:
-        self._opened = session()
+        self._session = session()
         self._rows: dict[str, tuple[Collection, list[Document]]] = {}
         self._counts: dict[str, tuple[Collection, dict[str, Counter[str]]]] = {}
-        self.shared: Document = {}
+        self.group_state: Document = {}
 
     @contextmanager
     def active(self) -> Iterator[None]:
-        """Join the transaction for the length of a block; writes then fill this buffer."""
-        tokens = _session.set(self._opened), _write_buffer.set(self)
+        """Join the group's transaction and direct writes to this buffer during the block."""
+        session_token = _session.set(self._session)
+        buffer_token = _write_buffer.set(self)
         try:
             yield
         finally:
-            _session.reset(tokens[0])
-            _write_buffer.reset(tokens[1])
+            _session.reset(session_token)
+            _write_buffer.reset(buffer_token)
 
     def add(self, collection: Collection, rows: Sequence[Document]) -> None:
-        """Keep rows for the end."""
+        """Buffer documents for insertion."""
         self._rows.setdefault(collection.name, (collection, []))[1].extend(rows)
 
     def count(self, collection: Collection, counts: Mapping[str, Mapping[str, int]]) -> None:
-        """Add up counters for the end."""
+        """Buffer counter increments, summed per document and field."""
         totals = self._counts.setdefault(collection.name, (collection, {}))[1]
         for key, fields in counts.items():
             totals.setdefault(key, Counter()).update(fields)
 
     async def flush(self) -> None:
-        """Write what is buffered, collection by collection."""
+        """Write the buffered inserts and increments, in bulk per collection."""
         for collection, rows in self._rows.values():
-            await collection.insert_many(rows, session=self._opened)
+            await collection.insert_many(rows, session=self._session)
         for collection, totals in self._counts.values():
             updates = [_increment(key, fields) for key, fields in totals.items()]
-            await collection.bulk_write(updates, session=self._opened)
+            await collection.bulk_write(updates, session=self._session)
 
 
 def may_be_id(text: str) -> bool:
-    """Tell whether a text is short enough: huge ones would fail a read for all who share it."""
-    return len(text) <= MAX_ID
+    """Return whether a string is short enough for an ID. A huge ID would fail a batched read."""
+    return len(text) <= MAX_ID_LENGTH
 
 
-class SharedRead(Generic[Key, Found]):
-    """Answers callers who ask at the same time by one read; in a transaction each by its own.
+class SharedRead(Generic[Key, Result]):
+    """Batches concurrent lookups into one query. Lookups inside a transaction are not batched.
 
     Args:
-        read: returns an answer for each key, in order.
+        read: Returns one result per key, in order.
     """
 
-    def __init__(self, read: Callable[[Sequence[Key]], Awaitable[Sequence[Found]]]) -> None:
+    def __init__(self, read: Callable[[Sequence[Key]], Awaitable[Sequence[Result]]]) -> None:
         self._read = read
-        self._together = Batcher(read, max_size=MAX_TOGETHER)
+        self._batcher = Batcher(read, max_size=MAX_BATCH_SIZE)
 
-    async def __call__(self, key: Key) -> Found:
-        """Return the answer for a key."""
+    async def __call__(self, key: Key) -> Result:
+        """Look up one key and return its result."""
         if session() is None:
-            return await self._together(key)
+            return await self._batcher(key)
         return (await self._read([key]))[0]
 
 
 @outages.is_outage.register(errors.PyMongoError)
 def is_outage(error: BaseException) -> bool:
-    """Tell whether the database cannot serve for now, so that trying again later makes sense."""
-    if isinstance(error, errors.BulkWriteError):  # its own code is always the same
-        each = (*error.details["writeErrors"], *error.details["writeConcernErrors"])
-        return error.timeout or any(one["code"] in OUTAGE_CODES for one in each)
+    """Return whether an error means that MongoDB is temporarily unavailable."""
+    if isinstance(error, errors.BulkWriteError):  # Only the nested errors have specific codes.
+        details = (*error.details["writeErrors"], *error.details["writeConcernErrors"])
+        return error.timeout or any(detail["code"] in OUTAGE_CODES for detail in details)
     if isinstance(error, errors.OperationFailure):
         return error.code in OUTAGE_CODES or error.timeout
     return isinstance(error, errors.ConnectionFailure | errors.WTimeoutError) or (
@@ -284,18 +294,17 @@ def is_outage(error: BaseException) -> bool:
 
 
 class _WriteConflictError(Exception):
-    """Another transaction writes the same document.
+    """Signals a write conflict while bypassing PyMongo's own transaction retry.
 
-    The driver would wait twice as long after each, up to half a second: whoever writes such a
-    document all the time would keep everybody else from it.
+    PyMongo backs off exponentially up to 0.5 s, which lets a frequent writer starve the others.
     """
 
 
-async def _run_once(opened: AsyncClientSession, work: Callable[[], Awaitable[T]]) -> T:
-    """Run work, commit it, and make the calls that wait for that.
+async def _run_once(client_session: AsyncClientSession, work: Callable[[], Awaitable[T]]) -> T:
+    """Run the work in a transaction, commit, and call the `after_commit` callbacks.
 
     Raises:
-        _WriteConflictError: nothing was done, and it can be tried again.
+        _WriteConflictError: The transaction was aborted and can be retried.
     """
 
     async def attempt(current: AsyncClientSession) -> T:
@@ -310,29 +319,29 @@ async def _run_once(opened: AsyncClientSession, work: Callable[[], Awaitable[T]]
         finally:
             _session.reset(token)
 
-    done = await opened.with_transaction(
+    result = await client_session.with_transaction(
         attempt, read_concern=ReadConcern("snapshot"), write_concern=WriteConcern("majority")
     )
-    for call in _after_commit.pop(opened, ()):
-        call()
-    return done
+    for callback in _after_commit.pop(client_session, ()):
+        callback()
+    return result
 
 
 def _listeners(service: str) -> list[CommandListener]:
     tracer = tracing.tracer_of(service)
     if tracer is None:
         return []
-    from services.kit.tracing.commands import Commands  # noqa: PLC0415 - imported only when on
+    from services.kit.tracing.commands import Commands  # noqa: PLC0415 - tracing is optional
 
     return [Commands(tracer)]
 
 
 class Mongo:
-    """One service's database.
+    """The client for one service's MongoDB database.
 
     Args:
-        url: connection string with credentials and the database in its path.
-        service: application name that the server's logs show.
+        url: Connection string, including the credentials and the database name.
+        service: Application name shown in the server's logs.
     """
 
     def __init__(self, url: str, *, service: str) -> None:
@@ -356,10 +365,9 @@ class Mongo:
         return self.database[collection]
 
     async def transaction(self, work: Callable[[], Awaitable[T]]) -> T:
-        """Run work in one transaction; see `ports.Transaction`.
+        """Run the work in a transaction, or join the current one. See `ports.Transaction`.
 
-        Only write conflicts and transient transaction errors are tried again, within
-        ``TRANSACTION_SECONDS``. Inside another transaction the work joins it.
+        Write conflicts and transient errors are retried for up to ``TRANSACTION_SECONDS``.
         """
         if _session.get() is not None:
             return await work()
@@ -373,39 +381,39 @@ class Mongo:
                 return await work()
 
         with pymongo.timeout(TRANSACTION_SECONDS):
-            async with self._client.start_session() as opened:
+            async with self._client.start_session() as client_session:
                 while True:
                     with suppress(_WriteConflictError):
-                        return await _run_once(opened, limited)
-                    await asyncio.sleep(random.uniform(0, CONFLICT_PAUSE_SECONDS))  # noqa: S311 - no secret
+                        return await _run_once(client_session, limited)
+                    await asyncio.sleep(random.uniform(0, CONFLICT_PAUSE_SECONDS))  # noqa: S311 - retry jitter
 
     async def snapshot(self, work: Callable[[], Awaitable[T]]) -> T:
-        """Run reads as of one moment, within ``SNAPSHOT_SECONDS``: more than a transaction has."""
+        """Run reads on a consistent snapshot, with a longer timeout than a transaction has."""
         with pymongo.timeout(SNAPSHOT_SECONDS):
-            async with self._client.start_session(snapshot=True) as opened:
-                token = _session.set(opened)
+            async with self._client.start_session(snapshot=True) as client_session:
+                token = _session.set(client_session)
                 try:
                     return await work()
                 finally:
                     _session.reset(token)
 
     async def ensure_indexes(self, indexes: Indexes) -> None:
-        """Create what is missing of a context's indexes; building one over many rows takes time."""
+        """Create missing indexes. This can take minutes on a large collection."""
         with pymongo.timeout(INDEXING_SECONDS):
             for name, models in indexes.items():
                 await self.database[name].create_indexes(list(models))
 
-    async def keep_indexes(self, indexes: Indexes) -> None:
-        """Create again, within a minute, what somebody drops: some searches need their index."""
+    async def maintain_indexes(self, indexes: Indexes) -> None:
+        """Re-create dropped indexes every minute, because some queries fail without their index."""
         while True:
             await asyncio.sleep(INDEXES_CHECK_SECONDS)
             try:
                 await self.ensure_indexes(indexes)
             except FAILURES as error:
-                log.warning("indexes could not be looked after", error=str(error))
+                log.warning("index check failed", error=str(error))
 
     async def watch_disk(self) -> None:
-        """Record twice a minute how much of the server's disk is free, where the server tells."""
+        """Update the free disk space metric every 30 seconds, if MongoDB reports disk usage."""
         while True:
             with suppress(*FAILURES):
                 stats = await self.database.command("dbStats")
@@ -415,11 +423,11 @@ class Mongo:
             await asyncio.sleep(DISK_CHECK_SECONDS)
 
     def reopened(self) -> "Mongo":
-        """Return the same database by new connections, which know of no earlier elections."""
+        """Return a new client for the same database, with no cached replica set state."""
         return Mongo(self._url, service=self.service)
 
     async def ping(self) -> None:
-        """Raise unless a primary answers."""
+        """Raise an exception unless the primary is reachable."""
         await self.database.command("hello")
 
     async def close(self) -> None:

@@ -1,7 +1,7 @@
-"""Mutual exclusion over all processes: for each name one holder at a time, the others wait.
+"""A distributed mutex built on MongoDB leases.
 
-For what is written to more than one system, where the order of two requests in one system says
-nothing of their order in the other. A holder that dies is waited for as long as a lease lasts.
+The mutex serializes operations that write to several systems, which could otherwise apply two
+requests in different orders. If the holder crashes, the lock is freed when its lease expires.
 """
 
 import asyncio
@@ -18,16 +18,16 @@ from services.kit.storage.leases import Lease
 from services.kit.storage.mongo import Mongo
 
 POLL_SECONDS = 0.05
-# A picture takes about a second each, and half a dozen changes of one at once are served.
+# Long enough for six concurrent changes of one picture, which take about a second each.
 MAX_WAIT_SECONDS = 25.0
 
 
 class Mutex:
-    """Names that are held through leases in a service's database.
+    """Named locks shared by all replicas of a service.
 
     Args:
-        database: the service's own.
-        max_wait: seconds to wait for a name that others hold.
+        database: The service's database.
+        max_wait: Maximum seconds to wait for a lock.
     """
 
     def __init__(self, database: Mongo, *, max_wait: float = MAX_WAIT_SECONDS) -> None:
@@ -36,12 +36,12 @@ class Mutex:
 
     @contextlib.asynccontextmanager
     async def hold(self, name: str) -> AsyncIterator[None]:
-        """Wait until nobody else holds the name, and hold it.
+        """Acquire the named lock and hold it for the duration of the block.
 
         Raises:
-            UnavailableError: others hold it for longer than anybody should wait.
+            UnavailableError: The lock could not be acquired within `max_wait`.
         """
-        # Servers log the keys of what waits, and names may be those of people.
+        # Hash the name, because it may identify a user and MongoDB logs the keys of slow queries.
         lease = Lease(self._database, hashlib.sha256(name.encode()).hexdigest())
         await self._claim(lease)
         renewing = asyncio.create_task(_renew(lease))
@@ -63,6 +63,6 @@ class Mutex:
 async def _renew(lease: Lease) -> None:
     while True:
         await asyncio.sleep(lease.seconds / 3)
-        # One that waits longer for a majority would put the next one after the lease's end.
+        # Without a timeout, one slow renewal could delay the next until the lease has expired.
         with contextlib.suppress(*mongo.FAILURES), pymongo.timeout(lease.seconds / 3):
             await lease.claim()

@@ -1,7 +1,6 @@
-"""The ports that use cases of every context store their work through, as `Protocol`s.
+"""Storage protocols shared by the use cases of all services.
 
-They know no driver, so that use cases run on a database or on fakes alike. The port of time is
-`services.kit.runtime.clock.Clock`.
+The protocols do not depend on a driver, so use cases can run against MongoDB or in-memory fakes.
 """
 
 from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
@@ -16,127 +15,142 @@ T = TypeVar("T")
 
 
 class Transaction(Protocol):
-    """Runs work so that its writes happen together or not at all.
+    """Runs a function in an atomic database transaction.
 
-    The work may run more than once (after a write conflict), so it must not call the network and
-    must read everything it decides on inside itself.
+    The function is retried after a write conflict. It must therefore not call external systems, and
+    must itself read all data that its decisions depend on.
     """
 
     async def __call__(self, work: Callable[[], Awaitable[T]]) -> T:
-        """Return what the work returns, once its writes are durable on a majority."""
+        """Run the work and return its result once its writes are majority-committed."""
+        ...
+
+
+class GroupTransaction(Transaction, Protocol):
+    """A transaction that commits the work of concurrent callers together.
+
+    The work cannot read its own buffered writes, so it is not interchangeable with the work of a
+    plain `Transaction`.
+    """
+
+    @property
+    def max_group_size(self) -> int:
+        """The maximum number of callers that share one commit."""
         ...
 
 
 class Outbox(Protocol):
-    """Messages that are published once the transaction around them has committed."""
+    """Stores broker messages that are published after the current transaction commits."""
 
     async def append(self, *messages: Message, key: str, version: int) -> None:
-        """Store the messages of one aggregate's change, in the order in which they are to arrive.
+        """Store messages about one aggregate, in delivery order.
 
-        Order is kept per key, the aggregate's id, by the aggregate's version after the change.
+        `key` is the aggregate's ID, and `version` is its version after the change. Messages with
+        the same key are published in version order.
         """
         ...
 
 
 class Intents(Protocol):
-    """Durable records of work that spans several systems; recovery finishes it after a crash."""
+    """Durable records of operations that span several systems, used for crash recovery."""
 
     def hold(self, kind: str, subject: str) -> AbstractAsyncContextManager[None]:
-        """Return a block that one caller at a time is in for the same matter; the others wait."""
+        """Return a context manager that locks this kind and subject across all replicas."""
         ...
 
     async def open(self, kind: str, subject: str, **data: object) -> None:
-        """Store an intent, unless it is open, with the data that a recovery needs.
+        """Store an intent with its recovery data. An already open intent keeps its data.
 
-        Raises `UnavailableError` while it is being recovered.
+        Raises:
+            UnavailableError: The intent is currently being recovered.
         """
         ...
 
     async def close(self, kind: str, subject: str) -> bool:
-        """Delete an intent; ``False`` if a recovery has begun since it was opened."""
+        """Delete an intent. Return ``False`` if its recovery has started since it was opened."""
         ...
 
     async def exists(self, kind: str, subject: str) -> bool:
-        """Tell whether an intent is open."""
+        """Return whether an intent is open for this kind and subject."""
         ...
 
 
 class Change(NamedTuple, Generic[T]):
-    """A copy as it was, ``None`` if there was none, and as it is now."""
+    """A replicated record before and after an update. ``before`` is ``None`` for a new record."""
 
     before: T | None
     after: T
 
 
 class Replica(Protocol[T]):
-    """Copies of what another context publishes, by id: the newest versions, of nobody deleted."""
+    """A local, versioned copy of records that another service owns."""
 
     async def get(self, key: str) -> T | None:
-        """Return a copy, ``None`` where there is none."""
+        """Return the record with this ID, or ``None`` if there is none."""
         ...
 
     async def get_many(self, keys: Sequence[str]) -> Mapping[str, T]:
-        """Return the copies that there are, by id."""
+        """Return the records by ID, omitting unknown IDs."""
         ...
 
     async def put(self, key: str, value: T, version: int) -> T | None:
-        """Store a copy, unless it was deleted; of an older version, only what is not known.
+        """Store a record unless it was deleted. An older version only fills in missing fields.
 
         Returns:
-            The copy as it is now, ``None`` if it was deleted.
+            The stored record, or ``None`` if it was deleted.
         """
         ...
 
     async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
-        """Store the newest of whole copies, as id, copy and version; tombstones are not asked."""
+        """Store the newest of the (ID, record, version) tuples, without checking tombstones."""
         ...
 
     async def delete(self, key: str) -> int:
-        """Delete a copy for good and return how many there were."""
+        """Delete a record, leave a tombstone, and return the number deleted (0 or 1)."""
         ...
 
     async def deleted(self, *keys: str) -> Collection[str]:
-        """Return those that were deleted, so that nothing new may be made for them."""
+        """Return the IDs among `keys` that have a deletion tombstone."""
         ...
 
     async def is_deleted(self, key: str) -> bool:
-        """Tell whether a copy was deleted, so that nothing new may be made for it."""
+        """Return whether the ID has a deletion tombstone."""
         ...
 
 
 class Block(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """Whether somebody blocks somebody."""
+    """One user's block of another user. ``active`` is false after unblocking."""
 
     blocker_id: str
     blocked_id: str
     active: bool
 
     def other(self, user_id: str) -> str:
-        """Return the one of the two who is not the user."""
+        """Given one of the two users in this block, return the other user's ID."""
         return self.blocked_id if user_id == self.blocker_id else self.blocker_id
 
 
 class Blocks(Protocol):
-    """The copies of who blocks whom."""
+    """A local copy of the user blocks that the interactions service owns."""
 
     async def set_block(
         self, blocker_id: str, blocked_id: str, version: int, *, active: bool
     ) -> None:
-        """Store whether somebody blocks somebody, unless one of them left."""
+        """Store a block or unblock, unless either user was deleted."""
         ...
 
-    async def between(self, one: str, other: str) -> Sequence[Block]:
-        """Return by whom of two the other is blocked: none, one, or both."""
+    async def between(self, user_id: str, other_id: str, /) -> Sequence[Block]:
+        """Return the active blocks between two users, in either direction."""
         ...
 
     async def among(self, pairs: Sequence[tuple[str, str]]) -> Sequence[Block]:
-        """Do what `between` does, for many pairs of users in one read."""
+        """Return the active blocks within each pair of users, in one query."""
         ...
 
     async def of(self, user_id: str) -> Sequence[Block]:
-        """Return whom somebody blocks, and who blocks them."""
+        """Return the active blocks in which the user is the blocker or is blocked."""
         ...
 
     async def forget_user(self, user_id: str) -> int:
-        """Remove all blocks by and of somebody and return how many there were."""
+        """Delete the blocks that involve a user, and return the number deleted."""
         ...

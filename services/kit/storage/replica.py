@@ -1,7 +1,7 @@
-"""Replica: copies of what another context publishes, kept up by its messages.
+"""Local copies of other services' records, updated from broker messages.
 
-Messages may come twice, late, or again from the dead letters. An older version therefore only fills
-in what no later one told, and a tombstone keeps what was deleted from being made anew.
+Messages can be duplicated, delayed or replayed. An older version therefore sets only the fields
+that no newer version has set, and a tombstone prevents a deleted record from being re-created.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -12,30 +12,30 @@ from typing import Generic, Protocol, TypeVar, cast
 import msgspec
 from pymongo import IndexModel, ReplaceOne, ReturnDocument
 
-from services.contracts.pictures import address_now
+from services.contracts.pictures import current_picture_url
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.ports import Block, Change
 from services.kit.storage.tombstones import Tombstones
 
-PEOPLE = "users"
+USERS_COLLECTION = "users"
 BLOCKS = "blocks"
-# More blocks of one person than anybody makes.
+# Maximum number of blocks loaded for one user, far above normal use.
 MAX_BLOCKS = 5_000
 BLOCK_INDEXES: Indexes = {BLOCKS: [IndexModel("blockerId"), IndexModel("blockedId")]}
 T = TypeVar("T", bound=msgspec.Struct)
 
 
 class MongoReplica(Generic[T]):
-    """The copies of one kind, a document each: the fields of the copy and its ``version``.
+    """Stores copies of another service's records, one versioned document per record.
 
-    A message may tell a part only: fields that the struct leaves out (``omit_defaults``) stay.
-    Such copies have ``versions``, too: for each field, the version that told it.
+    Structs with ``omit_defaults`` are partial updates that leave omitted fields unchanged. Their
+    documents also have a ``versions`` map with the version that last set each field.
 
     Args:
-        database: the service's own.
-        collection: where they are.
-        kind: what is copied of each.
+        database: The service's database.
+        collection: Collection name.
+        kind: The struct type of the records.
     """
 
     def __init__(self, database: Mongo, collection: str, kind: type[T]) -> None:
@@ -45,15 +45,15 @@ class MongoReplica(Generic[T]):
         self._get = mongo.SharedRead(self._get_each)
 
     async def get(self, key: str) -> T | None:
-        """Return a copy, ``None`` where there is none; outside a transaction for many callers."""
+        """Return a record or ``None``. Concurrent lookups outside a transaction are batched."""
         return await self._get(key) if mongo.may_be_id(key) else None
 
     async def _get_each(self, keys: Sequence[str]) -> Sequence[T | None]:
-        found = await self.get_many(list(dict.fromkeys(keys)))
-        return [found.get(key) for key in keys]
+        records = await self.get_many(list(dict.fromkeys(keys)))
+        return [records.get(key) for key in keys]
 
     async def get_many(self, keys: Sequence[str]) -> Mapping[str, T]:
-        """Return the copies that there are, by id, as the caller's transaction sees them."""
+        """Return the records by ID, omitting unknown IDs. Joins the current transaction."""
         if not keys:
             return {}
         query = {"_id": {"$in": list(keys)}}
@@ -61,10 +61,10 @@ class MongoReplica(Generic[T]):
         return {row["_id"]: msgspec.convert(row, self._kind) async for row in rows}
 
     async def put(self, key: str, value: T, version: int) -> T | None:
-        """Store a copy, unless it was deleted; of an older version, what no later one told.
+        """Store a record unless it was deleted. Fields set by a newer version are preserved.
 
         Returns:
-            The copy as it is now, ``None`` if it was deleted.
+            The stored record, or ``None`` if it was deleted.
         """
         fields = msgspec.to_builtins(value, builtin_types=(datetime,))
         versions = dict.fromkeys(fields, version) if value.__struct_config__.omit_defaults else {}
@@ -91,14 +91,14 @@ class MongoReplica(Generic[T]):
         return value
 
     async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
-        """Store the newest of whole copies by one read and one write; inside a transaction.
+        """Replace complete records with one read and one bulk write. Requires a transaction.
 
         Args:
-            copies: each with its id and version; of equal versions the later one counts. What was
-                deleted is for the caller to leave out.
+            copies: (ID, record, version) tuples. For equal versions the last tuple wins. The caller
+                must exclude deleted records.
 
         Returns:
-            A change for each id of which no newer version was known.
+            One change for each ID that had no newer stored version.
         """
         if not copies:
             return []
@@ -118,50 +118,53 @@ class MongoReplica(Generic[T]):
         return changes
 
     async def delete(self, key: str) -> int:
-        """Delete a copy for good and return how many there were."""
+        """Delete a record, leave a tombstone, and return the number deleted (0 or 1)."""
         await self._tombstones.add(key)
-        done = await self._rows.delete_one({"_id": key}, session=mongo.session())
-        return done.deleted_count
+        result = await self._rows.delete_one({"_id": key}, session=mongo.session())
+        return result.deleted_count
 
     async def deleted(self, *keys: str) -> Collection[str]:
-        """Return those that were deleted, so that nothing new may be made for them."""
+        """Return the IDs among `keys` that have a deletion tombstone."""
         return await self._tombstones.among(keys)
 
     async def is_deleted(self, key: str) -> bool:
-        """Tell whether a copy was deleted, so that nothing new may be made for it."""
+        """Return whether the ID has a deletion tombstone."""
         return await self._tombstones.contains(key)
 
 
-class Pictured(Protocol):
-    """What has a picture: its address, or an empty text."""
+class HasAvatar(Protocol):
+    """A record with an avatar URL, which may be empty."""
 
     avatar: str
 
 
-class MongoPeople(MongoReplica[T]):
-    """The copies of users.
+class MongoUserReplica(MongoReplica[T]):
+    """A local copy of user profiles.
 
     Args:
-        database: the service's own.
-        kind: what is copied of each; `avatar` is the address of their picture, if they have one.
-        media: the public address of media.
+        database: The service's database.
+        kind: The struct type of a user. Must have an `avatar` URL field.
+        media: Public URL of the media service.
     """
 
     def __init__(self, database: Mongo, kind: type[T], media: str) -> None:
-        super().__init__(database, PEOPLE, kind)
+        super().__init__(database, USERS_COLLECTION, kind)
         self._media = media
 
     async def get_many(self, keys: Sequence[str]) -> Mapping[str, T]:
-        """Return the copies that there are, by id."""
-        return {key: self._shown(user) for key, user in (await super().get_many(keys)).items()}
+        """Return the users by ID, with avatar URLs rewritten to the current media host."""
+        return {
+            key: self._with_current_avatar(user)
+            for key, user in (await super().get_many(keys)).items()
+        }
 
-    def _shown(self, user: T) -> T:
-        stored = cast("Pictured", user).avatar
-        return msgspec.structs.replace(user, avatar=address_now(self._media, stored))
+    def _with_current_avatar(self, user: T) -> T:
+        stored = cast("HasAvatar", user).avatar
+        return msgspec.structs.replace(user, avatar=current_picture_url(self._media, stored))
 
 
 class MongoBlocks(MongoReplica[Block]):
-    """The copies of who blocks whom, by the ids of both."""
+    """A local copy of user blocks, keyed by ``<blocker ID>:<blocked ID>``."""
 
     def __init__(self, database: Mongo) -> None:
         super().__init__(database, BLOCKS, Block)
@@ -169,36 +172,38 @@ class MongoBlocks(MongoReplica[Block]):
     async def set_block(
         self, blocker_id: str, blocked_id: str, version: int, *, active: bool
     ) -> None:
-        """Store whether somebody blocks somebody, unless one of them left."""
+        """Store a block or unblock, unless either user was deleted."""
         if not await self.deleted(blocker_id, blocked_id):
             block = Block(blocker_id=blocker_id, blocked_id=blocked_id, active=active)
             await self.put(f"{blocker_id}:{blocked_id}", block, version)
 
-    async def between(self, one: str, other: str) -> Sequence[Block]:
-        """Return by whom of two the other is blocked: none, one, or both."""
-        return await self.among([(one, other)])
+    async def between(self, user_id: str, other_id: str) -> Sequence[Block]:
+        """Return the active blocks between two users, in either direction."""
+        return await self.among([(user_id, other_id)])
 
     async def among(self, pairs: Sequence[tuple[str, str]]) -> Sequence[Block]:
-        """Do what `between` does, for many pairs of users in one read."""
-        found = await self.get_many([":".join(way) for pair in pairs for way in (pair, pair[::-1])])
-        return [block for block in found.values() if block.active]
+        """Return the active blocks within each pair of users, in one query."""
+        records = await self.get_many(
+            [":".join(ids) for pair in pairs for ids in (pair, pair[::-1])]
+        )
+        return [block for block in records.values() if block.active]
 
     async def of(self, user_id: str) -> Sequence[Block]:
-        """Return whom somebody blocks, and who blocks them."""
-        rows = self._rows.find({**_with(user_id), "active": True}).limit(MAX_BLOCKS)
+        """Return the active blocks in which the user is the blocker or is blocked."""
+        rows = self._rows.find({**_involving(user_id), "active": True}).limit(MAX_BLOCKS)
         return [msgspec.convert(row, Block) async for row in rows]
 
     async def forget_user(self, user_id: str) -> int:
-        """Remove all blocks by and of somebody and return how many there were."""
-        return await mongo.delete_within_budget(self._rows, _with(user_id))
+        """Delete the blocks that involve a user, within the write budget, and return the count."""
+        return await mongo.delete_within_budget(self._rows, _involving(user_id))
 
 
-def _with(user_id: str) -> Document:
+def _involving(user_id: str) -> Document:
     return {"$or": [{"blockerId": user_id}, {"blockedId": user_id}]}
 
 
 def _merged(name: str, path: str, value: object, version: int) -> Document:
-    """Return what `path` becomes: the value, unless a later version has told the field `name`."""
+    """Return an expression that yields `value`, or keeps `path` if a newer version set `name`."""
     is_newest = {"$gte": [version, {"$ifNull": ["$version", 0]}]}
     is_newer = {"$gt": [version, {"$ifNull": [f"$versions.{name}", "$version"]}]}
     is_unknown = {"$eq": [{"$ifNull": [f"${name}", None]}, None]}

@@ -1,6 +1,6 @@
-"""A random key that the replicas of a service share: made once, kept in the service's database.
+"""A random key that is generated once, stored in MongoDB and shared by a service's replicas.
 
-It outlives every credential: what is signed with it stays valid while passwords are replaced.
+The key is independent of all credentials, so signatures stay valid when passwords are rotated.
 """
 
 import secrets
@@ -8,16 +8,16 @@ import secrets
 from services.contracts.errors import UnavailableError
 from services.kit.storage.mongo import Mongo
 
-COLLECTION = "keys"
+COLLECTION = "shared_keys"
 KEY_BYTES = 32
 
 
 class SharedKey:
-    """One key by name.
+    """A named random key shared by all replicas of a service.
 
     Args:
-        database: the service's own.
-        name: what the key is for.
+        database: The service's database.
+        name: Key name.
     """
 
     def __init__(self, database: Mongo, name: str) -> None:
@@ -26,21 +26,21 @@ class SharedKey:
         self._value = ""
 
     async def prepare(self) -> None:
-        """Read the key; the first replica that finds none stores one, whichever that is."""
+        """Load the key, generating it first if no replica has done so yet."""
         change = {"$setOnInsert": {"value": secrets.token_hex(KEY_BYTES)}}
         await self._keys.update_one({"_id": self._name}, change, upsert=True)
         self._value = await self.stored()
 
     async def stored(self) -> str:
-        """Return the key as it is stored now, empty where there is none."""
+        """Read the key from the database. Return an empty string if it is missing."""
         row = await self._keys.find_one({"_id": self._name})
         return str(row["value"]) if row else ""
 
     def __call__(self) -> str:
-        """Return the key.
+        """Return the loaded key.
 
         Raises:
-            UnavailableError: it was not read yet.
+            UnavailableError: `prepare` has not completed yet.
         """
         if not self._value:
             raise UnavailableError("the service is starting")

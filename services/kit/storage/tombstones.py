@@ -1,7 +1,6 @@
-"""Tombstones of deleted users (hashed ids): a late message must not recreate their data.
+"""Tombstones: hashed IDs of deleted users, which stop late messages from re-creating their data.
 
-Kept as long as a message can be late: replayed from the dead letters, or sent with a token that
-outlives its account.
+Tombstones are retained for 30 days, to cover replayed dead letters and unexpired access tokens.
 """
 
 import hashlib
@@ -19,18 +18,20 @@ RETENTION = timedelta(days=30)
 
 INDEXES: mongo.Indexes = {
     COLLECTION: [
-        IndexModel("deletedAt", expireAfterSeconds=int(RETENTION.total_seconds()), name="expiry")
+        IndexModel(
+            "deletedAt", expireAfterSeconds=int(RETENTION.total_seconds()), name="deletedAt_ttl"
+        )
     ]
 }
 
 
 def pseudonym(user_id: str) -> str:
-    """Return the hash that stands for a user id; ids are random, so none can be guessed."""
+    """Return the SHA-256 of a user ID. IDs are random, so the hash cannot be reversed."""
     return hashlib.sha256(user_id.encode()).hexdigest()
 
 
 class Tombstones:
-    """The tombstones in one service's database."""
+    """Records deleted users and other deleted records in one service's database."""
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
@@ -38,7 +39,7 @@ class Tombstones:
         self._contains = mongo.SharedRead(self._find)
 
     async def add(self, user_id: str) -> None:
-        """Store a user's tombstone, best in the transaction that deletes their data."""
+        """Record a user as deleted, preferably in the transaction that deletes their data."""
         await self._rows.update_one(
             {"_id": pseudonym(user_id)},
             {"$set": {"deletedAt": self._clock()}},
@@ -47,16 +48,16 @@ class Tombstones:
         )
 
     async def contains(self, user_id: str) -> bool:
-        """Tell whether a user was deleted; outside a transaction, lookups are batched."""
+        """Return whether a user was deleted. Lookups outside a transaction are batched."""
         return await self._contains(pseudonym(user_id))
 
     async def among(self, user_ids: Sequence[str]) -> Collection[str]:
-        """Return those of some users who were deleted."""
-        found = await self._find([pseudonym(one) for one in user_ids])
-        return {one for one, is_deleted in zip(user_ids, found, strict=True) if is_deleted}
+        """Return the IDs among `user_ids` that belong to deleted users."""
+        flags = await self._find([pseudonym(user_id) for user_id in user_ids])
+        return {user_id for user_id, is_deleted in zip(user_ids, flags, strict=True) if is_deleted}
 
     async def _find(self, pseudonyms: Sequence[str]) -> Sequence[bool]:
         query = {"_id": {"$in": list(pseudonyms)}}
         rows = self._rows.find(query, session=mongo.session()).limit(len(pseudonyms))
-        found = {row["_id"] async for row in rows}
-        return [one in found for one in pseudonyms]
+        stored = {row["_id"] async for row in rows}
+        return [key in stored for key in pseudonyms]

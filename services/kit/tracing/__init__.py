@@ -1,8 +1,8 @@
-"""Traces by OpenTelemetry, recorded at the kit's doors; off, and not even imported, by default.
+"""Optional OpenTelemetry tracing. The SDK is imported only if tracing is enabled (ADR 14).
 
-``OTEL_EXPORTER_OTLP_ENDPOINT`` (or ``..._TRACES_ENDPOINT``) switches them on and says where to send
-them; the other standard ``OTEL_*`` variables mean what they always do. A trace begins with a
-request or a message. What a service does by itself is not traced, nor a question for its health.
+Set ``OTEL_EXPORTER_OTLP_ENDPOINT`` or ``OTEL_EXPORTER_OTLP_TRACES_ENDPOINT`` to enable tracing. The
+other standard ``OTEL_*`` variables apply as usual. A trace starts with a request or a message.
+Background jobs and health probes are not traced.
 """
 
 import os
@@ -23,40 +23,40 @@ _tracers: dict[str, "Tracer"] = {}
 
 
 def is_enabled() -> bool:
-    """Tell whether this process is to record traces."""
+    """Return whether the environment enables tracing."""
     environ = os.environ
-    off = environ.get("OTEL_SDK_DISABLED", "").lower() == "true"
+    disabled = environ.get("OTEL_SDK_DISABLED", "").lower() == "true"
     return (
-        not off
+        not disabled
         and environ.get("OTEL_TRACES_EXPORTER", "otlp") != "none"
         and any(environ.get(name) for name in ENDPOINTS)
     )
 
 
 def tracer_of(service: str) -> "Tracer | None":
-    """Return what records a service's spans, ``None`` when tracing is off."""
+    """Return a service's tracer, or ``None`` if tracing is disabled."""
     if not is_enabled():
         return None
     if service not in _tracers:
-        from services.kit.tracing.tracer import Tracer  # noqa: PLC0415 - imported only when on
+        from services.kit.tracing.tracer import Tracer  # noqa: PLC0415 - tracing is optional
 
         _tracers[service] = Tracer(service)
     return _tracers[service]
 
 
 def log_ids() -> list[structlog.typing.Processor]:
-    """Return what adds the trace's and span's ids to log lines: nothing when tracing is off."""
+    """Return the log processors that add trace and span IDs, if tracing is enabled."""
     if not is_enabled():
         return []
-    from services.kit.tracing.tracer import add_ids  # noqa: PLC0415 - imported only when on
+    from services.kit.tracing.tracer import add_ids  # noqa: PLC0415 - tracing is optional
 
     return [add_ids]
 
 
 def close() -> None:
-    """Send what is recorded, as far as that is done within two seconds."""
-    ends = [threading.Thread(target=one.close, daemon=True) for one in _tracers.values()]
-    for end in ends:
-        end.start()
-    for end in ends:
-        end.join(CLOSE_SECONDS / len(ends))
+    """Flush pending spans, waiting for at most two seconds."""
+    threads = [threading.Thread(target=tracer.close, daemon=True) for tracer in _tracers.values()]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join(CLOSE_SECONDS / len(threads))

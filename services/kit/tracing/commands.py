@@ -1,4 +1,4 @@
-"""Spans of database commands, from the driver's command monitoring."""
+"""Records spans for MongoDB commands, using PyMongo's command monitoring."""
 
 from opentelemetry.trace import Span, Status, StatusCode
 from pymongo.monitoring import (
@@ -10,19 +10,19 @@ from pymongo.monitoring import (
 
 from services.kit.tracing.tracer import Tracer
 
-# The driver reports no end of a cancelled command.
+# Limits the open spans, because PyMongo never reports the end of a cancelled command.
 MAX_OPEN = 1_000
 
 
 class Commands(CommandListener):
-    """Records commands that are part of a trace, without their arguments."""
+    """Records a span for each MongoDB command in a trace. Command arguments are omitted."""
 
     def __init__(self, tracer: Tracer) -> None:
         self._tracer = tracer
         self._open: dict[int, Span] = {}
 
     def started(self, event: CommandStartedEvent) -> None:
-        """Begin a span if there is a trace around the caller."""
+        """Start a span for the command if a trace is being recorded."""
         name = event.command_name
         command = event.command
         attributes: dict[str, str | int] = {
@@ -41,13 +41,13 @@ class Commands(CommandListener):
             self._open[event.request_id] = span
 
     def succeeded(self, event: CommandSucceededEvent) -> None:
-        """End the span."""
+        """End the command's span."""
         span = self._open.pop(event.request_id, None)
         if span is not None:
             span.end()
 
     def failed(self, event: CommandFailedEvent) -> None:
-        """End the span with the failure's name."""
+        """End the command's span with an error status."""
         span = self._open.pop(event.request_id, None)
         if span is not None:
             span.set_status(Status(StatusCode.ERROR, str(event.failure.get("codeName", ""))))

@@ -1,4 +1,4 @@
-"""Spans of requests, calls and messages, in OpenTelemetry's terms and names."""
+"""Records spans for HTTP requests and messages, following OpenTelemetry semantic conventions."""
 
 import os
 from collections.abc import Iterable, Iterator, Mapping
@@ -26,13 +26,13 @@ _w3c = TraceContextTextMapPropagator()
 
 
 class Tracer:
-    """Records one service's spans and sends them from a thread of its own.
+    """Records one service's spans and exports them from a background thread.
 
-    The queue before that thread is bounded: while the receiver is away, spans are lost and nothing
-    waits.
+    The export queue is bounded. If the collector is unavailable, spans are dropped without blocking
+    requests.
 
     Args:
-        service: the service's name, unless ``OTEL_SERVICE_NAME`` gives another.
+        service: Service name. ``OTEL_SERVICE_NAME`` overrides it.
     """
 
     def __init__(self, service: str) -> None:
@@ -48,13 +48,13 @@ class Tracer:
         self._tracer = self._provider.get_tracer("eventonight")
 
     def close(self) -> None:
-        """Send what is left; takes as long as the receiver makes it."""
+        """Flush pending spans and shut down. Blocks while the collector is slow."""
         self._provider.shutdown()
 
     def request(
         self, method: str, path: str, headers: Iterable[tuple[bytes, bytes]]
     ) -> AbstractContextManager[Span]:
-        """Return the span of a request to us, the continuation of the caller's if there is one."""
+        """Start a server span for an incoming request, continuing the caller's trace if any."""
         carrier = {name.decode("latin-1"): value.decode("latin-1") for name, value in headers}
         return self._tracer.start_as_current_span(
             method,
@@ -65,7 +65,7 @@ class Tracer:
 
     @contextmanager
     def call(self, method: str, host: str, port: int, path: str) -> Iterator[dict[str, str]]:
-        """Keep a span for the length of a call of ours, and yield the headers to send along."""
+        """Record a client span for an outgoing request, and yield the trace headers to send."""
         attributes: dict[str, str | int] = {
             "http.request.method": method,
             "server.address": host,
@@ -82,11 +82,11 @@ class Tracer:
 
     @contextmanager
     def publishing(self, routing_key: str, message_id: str) -> Iterator[dict[str, str]]:
-        """Keep a span for the length of a publish, and yield the headers to send along."""
+        """Record a producer span for a message, and yield the trace headers to send."""
         if not _in_trace():
             yield {}
             return
-        attributes = _messaging("send", EXCHANGE, routing_key, message_id)
+        attributes = _messaging_attributes("send", EXCHANGE, routing_key, message_id)
         with self._tracer.start_as_current_span(
             f"send {EXCHANGE}", kind=SpanKind.PRODUCER, attributes=attributes
         ):
@@ -95,23 +95,23 @@ class Tracer:
     def consuming(
         self, queue: str, routing_key: str, message_id: str, headers: Mapping[str, Any]
     ) -> AbstractContextManager[Span]:
-        """Return the span of a message being processed, the continuation of its publisher's."""
+        """Start a consumer span for a message, continuing the publisher's trace."""
         return self._tracer.start_as_current_span(
             f"process {queue}",
-            context=_w3c.extract(_texts(headers)),
+            context=_w3c.extract(_trace_headers(headers)),
             kind=SpanKind.CONSUMER,
-            attributes=_messaging("process", queue, routing_key, message_id),
+            attributes=_messaging_attributes("process", queue, routing_key, message_id),
         )
 
     def start(self, name: str, attributes: Mapping[str, str | int]) -> Span | None:
-        """Return a new span of a database command, ``None`` outside of what is traced."""
+        """Start a span for a database command, or return ``None`` if no trace is recorded."""
         if not trace.get_current_span().is_recording():
             return None
         return self._tracer.start_span(name, kind=SpanKind.CLIENT, attributes=attributes)
 
     @staticmethod
     def record_request(method: str, route: str, status: int) -> None:
-        """Note on the present span how a request of ours was answered."""
+        """Set the route and response status on the current server span."""
         span = trace.get_current_span()
         span.update_name(f"{method} {route}")
         span.set_attributes({"http.route": route, "http.response.status_code": status})
@@ -120,7 +120,7 @@ class Tracer:
 
     @staticmethod
     def record_response(status: int) -> None:
-        """Note on the present span how a call of ours was answered."""
+        """Set the response status on the current client span."""
         span = trace.get_current_span()
         span.set_attribute("http.response.status_code", status)
         if status >= CLIENT_ERROR:
@@ -128,7 +128,7 @@ class Tracer:
 
     @staticmethod
     def record_outcome(outcome: str) -> None:
-        """Note on the present span what became of a message."""
+        """Set a message's processing outcome on the current consumer span."""
         span = trace.get_current_span()
         span.set_attribute("eventonight.outcome", outcome)
         if outcome in FAILED_OUTCOMES:
@@ -136,13 +136,13 @@ class Tracer:
 
     @staticmethod
     def exemplar() -> dict[str, str] | None:
-        """Return the labels that lead from a metric to the present trace, if that is recorded."""
-        present = trace.get_current_span().get_span_context()
-        return {"trace_id": f"{present.trace_id:032x}"} if present.trace_flags.sampled else None
+        """Return Prometheus exemplar labels for the current trace, or ``None`` if not sampled."""
+        current = trace.get_current_span().get_span_context()
+        return {"trace_id": f"{current.trace_id:032x}"} if current.trace_flags.sampled else None
 
     @staticmethod
     def carrier() -> dict[str, str]:
-        """Return the present trace in W3C's words; empty where there is none."""
+        """Return the current W3C trace context headers, which are empty outside a trace."""
         carrier: dict[str, str] = {}
         _w3c.inject(carrier)
         return carrier
@@ -150,8 +150,8 @@ class Tracer:
     @staticmethod
     @contextmanager
     def attached(carrier: Mapping[str, Any]) -> Iterator[None]:
-        """Be in the trace that a carrier tells of for the length of a block."""
-        token = context.attach(_w3c.extract(_texts(carrier)))
+        """Activate the trace context from W3C headers for the duration of the block."""
+        token = context.attach(_w3c.extract(_trace_headers(carrier)))
         try:
             yield
         finally:
@@ -161,11 +161,11 @@ class Tracer:
 def add_ids(
     _logger: structlog.typing.WrappedLogger, _name: str, line: structlog.typing.EventDict
 ) -> structlog.typing.EventDict:
-    """Add the ids of the present trace and span to a log line."""
-    present = trace.get_current_span().get_span_context()
-    if present.is_valid:
-        line["trace_id"] = format(present.trace_id, "032x")
-        line["span_id"] = format(present.span_id, "016x")
+    """Add the current trace ID and span ID to a log entry."""
+    current = trace.get_current_span().get_span_context()
+    if current.is_valid:
+        line["trace_id"] = format(current.trace_id, "032x")
+        line["span_id"] = format(current.span_id, "016x")
     return line
 
 
@@ -173,11 +173,11 @@ def _in_trace() -> bool:
     return trace.get_current_span().get_span_context().is_valid
 
 
-def _texts(carrier: Mapping[str, Any]) -> dict[str, str]:
+def _trace_headers(carrier: Mapping[str, Any]) -> dict[str, str]:
     return {name: carrier[name] for name in FIELDS if isinstance(carrier.get(name), str)}
 
 
-def _messaging(
+def _messaging_attributes(
     operation: str, destination: str, routing_key: str, message_id: str
 ) -> dict[str, str]:
     return {

@@ -1,7 +1,8 @@
-"""The docs page: a viewer whose files come from here, on documents that leave no question open."""
+"""Tests for the Swagger UI page and the completeness of the OpenAPI documents."""
 
 import gzip
 import json
+import re
 from collections.abc import Iterator
 from html.parser import HTMLParser
 from typing import Any
@@ -9,6 +10,7 @@ from urllib.parse import urljoin
 
 import pytest
 from litestar import Litestar
+from litestar.routes import HTTPRoute
 from litestar.testing import TestClient
 
 from services import catalogue
@@ -17,7 +19,7 @@ from services.kit.runtime.settings import load
 
 
 class Links(HTMLParser):
-    """Collects what a page loads, and whether it runs anything of its own."""
+    """Collects a page's script and link URLs, and counts its inline scripts and styles."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -25,10 +27,10 @@ class Links(HTMLParser):
         self.inline = 0
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = dict(attrs)
+        attributes = dict(attrs)
         if tag in {"script", "link"}:
-            self.loaded.add(given.get("src") or given.get("href") or "")
-        self.inline += tag in {"script", "style"} and "src" not in given
+            self.loaded.add(attributes.get("src") or attributes.get("href") or "")
+        self.inline += tag in {"script", "style"} and "src" not in attributes
 
 
 def app_of(service: str) -> Litestar:
@@ -39,45 +41,47 @@ def app_of(service: str) -> Litestar:
 
 
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
-def test_the_page_and_all_it_loads_come_from_the_service(service: str) -> None:
+def test_docs_page_loads_assets_only_from_its_own_service(service: str) -> None:
     with TestClient(app_of(service)) as client:
-        answer = client.get("/docs")
+        response = client.get("/docs")
         page = Links()
-        page.feed(answer.text)
-        assert "default-src 'none'" in answer.headers["content-security-policy"]
-        assert "http" not in answer.headers["content-security-policy"]
+        page.feed(response.text)
+        assert "default-src 'none'" in response.headers["content-security-policy"]
+        assert "http" not in response.headers["content-security-policy"]
         assert page.inline == 0
         assert len(page.loaded) == 5
         for link in page.loaded:
-            found = client.get(f"/{link}")
-            assert found.status_code == 200, link
-            assert found.headers["content-type"].partition("/")[0] in {"text", "image"}
-            headers = {"If-None-Match": found.headers["etag"]}
+            asset = client.get(f"/{link}")
+            assert asset.status_code == 200, link
+            assert asset.headers["content-type"].partition("/")[0] in {"text", "image"}
+            headers = {"If-None-Match": asset.headers["etag"]}
             assert client.get(f"/{link}", headers=headers).status_code == 304
         assert client.get("/docs/LICENSE").status_code == 404
         assert client.get("/docs/..%2Fdocs.py").status_code == 404
-        assert client.get("/openapi.json").json()["info"]["title"] in answer.text
+        assert client.get("/openapi.json").json()["info"]["title"] in response.text
 
 
-def test_a_file_of_the_page_is_sent_compressed_only_to_who_reads_that() -> None:
+def test_docs_asset_is_gzipped_only_if_client_accepts_gzip() -> None:
     with TestClient(app_of("media")) as client:
         plain = client.get("/docs/docs.js", headers={"Accept-Encoding": "identity"})
-        small = client.get("/docs/docs.js", headers={"Accept-Encoding": "gzip"})
+        compressed = client.get("/docs/docs.js", headers={"Accept-Encoding": "gzip"})
     assert "content-encoding" not in plain.headers
-    assert small.headers["content-encoding"] == "gzip"
+    assert compressed.headers["content-encoding"] == "gzip"
     assert (
-        plain.content == small.content == gzip.decompress(swagger_ui.asset("docs.js").coded["gzip"])
+        plain.content
+        == compressed.content
+        == gzip.decompress(swagger_ui.asset("docs.js").coded["gzip"])
     )
 
 
-def test_what_a_document_says_is_text_never_markup() -> None:
+def test_docs_page_escapes_title_and_summary() -> None:
     html = swagger_ui.page("<script>", "<b>x</b>")
     assert "<script>" not in html
     assert "<b>" not in html
 
 
 @pytest.mark.parametrize("path", ["/docs", "/docs/"])
-def test_the_page_finds_its_files_with_a_trailing_slash_too(path: str) -> None:
+def test_docs_asset_links_resolve_with_and_without_trailing_slash(path: str) -> None:
     with TestClient(app_of("users")) as client:
         page = Links()
         page.feed(client.get(path).text)
@@ -86,23 +90,41 @@ def test_the_page_finds_its_files_with_a_trailing_slash_too(path: str) -> None:
             assert client.get(urljoin(path, link)).status_code == 200, link
 
 
+@pytest.mark.parametrize("service", catalogue.CONTEXTS)
+def test_every_operation_has_unique_handwritten_operation_id(service: str) -> None:
+    document = json.loads(catalogue.openapi(service))
+    operation_ids = [
+        operation["operationId"]
+        for methods in document["paths"].values()
+        for operation in methods.values()
+    ]
+    assert len(operation_ids) == len(set(operation_ids))
+    # Litestar's generated IDs start with a capital letter.
+    assert [name for name in operation_ids if not re.fullmatch(r"[a-z][A-Za-z0-9]+", name)] == []
+    for route in app_of(service).routes:
+        assert isinstance(route, HTTPRoute)
+        for handler in route.route_handlers:
+            if handler.resolve_include_in_schema():
+                assert callable(handler.operation_id) or handler.operation_id in operation_ids
+
+
 def parameters(service: str) -> list[tuple[str, dict[str, Any]]]:
     document = json.loads(catalogue.openapi(service))
     return [
-        (f"{method} {path} {one['name']}", one)
+        (f"{method} {path} {parameter['name']}", parameter)
         for path, methods in document["paths"].items()
         for method, operation in methods.items()
-        for one in operation.get("parameters", [])
+        for parameter in operation.get("parameters", [])
     ]
 
 
 @pytest.mark.parametrize("service", catalogue.CONTEXTS)
-def test_every_parameter_tells_meaning_form_and_an_example(service: str) -> None:
+def test_every_parameter_has_description_constraint_and_example(service: str) -> None:
     bounds = {"enum", "format", "pattern", "minimum", "maxLength"}
-    for name, one in parameters(service):
-        assert one.get("description"), name
-        assert "example" in one, name
-        assert bounds & {*one["schema"], *one["schema"].get("items", {})}, name
+    for name, parameter in parameters(service):
+        assert parameter.get("description"), name
+        assert "example" in parameter, name
+        assert bounds & {*parameter["schema"], *parameter["schema"].get("items", {})}, name
 
 
 def fields_of_bodies(service: str) -> Iterator[tuple[str, dict[str, Any]]]:
@@ -110,8 +132,8 @@ def fields_of_bodies(service: str) -> Iterator[tuple[str, dict[str, Any]]]:
     schemas = document["components"]["schemas"]
 
     def fields(schema: dict[str, Any]) -> Iterator[tuple[str, dict[str, Any]]]:
-        named = schemas.get(schema.get("$ref", "").rpartition("/")[2], schema)
-        for name, field in named["properties"].items():
+        resolved = schemas.get(schema.get("$ref", "").rpartition("/")[2], schema)
+        for name, field in resolved["properties"].items():
             if "$ref" in field:
                 yield from fields(field)
             else:
@@ -123,8 +145,8 @@ def fields_of_bodies(service: str) -> Iterator[tuple[str, dict[str, Any]]]:
                 yield from fields(content["schema"])
 
 
-def test_every_field_of_a_body_tells_what_belongs_in_it() -> None:
-    fields = [(name, *one) for name in catalogue.CONTEXTS for one in fields_of_bodies(name)]
+def test_every_request_body_field_has_description_and_example() -> None:
+    fields = [(name, *entry) for name in catalogue.CONTEXTS for entry in fields_of_bodies(name)]
     assert {service for service, _, _ in fields} >= {"users", "events", "media", "interactions"}
     files = {"avatar", "poster", "picture", "file"}
     for service, name, field in fields:
@@ -132,14 +154,14 @@ def test_every_field_of_a_body_tells_what_belongs_in_it() -> None:
         assert name in files or "examples" in field, (service, name)
 
 
-def test_a_document_names_the_paths_that_lead_to_its_service() -> None:
+def test_openapi_server_url_uses_forwarded_prefix() -> None:
     with TestClient(app_of("users")) as client:
         for headers, url in (({}, "/"), ({"X-Forwarded-Prefix": "/api/users"}, "/api/users")):
-            told = client.get("/openapi.json", headers=headers).json()
-            assert told["servers"] == [{"url": url}]
+            document = client.get("/openapi.json", headers=headers).json()
+            assert document["servers"] == [{"url": url}]
 
 
-def test_one_version_is_told_everywhere() -> None:
+def test_api_documents_and_charts_have_project_version() -> None:
     import tomllib
     from pathlib import Path
 
@@ -147,9 +169,11 @@ def test_one_version_is_told_everywhere() -> None:
 
     root = Path(__file__).parents[3]
     version = tomllib.loads((root / "pyproject.toml").read_text())["project"]["version"]
-    told = [json.loads(catalogue.openapi(name))["info"]["version"] for name in catalogue.CONTEXTS]
-    told.append(json.loads(catalogue.DOCUMENTS["asyncapi"](""))["info"]["version"])
+    versions = [
+        json.loads(catalogue.openapi(name))["info"]["version"] for name in catalogue.CONTEXTS
+    ]
+    versions.append(json.loads(catalogue.DOCUMENTS["asyncapi"](""))["info"]["version"])
     for chart in ("eventonight", "eventonight-operator"):
-        charted = yaml.safe_load((root / "charts" / chart / "Chart.yaml").read_text())
-        told += [charted["version"], charted["appVersion"]]
-    assert set(told) == {version}
+        metadata = yaml.safe_load((root / "charts" / chart / "Chart.yaml").read_text())
+        versions += [metadata["version"], metadata["appVersion"]]
+    assert set(versions) == {version}

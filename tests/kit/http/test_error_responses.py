@@ -9,7 +9,7 @@ from services.kit.http import error_responses
 from services.kit.storage import mongo
 
 
-def test_failures_have_statuses_and_shapes() -> None:
+def test_exceptions_map_to_http_statuses_and_error_bodies() -> None:
     conflict = error_responses.error_response(
         ConflictError("taken", code="taken-already", field="name")
     )
@@ -29,7 +29,7 @@ def test_failures_have_statuses_and_shapes() -> None:
 @pytest.mark.parametrize(
     ("code", "outage"), [(10107, True), (14031, True), (371, True), (11000, False)]
 )
-def test_which_refusals_are_outages(code: int, *, outage: bool) -> None:
+def test_mongo_errors_are_classified_as_outages_by_code(code: int, *, outage: bool) -> None:
     assert mongo.is_outage(OperationFailure("x", code)) is outage
-    of_many = BulkWriteError({"writeErrors": [{"code": code}], "writeConcernErrors": []})
-    assert mongo.is_outage(of_many) is outage
+    bulk_error = BulkWriteError({"writeErrors": [{"code": code}], "writeConcernErrors": []})
+    assert mongo.is_outage(bulk_error) is outage

@@ -1,4 +1,4 @@
-"""Forms that honest clients never send; each is refused at once, naming the part."""
+"""Tests for the validation of multipart forms and JSON request bodies."""
 
 from collections.abc import Iterator
 from typing import Annotated
@@ -25,7 +25,7 @@ class Place(Struct):
     city: str
 
 
-class Night(Struct):
+class Event(Struct):
     title: Annotated[str, Meta(max_length=3)]
     place: Place | None = None
     tags: list[str] = []
@@ -43,7 +43,7 @@ def client() -> Iterator[TestClient[Litestar]]:
         return f"{data.a}|{data.b}"
 
     @post("/json", status_code=200, sync_to_thread=False)
-    def take_json(data: JSONBody[Night], page: FromQuery[int] = 1) -> str:
+    def take_json(data: JSONBody[Event], page: FromQuery[int] = 1) -> str:
         return f"{data.title}|{page}"
 
     @post(
@@ -63,8 +63,8 @@ def client() -> Iterator[TestClient[Litestar]]:
         },
         openapi_config=None,
     )
-    with TestClient(app) as made:
-        yield made
+    with TestClient(app) as test_client:
+        yield test_client
 
 
 def part(name: str, value: bytes, *, charset: str = "", file: str = "") -> bytes:
@@ -78,14 +78,14 @@ END = b"--x--\r\n"
 
 
 @pytest.mark.parametrize("charset", ["", "utf-8", "UTF-8"])
-def test_an_honest_form_is_read(client: TestClient[Litestar], charset: str) -> None:
+def test_valid_utf8_form_is_parsed(client: TestClient[Litestar], charset: str) -> None:
     body = part("a", "è 🎉".encode(), charset=charset) + part("b", b"2") + END
-    answer = client.post("/", content=body, headers=HEADERS)
-    assert (answer.status_code, answer.text) == (200, "è 🎉|2")
+    response = client.post("/", content=body, headers=HEADERS)
+    assert (response.status_code, response.text) == (200, "è 🎉|2")
 
 
 @pytest.mark.parametrize(
-    ("body", "words"),
+    ("body", "message"),
     [
         (part("a", b"x", charset="punycode") + END, "a: expected UTF-8 text"),
         (part("a", b"x" * 900_000, charset="idna") + END, "a: expected UTF-8 text"),
@@ -100,32 +100,34 @@ def test_an_honest_form_is_read(client: TestClient[Litestar], charset: str) -> N
     ],
     ids=range(10),
 )
-def test_a_strange_form_is_refused_in_words(
-    client: TestClient[Litestar], body: bytes, words: str
+def test_malformed_form_returns_400_with_reason(
+    client: TestClient[Litestar], body: bytes, message: str
 ) -> None:
-    answer = client.post("/", content=body, headers=HEADERS)
-    assert answer.status_code == 400
-    assert words in answer.text
+    response = client.post("/", content=body, headers=HEADERS)
+    assert response.status_code == 400
+    assert message in response.text
 
 
-def test_a_text_has_a_limit(client: TestClient[Litestar]) -> None:
+def test_oversized_text_field_returns_413(client: TestClient[Litestar]) -> None:
     body = part("a", b"x" * (multipart.MAX_TEXT_BYTES + 1)) + END
     assert client.post("/", content=body, headers=HEADERS).status_code == 413
 
 
-def test_a_form_where_json_belongs_is_refused(client: TestClient[Litestar]) -> None:
-    answer = client.post("/json", content=part("a", b"x") + END, headers=HEADERS)
-    assert answer.status_code == 400
+def test_form_sent_to_json_route_returns_400(client: TestClient[Litestar]) -> None:
+    response = client.post("/json", content=part("a", b"x") + END, headers=HEADERS)
+    assert response.status_code == 400
 
 
 @pytest.mark.parametrize("content_type", ["application/json", "multipart/form-data", "x"])
-def test_what_is_no_form_is_refused(client: TestClient[Litestar], content_type: str) -> None:
+def test_json_sent_to_form_route_returns_400(
+    client: TestClient[Litestar], content_type: str
+) -> None:
     headers = {"content-type": content_type}
     assert client.post("/", content=b"{}", headers=headers).status_code == 400
 
 
 @pytest.mark.parametrize(
-    ("body", "query", "words"),
+    ("body", "query", "message"),
     [
         ('{"title": 3}', "", "title: expected text, got a whole number"),
         ('{"title": "long"}', "", "title: expected text of at most 3 characters"),
@@ -154,44 +156,44 @@ def test_what_is_no_form_is_refused(client: TestClient[Litestar], content_type: 
         ),
     ],
 )
-def test_what_is_refused_names_its_field_and_what_was_expected(
-    client: TestClient[Litestar], body: str, query: str, words: str
+def test_json_validation_error_names_field_and_expected_type(
+    client: TestClient[Litestar], body: str, query: str, message: str
 ) -> None:
     headers = {"content-type": "application/json"}
-    answer = client.post(f"/json{query}", content=body, headers=headers)
-    assert (answer.status_code, answer.text) == (400, words)
+    response = client.post(f"/json{query}", content=body, headers=headers)
+    assert (response.status_code, response.text) == (400, message)
 
 
 @pytest.mark.parametrize(
-    ("body", "words"),
+    ("body", "message"),
     [
         (b"", "file: is required"),
         (END, "file: is required"),
         (part("file", b"a text") + END, "file: expected a file"),
     ],
 )
-def test_a_file_that_is_needed_is_asked_for_by_name(
-    client: TestClient[Litestar], body: bytes, words: str
+def test_missing_file_error_names_the_field(
+    client: TestClient[Litestar], body: bytes, message: str
 ) -> None:
-    answer = client.post("/file", content=body, headers=HEADERS)
-    assert (answer.status_code, answer.text) == (400, words)
+    response = client.post("/file", content=body, headers=HEADERS)
+    assert (response.status_code, response.text) == (400, message)
 
 
-def test_a_file_where_a_text_belongs_is_refused_in_words(client: TestClient[Litestar]) -> None:
-    answer = client.post("/", content=part("a", b"{}", file="blob") + END, headers=HEADERS)
-    assert (answer.status_code, answer.text) == (400, "a: expected text, got a file")
+def test_file_in_text_field_returns_400(client: TestClient[Litestar]) -> None:
+    response = client.post("/", content=part("a", b"{}", file="blob") + END, headers=HEADERS)
+    assert (response.status_code, response.text) == (400, "a: expected text, got a file")
 
 
 @pytest.mark.parametrize("size", [3_000_001, 3_900_000, 4_000_001, 9_000_000])
-def test_a_file_that_is_too_large_is_refused_by_name_with_the_limit(
+def test_oversized_file_returns_413_with_field_and_limit(
     client: TestClient[Litestar], size: int
 ) -> None:
     body = part("file", b"x" * size, file="a.jpg") + END
-    answer = client.post("/file", content=body, headers=HEADERS)
-    assert (answer.status_code, answer.text) == (413, "file: expected a file of at most 3 MB")
+    response = client.post("/file", content=body, headers=HEADERS)
+    assert (response.status_code, response.text) == (413, "file: expected a file of at most 3 MB")
 
 
-def test_a_body_that_is_too_large_is_refused_with_the_limit(client: TestClient[Litestar]) -> None:
+def test_oversized_json_body_returns_413_with_limit(client: TestClient[Litestar]) -> None:
     headers = {"content-type": "application/json"}
-    answer = client.post("/json", content=b"[" * 10_000_001, headers=headers)
-    assert (answer.status_code, answer.text) == (413, "body: too large, at most 10 MB")
+    response = client.post("/json", content=b"[" * 10_000_001, headers=headers)
+    assert (response.status_code, response.text) == (413, "body: too large, at most 10 MB")

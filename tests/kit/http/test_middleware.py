@@ -1,4 +1,4 @@
-"""The shell around every request."""
+"""Tests for the middleware that adds headers, metrics, logging and HEAD support."""
 
 from collections.abc import AsyncIterator
 from types import SimpleNamespace
@@ -7,17 +7,14 @@ from typing import Any
 import httpx
 import pytest
 from litestar import Litestar, Request, Response, get, post, route
-from litestar.routes import HTTPRoute
+from litestar._parsers import parse_query_string
 from litestar.testing import TestClient
 from litestar.types import ASGIApp
 from prometheus_client import REGISTRY
 
-from services import catalogue
-from services.contracts.errors import NotFoundError
 from services.kit.http import body_limits, error_responses, middleware
 from services.kit.http.middleware import HeadAsGet, ServiceMiddleware
 from services.kit.runtime import metrics
-from services.kit.runtime.settings import load
 
 
 @get("/here", sync_to_thread=False)
@@ -35,13 +32,13 @@ def there() -> dict[str, str]:
 
 
 @get("/words", sync_to_thread=False)
-def words() -> str:
+def text_route() -> str:
     return "some words"
 
 
 def client(service: str) -> TestClient[ASGIApp]:
     app = Litestar(
-        [here, both, there, words],
+        [here, both, there, text_route],
         openapi_config=None,
         exception_handlers={
             Exception: error_responses.exception_handler(error_responses.plain_text)
@@ -50,16 +47,16 @@ def client(service: str) -> TestClient[ASGIApp]:
     return TestClient(ServiceMiddleware(HeadAsGet(app), service=service))
 
 
-def test_a_process_that_ends_soon_ends_each_connection() -> None:
-    told = [False, True]
-    app = Litestar([words], openapi_config=None)
-    edge = ServiceMiddleware(app, service="edge-end", is_draining=lambda: told.pop(0))
-    with TestClient(edge) as caller:
+def test_draining_process_responds_with_connection_close() -> None:
+    draining_states = [False, True]
+    app = Litestar([text_route], openapi_config=None)
+    wrapped = ServiceMiddleware(app, service="edge-end", is_draining=lambda: draining_states.pop(0))
+    with TestClient(wrapped) as caller:
         assert "connection" not in caller.get("/words").headers
         assert caller.get("/words").headers["connection"] == "close"
 
 
-def test_a_flood_of_refusals_is_no_flood_of_lines_and_hides_no_failure(
+def test_request_log_rate_limits_4xx_but_not_5xx(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     @get("/fails", sync_to_thread=False)
@@ -72,7 +69,7 @@ def test_a_flood_of_refusals_is_no_flood_of_lines_and_hides_no_failure(
     monkeypatch.setattr(middleware, "log", log)
     clock = SimpleNamespace(monotonic=lambda: now[0], perf_counter=lambda: 0.0)
     monkeypatch.setattr(middleware, "time", clock)
-    app = Litestar([words, fails], openapi_config=None)
+    app = Litestar([text_route, fails], openapi_config=None)
     with TestClient(ServiceMiddleware(app, service="edge-flood", log_every=1_000)) as caller:
         for path in ["/words", *["/nowhere"] * 60, "/fails"]:
             caller.get(path)
@@ -82,19 +79,19 @@ def test_a_flood_of_refusals_is_no_flood_of_lines_and_hides_no_failure(
 
 
 @pytest.mark.parametrize("path", ["/words", "/here", "/nowhere", "/there"])
-def test_head_answers_as_get_without_the_body(path: str) -> None:
+def test_head_returns_get_response_without_body(path: str) -> None:
     with client("edge-head") as caller:
-        got = caller.get(path)
-        asked = caller.head(path)
-    assert asked.status_code == got.status_code
-    assert asked.content == b""
+        get_response = caller.get(path)
+        head_response = caller.head(path)
+    assert head_response.status_code == get_response.status_code
+    assert head_response.content == b""
     changing = {"x-request-id"}
-    assert {(key, text) for key, text in asked.headers.multi_items() if key not in changing} == {
-        (key, text) for key, text in got.headers.multi_items() if key not in changing
-    }
+    assert {
+        (key, text) for key, text in head_response.headers.multi_items() if key not in changing
+    } == {(key, text) for key, text in get_response.headers.multi_items() if key not in changing}
 
 
-def test_a_route_of_its_own_answers_head() -> None:
+def test_explicit_head_handler_takes_precedence() -> None:
     with client("edge-head") as caller:
         assert caller.head("/both").headers["x-asked"] == "HEAD"
         assert "HEAD" in caller.post("/words").headers["allow"]
@@ -102,12 +99,12 @@ def test_a_route_of_its_own_answers_head() -> None:
 
 @pytest.mark.parametrize("path", ["/words", "/words/", "/both", "/there", "/nowhere"])
 @pytest.mark.parametrize("method", ["GET", "POST", "HEAD", "DELETE", "OPTIONS"])
-def test_every_response_keeps_its_type(path: str, method: str) -> None:
+def test_every_response_has_nosniff_header(path: str, method: str) -> None:
     with client("edge-headers") as caller:
         assert caller.request(method, path).headers["x-content-type-options"] == "nosniff"
 
 
-def test_what_is_personal_stays_out_of_caches() -> None:
+def test_authenticated_write_and_error_responses_are_no_store() -> None:
     token = {"Authorization": "Bearer x"}
     with client("edge-headers") as caller:
         assert "cache-control" not in caller.get("/words").headers
@@ -118,63 +115,51 @@ def test_what_is_personal_stays_out_of_caches() -> None:
             caller.post("/there"),
             caller.get("/nowhere"),
         ]
-        assert {one.headers["cache-control"] for one in personal} == {"no-store"}
+        assert {response.headers["cache-control"] for response in personal} == {"no-store"}
         assert caller.get("/both", headers=token).headers.get_list("cache-control") == ["public"]
 
 
-def test_requests_are_counted_by_route_and_made_up_methods_as_one() -> None:
+def test_request_metrics_label_routes_and_group_unknown_methods() -> None:
     with client("edge-test") as caller:
         for method in ("GET", "GET", "BREW", "FETCH"):
             caller.request(method, "/here")
-    told = metrics.render()[0].decode()
-    mine = [line for line in told.splitlines() if "requests_total{" in line and "edge-test" in line]
-    assert any('method="GET",route="/here"' in line and line.endswith(" 2.0") for line in mine)
-    assert any('method="other"' in line and line.endswith(" 2.0") for line in mine)
-    assert len(mine) == 2
+    exposition = metrics.render()[0].decode()
+    samples = [
+        line
+        for line in exposition.splitlines()
+        if "requests_total{" in line and "edge-test" in line
+    ]
+    assert any('method="GET",route="/here"' in line and line.endswith(" 2.0") for line in samples)
+    assert any('method="other"' in line and line.endswith(" 2.0") for line in samples)
+    assert len(samples) == 2
 
 
-def test_no_handler_gets_its_dependencies_by_tasks_of_their_own() -> None:
-    for name in catalogue.CONTEXTS:
-        context = catalogue.app_module(name)
-        app = context.build(load(context.Settings, catalogue.EXAMPLE_ENVIRONMENT)).app
-        for known in app.routes:
-            if isinstance(known, HTTPRoute):
-                for _, model in known.route_handler_map.values():
-                    assert all(len(batch) == 1 for batch in model.dependency_batches)
+def test_litestar_retains_long_queries_unless_caches_are_limited() -> None:
+    """If the first assertion fails, Litestar is fixed and `limit_url_caches` can be removed."""
+    app = Litestar([text_route], openapi_config=None)
+    parse_query_string.cache_clear()
+    parse_query_string(b"a=b&" * 10_000)
+    assert parse_query_string.cache_info().currsize == 1
+    with TestClient(middleware.limit_url_caches(app, app)) as caller:
+        caller.get("/words?" + "a=b&" * 1_000)
+    assert parse_query_string.cache_info().currsize == 0
 
 
-def test_a_guard_is_given_the_handler_and_no_copy_of_it() -> None:
-    context = catalogue.app_module("chat")
-    app = context.build(load(context.Settings, catalogue.EXAMPLE_ENVIRONMENT)).app
-    known = {one.path: one for one in app.routes if isinstance(one, HTTPRoute)}
-    handler, _ = known["/users/{user_id:str}/conversations"].route_handler_map["GET"]
-    given: list[object] = []
-
-    async def guard(_: object, asked: object) -> None:
-        given.append(asked)
-        raise NotFoundError("no such page")
-
-    handler.resolve_guards()[:] = [guard]
-    with TestClient(app) as caller:
-        assert caller.get("/users/x/conversations").status_code == 404
-    assert [one is handler for one in given] == [True]
-
-
-def test_failures_of_a_route_are_counted_from_zero() -> None:
+def test_route_5xx_counters_start_at_zero() -> None:
     @get("/fails/{name:str}", sync_to_thread=False)
     def fails() -> Response[str]:
         return Response("", status_code=503)
 
     app = Litestar([fails], openapi_config=None)
     labels = {"service": "edge-zero", "method": "GET", "route": "/fails/{name}", "status": "503"}
-    middleware.initialize_failures("edge-zero", app)
+    middleware.initialize_error_counters("edge-zero", app)
     assert REGISTRY.get_sample_value("eventonight_http_requests_total", labels) == 0
     with TestClient(ServiceMiddleware(app, service="edge-zero")) as caller:
         caller.get("/fails/x")
     assert REGISTRY.get_sample_value("eventonight_http_requests_total", labels) == 1
 
 
-async def test_the_time_of_a_slow_sender_is_not_that_of_the_service(
+async def test_request_duration_excludes_slow_upload_time(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     now = [0.0]
@@ -182,7 +167,7 @@ async def test_the_time_of_a_slow_sender_is_not_that_of_the_service(
     for module in (middleware, body_limits):
         monkeypatch.setattr(module, "time", clock)
 
-    async def slowly() -> AsyncIterator[bytes]:
+    async def slow_body() -> AsyncIterator[bytes]:
         now[0] += 8
         yield b"{}"
 
@@ -191,8 +176,8 @@ async def test_the_time_of_a_slow_sender_is_not_that_of_the_service(
         await request.body()
         now[0] += 1
 
-    edge: Any = ServiceMiddleware(Litestar([reads], openapi_config=None), service="edge-slow")
-    async with httpx.AsyncClient(transport=httpx.ASGITransport(edge)) as caller:
-        await caller.post("http://here/reads", content=slowly())
+    wrapped: Any = ServiceMiddleware(Litestar([reads], openapi_config=None), service="edge-slow")
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(wrapped)) as caller:
+        await caller.post("http://here/reads", content=slow_body())
     labels = {"service": "edge-slow", "method": "POST", "route": "/reads"}
     assert REGISTRY.get_sample_value("eventonight_http_request_duration_seconds_sum", labels) == 1

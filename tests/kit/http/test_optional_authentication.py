@@ -1,4 +1,4 @@
-"""Public pages asked with a token, while nobody's token can be checked."""
+"""Tests for routes with optional authentication while the signing keys are unavailable."""
 
 from collections.abc import Iterator
 
@@ -23,23 +23,23 @@ from services.kit.runtime.health import Health
 
 TOKEN = {"Authorization": "Bearer x.y.z"}
 OWNER = Identity("s", "u1", frozenset(), "web", 0.0)
-REFUSALS: dict[str, type[RefusedError]] = {
+ERRORS: dict[str, type[RefusedError]] = {
     "draft-search": UnauthenticatedError,
     "foreign-drafts": ForbiddenError,
     "draft": NotFoundError,
 }
 
 
-class Verdict(TokenVerifier):
-    """Says of every token what the test wants."""
+class StubVerifier(TokenVerifier):
+    """Returns or raises a preset result for every token."""
 
     def __init__(self) -> None:
-        self.found: Identity | RefusedError = OWNER
+        self.result: Identity | RefusedError = OWNER
 
     async def verify(self, _: str) -> Identity:
-        if isinstance(self.found, RefusedError):
-            raise self.found
-        return self.found
+        if isinstance(self.result, RefusedError):
+            raise self.result
+        return self.result
 
 
 @get("/page")
@@ -50,7 +50,7 @@ async def page(visitor: Visitor) -> str:
 @get("/private/{kind:str}")
 async def private(visitor: Visitor, kind: FromPath[str]) -> str:
     if visitor is None:
-        raise REFUSALS[kind]("not for strangers")
+        raise ERRORS[kind]("not for strangers")
     return str(visitor.user_id)
 
 
@@ -60,51 +60,51 @@ async def own(caller: Caller) -> str:
 
 
 @pytest.fixture
-def verdict() -> Verdict:
-    return Verdict()
+def verifier() -> StubVerifier:
+    return StubVerifier()
 
 
 @pytest.fixture
-def client(verdict: Verdict) -> Iterator[TestClient[Litestar]]:
+def client(verifier: StubVerifier) -> Iterator[TestClient[Litestar]]:
     app = build_app(
         "visited",
         Api(summary="", routes=[page, private, own], error_format=problem, parameters={}),
-        verifier=verdict,
+        verifier=verifier,
         sessions=SessionCheck("http://k/realms/r", httpx.AsyncClient()),
         health=Health("visited", {}),
         dependencies={},
     )
-    with TestClient(app) as opened:
-        yield opened
+    with TestClient(app) as test_client:
+        yield test_client
 
 
-def test_while_no_key_is_known_a_public_page_is_shown_as_to_anybody(
-    client: TestClient[Litestar], verdict: Verdict
+def test_public_route_treats_unverifiable_token_as_anonymous(
+    client: TestClient[Litestar], verifier: StubVerifier
 ) -> None:
     assert client.get("/page", headers=TOKEN).text == "u1"
-    for unknown in (UnauthenticatedError("bad"), UnavailableError("no keys")):
-        verdict.found = unknown
-        answer = client.get("/page", headers=TOKEN)
-        assert (answer.status_code, answer.text) == (200, "everybody's")
+    for error in (UnauthenticatedError("bad"), UnavailableError("no keys")):
+        verifier.result = error
+        response = client.get("/page", headers=TOKEN)
+        assert (response.status_code, response.text) == (200, "everybody's")
 
 
-@pytest.mark.parametrize("kind", REFUSALS)
-def test_what_may_be_the_callers_is_put_off_and_not_refused(
-    client: TestClient[Litestar], verdict: Verdict, kind: str
+@pytest.mark.parametrize("kind", ERRORS)
+def test_access_denial_becomes_503_when_signing_keys_are_unavailable(
+    client: TestClient[Litestar], verifier: StubVerifier, kind: str
 ) -> None:
-    """A 401 would have clients sign their user out."""
-    stranger = client.get(f"/private/{kind}")
-    assert stranger.status_code in {401, 403, 404}
-    verdict.found = UnavailableError("no keys")
-    answer = client.get(f"/private/{kind}", headers=TOKEN)
-    assert (answer.status_code, answer.json()["code"]) == (503, "unavailable")
-    assert answer.headers["Retry-After"]
-    assert client.get(f"/private/{kind}").status_code == stranger.status_code
+    """A 401 response would make clients sign the user out."""
+    anonymous = client.get(f"/private/{kind}")
+    assert anonymous.status_code in {401, 403, 404}
+    verifier.result = UnavailableError("no keys")
+    response = client.get(f"/private/{kind}", headers=TOKEN)
+    assert (response.status_code, response.json()["code"]) == (503, "unavailable")
+    assert response.headers["Retry-After"]
+    assert client.get(f"/private/{kind}").status_code == anonymous.status_code
 
 
-def test_where_a_token_is_needed_it_is_an_outage(
-    client: TestClient[Litestar], verdict: Verdict
+def test_secured_route_returns_503_when_signing_keys_are_unavailable(
+    client: TestClient[Litestar], verifier: StubVerifier
 ) -> None:
-    verdict.found = UnavailableError("no keys")
+    verifier.result = UnavailableError("no keys")
     assert client.get("/own", headers=TOKEN).status_code == 503
     assert client.get("/nowhere", headers=TOKEN).status_code == 404

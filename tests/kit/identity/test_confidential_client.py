@@ -1,4 +1,4 @@
-"""A client whose secret is renewed: every known secret is tried, and nobody else is blamed."""
+"""Tests for Keycloak client authentication during a client secret rotation."""
 
 import base64
 from collections.abc import AsyncIterator
@@ -13,14 +13,14 @@ from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
 from services.users.gateways.keycloak import Keycloak
 
-# An access token of nobody in particular; its signature is not looked at here.
+# A dummy access token. These tests do not verify its signature.
 CLAIMS = b'{"sub":"s","sid":"d","iat":1,"exp":2,"auth_time":1}'
 ACCESS = f"e30.{base64.urlsafe_b64encode(CLAIMS).decode()}.x"
 TOKENS = {"access_token": ACCESS, "refresh_token": "r", "expires_in": 60, "refresh_expires_in": 60}
 
 
 class Realm(httpx.AsyncBaseTransport):
-    """Takes one client secret and the password "right"; counts what it is asked."""
+    """A fake Keycloak that accepts one client secret and records the secrets that were tried."""
 
     def __init__(self, secret: str) -> None:
         self.secret = secret
@@ -30,9 +30,11 @@ class Realm(httpx.AsyncBaseTransport):
         self.tried: list[str] = []
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-        if request.method == "GET":  # of accounts that sign in with a code as well: there are none
+        if request.method == "GET":  # The lookup of two-factor accounts finds none.
             return httpx.Response(self.admin_status, json=[] if self.admin_status == 200 else {})
-        form = {key: one[0] for key, one in parse_qs((await request.aread()).decode()).items()}
+        form = {
+            key: values[0] for key, values in parse_qs((await request.aread()).decode()).items()
+        }
         login = base64.b64decode(request.headers["Authorization"].removeprefix("Basic "))
         self.tried.append(login.decode().removeprefix("users-service:"))
         if self.tried[-1] != self.secret:
@@ -49,8 +51,8 @@ def realm() -> Realm:
 
 @pytest.fixture
 async def http(realm: Realm) -> AsyncIterator[httpx.AsyncClient]:
-    async with httpx.AsyncClient(transport=realm) as made:
-        yield made
+    async with httpx.AsyncClient(transport=realm) as client:
+        yield client
 
 
 def keycloak(http: httpx.AsyncClient, folder: str = "") -> Keycloak:
@@ -63,7 +65,7 @@ def keycloak(http: httpx.AsyncClient, folder: str = "") -> Keycloak:
     ("status", "error"),
     [(401, "unauthorized_client"), (401, "invalid_client"), (400, "unauthorized_client")],
 )
-async def test_a_refused_client_is_an_outage_and_never_a_wrong_password(
+async def test_rejected_client_secret_is_reported_as_outage(
     realm: Realm, http: httpx.AsyncClient, status: int, error: str
 ) -> None:
     realm.secret = "renewed"
@@ -80,7 +82,7 @@ async def test_a_refused_client_is_an_outage_and_never_a_wrong_password(
 
 
 @pytest.mark.parametrize("admin_status", [200, 403, 503])
-async def test_a_refused_grant_is_still_the_callers(
+async def test_rejected_password_or_refresh_token_is_reported_as_client_error(
     realm: Realm, http: httpx.AsyncClient, admin_status: int
 ) -> None:
     realm.admin_status = admin_status
@@ -91,7 +93,7 @@ async def test_a_refused_grant_is_still_the_callers(
         await accounts.refresh("stale")
 
 
-async def test_a_refused_secret_is_read_again_and_the_new_one_kept(
+async def test_rejected_secret_is_replaced_from_files_and_reused(
     realm: Realm, http: httpx.AsyncClient, tmp_path: Path
 ) -> None:
     accounts = keycloak(http, str(tmp_path))
@@ -109,7 +111,7 @@ async def test_a_refused_secret_is_read_again_and_the_new_one_kept(
     assert realm.tried[4:] == ["new", "old"]
 
 
-async def test_a_service_token_is_fetched_with_the_secret_that_is_valid(
+async def test_service_token_is_fetched_with_rotated_secret(
     realm: Realm, http: httpx.AsyncClient, tmp_path: Path
 ) -> None:
     (tmp_path / "declared").write_text("new")
@@ -119,7 +121,7 @@ async def test_a_service_token_is_fetched_with_the_secret_that_is_valid(
 
 
 @pytest.mark.parametrize("broken", ["missing", "bytes", "empty"])
-async def test_files_that_cannot_be_read_are_an_outage(
+async def test_unreadable_secret_files_raise_unavailable_error(
     realm: Realm, http: httpx.AsyncClient, tmp_path: Path, broken: str
 ) -> None:
     realm.secret = "new"

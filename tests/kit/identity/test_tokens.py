@@ -1,4 +1,4 @@
-"""Tokens: real ones, and every forgery."""
+"""Tests for access token verification, signing key caching and service tokens."""
 
 import asyncio
 import base64
@@ -29,29 +29,29 @@ OTHER = RSAKey.generate_key(2048, {"kid": "k1"})
 
 
 class Realm(httpx.AsyncBaseTransport):
-    """Serves the realm's keys over the client's transport and counts the fetches."""
+    """A fake Keycloak that serves the signing keys and counts the requests."""
 
     def __init__(self) -> None:
         self.fetches = 0
-        self.away = False
-        self.silent = False
-        self.answer: httpx.Response | None = None
+        self.unreachable = False
+        self.hangs = False
+        self.response: httpx.Response | None = None
         self.keys = [KEY]
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         self.fetches += 1
-        if self.away:
+        if self.unreachable:
             raise httpx.ConnectError("away", request=request)
-        if self.silent:
+        if self.hangs:
             await asyncio.Event().wait()
-        if self.answer is not None:
-            return self.answer
+        if self.response is not None:
+            return self.response
         keys = [key.as_dict(private=False) for key in self.keys]
         return httpx.Response(200, json={"keys": keys})
 
 
-class Time:
-    """A clock that is moved by hand."""
+class FakeClock:
+    """A clock that tests advance manually."""
 
     def __init__(self) -> None:
         self.now = time.time()
@@ -66,22 +66,22 @@ async def realm() -> Realm:
 
 
 @pytest.fixture
-def clock() -> Time:
-    return Time()
+def clock() -> FakeClock:
+    return FakeClock()
 
 
 @pytest.fixture
-async def keys(realm: Realm, clock: Time) -> AsyncIterator[SigningKeys]:
+async def keys(realm: Realm, clock: FakeClock) -> AsyncIterator[SigningKeys]:
     async with httpx.AsyncClient(transport=realm) as client:
         yield SigningKeys("http://k/realms/r", client, clock)
 
 
 @pytest.fixture
-async def verifier(keys: SigningKeys, clock: Time) -> TokenVerifier:
+async def verifier(keys: SigningKeys, clock: FakeClock) -> TokenVerifier:
     return TokenVerifier(keys, issuer=ISSUER, audience="eventonight", clock=clock)
 
 
-def token(clock: Time, *, key: Any = KEY, kid: str = "k1", **change: Any) -> str:
+def token(clock: FakeClock, *, key: Any = KEY, kid: str = "k1", **change: Any) -> str:
     claims = {
         "sub": "s",
         "iss": ISSUER,
@@ -96,31 +96,37 @@ def token(clock: Time, *, key: Any = KEY, kid: str = "k1", **change: Any) -> str
     return jwt.encode({"alg": "RS256", "kid": kid}, claims, key, algorithms=["RS256"])
 
 
-async def test_a_good_token_tells_who_calls(verifier: TokenVerifier, clock: Time) -> None:
-    found = await verifier.verify(token(clock))
-    assert (found.user_id, found.subject, found.roles) == ("u1", "s", frozenset({"member"}))
-
-
-async def test_a_service_is_nobody_whatever_its_token_says(
-    verifier: TokenVerifier, clock: Time
+async def test_valid_token_returns_caller_identity(
+    verifier: TokenVerifier, clock: FakeClock
 ) -> None:
-    found = await verifier.verify(token(clock, realm_access={"roles": ["service"]}))
-    assert found.user_id is None
+    identity = await verifier.verify(token(clock))
+    assert (identity.user_id, identity.subject, identity.roles) == (
+        "u1",
+        "s",
+        frozenset({"member"}),
+    )
 
 
-def _none(clock: Time) -> str:
+async def test_service_token_user_id_claim_is_ignored(
+    verifier: TokenVerifier, clock: FakeClock
+) -> None:
+    identity = await verifier.verify(token(clock, realm_access={"roles": ["service"]}))
+    assert identity.user_id is None
+
+
+def _unsigned(clock: FakeClock) -> str:
     payload = token(clock).split(".")[1]
     head = base64.urlsafe_b64encode(json.dumps({"alg": "none", "kid": "k1"}).encode())
     return f"{head.decode().rstrip('=')}.{payload}."
 
 
-def _headed(clock: Time, head: str) -> str:
-    """Return a good token under another header."""
+def _with_header(clock: FakeClock, head: str) -> str:
+    """Return a valid token with its JWT header replaced."""
     bare = base64.urlsafe_b64encode(head.encode()).decode().rstrip("=")
     return f"{bare}.{token(clock).partition('.')[2]}"
 
 
-def _confused(clock: Time) -> str:
+def _signed_with_public_key(clock: FakeClock) -> str:
     payload = token(clock).split(".")[1]
     head = base64.urlsafe_b64encode(json.dumps({"alg": "HS256", "kid": "k1"}).encode())
     signed = f"{head.decode().rstrip('=')}.{payload}"
@@ -129,8 +135,8 @@ def _confused(clock: Time) -> str:
 
 
 FORGERIES: dict[str, Any] = {
-    "no signature": _none,
-    "public key as secret": _confused,
+    "no signature": _unsigned,
+    "public key as secret": _signed_with_public_key,
     "another key": lambda clock: token(clock, key=OTHER),
     "unknown kid": lambda clock: token(clock, kid="k9"),
     "expired": lambda clock: token(clock, exp=clock.now - 1),
@@ -145,35 +151,37 @@ FORGERIES: dict[str, Any] = {
     "tampered": lambda clock: token(clock)[:-4] + "AAAA",
     "two tokens": lambda clock: f"{token(clock)}, Bearer {token(clock)}",
     "not ASCII": lambda clock: token(clock) + "\u00e9",
-    "no header": lambda clock: _headed(clock, "[]"),
-    "a list of algorithms": lambda clock: _headed(clock, '{"alg": ["RS256"], "kid": "k1"}'),
-    "unhashable extension": lambda clock: _headed(
+    "no header": lambda clock: _with_header(clock, "[]"),
+    "a list of algorithms": lambda clock: _with_header(clock, '{"alg": ["RS256"], "kid": "k1"}'),
+    "unhashable extension": lambda clock: _with_header(
         clock, '{"alg": "RS256", "kid": "k1", "crit": [[]]}'
     ),
-    "unencoded payload": lambda clock: _headed(
+    "unencoded payload": lambda clock: _with_header(
         clock, '{"alg": "RS256", "kid": "k1", "b64": false, "crit": ["b64"]}'
     ),
-    "deep header": lambda clock: _headed(
+    "deep header": lambda clock: _with_header(
         clock, '{"alg": "RS256", "kid": "k1", "x": ' + "[" * 5_000
     ),
 }
 
 
 @pytest.mark.parametrize("kind", FORGERIES)
-async def test_no_forgery_gets_in(verifier: TokenVerifier, clock: Time, kind: str) -> None:
+async def test_forged_or_malformed_token_is_rejected(
+    verifier: TokenVerifier, clock: FakeClock, kind: str
+) -> None:
     with pytest.raises(UnauthenticatedError):
         await verifier.verify(FORGERIES[kind](clock))
 
 
 @pytest.mark.parametrize("guard", ["_issuer", "_audience"])
-async def test_each_check_is_what_keeps_a_stranger_out(
-    verifier: TokenVerifier, clock: Time, guard: str
+async def test_token_is_accepted_only_with_configured_issuer_and_audience(
+    verifier: TokenVerifier, clock: FakeClock, guard: str
 ) -> None:
-    strange = {"_issuer": ("iss", "http://evil"), "_audience": ("aud", "other")}[guard]
-    forged = token(clock, **{strange[0]: strange[1]})
+    claim = {"_issuer": ("iss", "http://evil"), "_audience": ("aud", "other")}[guard]
+    forged = token(clock, **{claim[0]: claim[1]})
     with pytest.raises(UnauthenticatedError):
         await verifier.verify(forged)
-    setattr(verifier, guard, strange[1])
+    setattr(verifier, guard, claim[1])
     assert (await verifier.verify(forged)).user_id == "u1"
 
 
@@ -188,25 +196,25 @@ _json = st.recursive(
     st.dictionaries(st.sampled_from(["alg", "kid", "crit", "b64", "typ", "jwk", "x5c"]), _json),
     st.booleans(),
 )
-async def test_whatever_the_header_says_it_is_a_refusal(
+async def test_token_with_arbitrary_jwt_header_is_rejected(
     head: dict[str, Any],
     known: bool,  # noqa: FBT001 - drawn by hypothesis
 ) -> None:
-    clock = Time()
+    clock = FakeClock()
     realm = Realm()
     async with httpx.AsyncClient(transport=realm) as client:
-        checked = TokenVerifier(
+        verifier = TokenVerifier(
             SigningKeys("http://k/realms/r", client, clock), issuer=ISSUER, audience="eventonight"
         )
-        forged = _headed(
+        forged = _with_header(
             clock, json.dumps({"alg": "RS256", "kid": "k1", **head} if known else head)
         )
         with pytest.raises(UnauthenticatedError):
-            await checked.verify(forged + "A")
+            await verifier.verify(forged + "A")
 
 
-async def test_a_flood_of_unknown_kids_costs_one_fetch_per_half_minute(
-    verifier: TokenVerifier, realm: Realm, clock: Time
+async def test_unknown_key_ids_trigger_one_key_fetch_per_30_seconds(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock
 ) -> None:
     await verifier.verify(token(clock))
     for n in range(200):
@@ -219,10 +227,10 @@ async def test_a_flood_of_unknown_kids_costs_one_fetch_per_half_minute(
     assert realm.fetches == 2
 
 
-async def test_a_flood_costs_no_more_while_keycloak_is_away(
-    verifier: TokenVerifier, realm: Realm, clock: Time
+async def test_key_fetch_rate_limit_holds_during_keycloak_outage(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock
 ) -> None:
-    realm.away = True
+    realm.unreachable = True
     for second in range(90):
         for n in range(5):
             with pytest.raises(UnavailableError):
@@ -231,20 +239,20 @@ async def test_a_flood_costs_no_more_while_keycloak_is_away(
         clock.now += 1
 
 
-async def test_many_senders_wait_for_one_fetch_and_not_for_long(
-    verifier: TokenVerifier, realm: Realm, clock: Time
+async def test_concurrent_requests_share_one_key_fetch_with_short_timeout(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock
 ) -> None:
-    realm.silent = True
+    realm.hangs = True
     started = time.monotonic()
     flood = [verifier.verify(token(clock, kid=f"flood{n}")) for n in range(100)]
     outcomes = await asyncio.gather(*flood, return_exceptions=True)
-    assert {type(one) for one in outcomes} == {UnavailableError}
+    assert {type(result) for result in outcomes} == {UnavailableError}
     assert realm.fetches == 1
     assert time.monotonic() - started < signing_keys.WAIT_SECONDS + 2
 
 
-async def test_asking_for_the_public_keys_costs_no_fetch_once_they_are_known(
-    keys: SigningKeys, realm: Realm, clock: Time
+async def test_listing_cached_public_keys_does_not_refetch(
+    keys: SigningKeys, realm: Realm, clock: FakeClock
 ) -> None:
     for _ in range(50):
         assert list(await keys.all()) == ["k1"]
@@ -252,72 +260,72 @@ async def test_asking_for_the_public_keys_costs_no_fetch_once_they_are_known(
     assert realm.fetches == 1
 
 
-async def test_a_withdrawn_key_is_refused_although_its_token_was_good_before(
-    verifier: TokenVerifier, realm: Realm, clock: Time
+async def test_cached_token_is_rejected_after_its_key_is_revoked(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock
 ) -> None:
     old = token(clock)
     await verifier.verify(old)
     fresh = RSAKey.generate_key(2048, {"kid": "k2"})
     realm.keys = [fresh]
     clock.now += 31
-    assert (await verifier.verify(old)).user_id == "u1"  # nothing made us look yet
+    assert (await verifier.verify(old)).user_id == "u1"  # The keys have not been refetched yet.
     await verifier.verify(token(clock, key=fresh, kid="k2"))
     with pytest.raises(UnauthenticatedError):
         await verifier.verify(old)
 
 
-async def test_a_withdrawn_key_is_noticed_without_anybody_asking(
-    verifier: TokenVerifier, realm: Realm, clock: Time, monkeypatch: pytest.MonkeyPatch
+async def test_background_refresh_detects_revoked_key(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(signing_keys, "REFRESH_INTERVAL_SECONDS", 0.01)
     old = token(clock)
     await verifier.verify(old)
     realm.keys = [RSAKey.generate_key(2048, {"kid": "k2"})]
     clock.now += 31
-    keeping = asyncio.create_task(verifier.keep_fresh())
+    refresh_task = asyncio.create_task(verifier.refresh_periodically())
 
-    async def refused() -> bool:
+    async def is_rejected() -> bool:
         try:
             await verifier.verify(old)
         except UnauthenticatedError:
             return True
         return False
 
-    await eventually(refused, every=0.01)
-    keeping.cancel()
+    await eventually(is_rejected, every=0.01)
+    refresh_task.cancel()
     assert realm.fetches == 2
 
 
-async def test_an_answer_that_is_no_key_set_takes_no_key_away(
-    verifier: TokenVerifier, realm: Realm, clock: Time
+async def test_malformed_jwks_response_preserves_cached_keys(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock
 ) -> None:
     await verifier.verify(token(clock))
-    realm.answer = httpx.Response(200, json=["nonsense"])
+    realm.response = httpx.Response(200, json=["nonsense"])
     clock.now += 31
     with pytest.raises(UnauthenticatedError):
         await verifier.verify(token(clock, kid="k9"))
     assert (await verifier.verify(token(clock))).user_id == "u1"
 
 
-async def test_keycloak_may_be_away_once_its_keys_are_known(
-    verifier: TokenVerifier, realm: Realm, clock: Time
+async def test_cached_keys_verify_tokens_during_keycloak_outage(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock
 ) -> None:
     await verifier.verify(token(clock))
-    realm.away = True
+    realm.unreachable = True
     clock.now += 3_000
     assert (await verifier.verify(token(clock))).user_id == "u1"
 
 
-async def test_without_any_key_it_is_an_outage_not_a_refusal(
-    verifier: TokenVerifier, realm: Realm, clock: Time
+async def test_verify_without_signing_keys_raises_unavailable_error(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock
 ) -> None:
-    realm.away = True
+    realm.unreachable = True
     with pytest.raises(UnavailableError):
         await verifier.verify(token(clock))
 
 
-async def test_a_remembered_verdict_ends_with_its_token(
-    verifier: TokenVerifier, clock: Time
+async def test_cached_verification_expires_with_token(
+    verifier: TokenVerifier, clock: FakeClock
 ) -> None:
     short = token(clock, exp=clock.now + 5)
     await verifier.verify(short)
@@ -326,7 +334,9 @@ async def test_a_remembered_verdict_ends_with_its_token(
         await verifier.verify(short)
 
 
-async def test_a_new_key_is_taken_up(verifier: TokenVerifier, realm: Realm, clock: Time) -> None:
+async def test_token_signed_with_rotated_key_is_accepted(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock
+) -> None:
     await verifier.verify(token(clock))
     fresh = RSAKey.generate_key(2048, {"kid": "k2"})
     realm.keys = [fresh]
@@ -334,114 +344,119 @@ async def test_a_new_key_is_taken_up(verifier: TokenVerifier, realm: Realm, cloc
     assert (await verifier.verify(token(clock, key=fresh, kid="k2"))).user_id == "u1"
 
 
-async def test_the_first_keys_are_looked_for_more_often_than_callers_may_ask(
-    verifier: TokenVerifier, realm: Realm, clock: Time
+async def test_background_refresh_retries_faster_until_first_keys_load(
+    verifier: TokenVerifier, realm: Realm, clock: FakeClock
 ) -> None:
-    realm.away = True
+    realm.unreachable = True
     for fetches in range(1, 4):
-        await _looked(verifier)
+        await _refresh_once(verifier)
         for n in range(20):
             with pytest.raises(UnavailableError):
                 await verifier.verify(token(clock, kid=f"flood{n}"))
         assert realm.fetches == fetches
         clock.now += signing_keys.FIRST_FETCH_INTERVAL_SECONDS
-    realm.away = False
+    realm.unreachable = False
     with pytest.raises(UnavailableError):
         await verifier.verify(token(clock))
-    await _looked(verifier)
+    await _refresh_once(verifier)
     assert (await verifier.verify(token(clock))).user_id == "u1"
     clock.now += signing_keys.FIRST_FETCH_INTERVAL_SECONDS
-    await _looked(verifier)
+    await _refresh_once(verifier)
     assert realm.fetches == 4
 
 
-async def _looked(verifier: TokenVerifier) -> None:
-    """Let the service look once by itself."""
+async def _refresh_once(verifier: TokenVerifier) -> None:
+    """Run one iteration of the background key refresh."""
     with pytest.raises(TimeoutError):
         async with asyncio.timeout(0.1):
-            await verifier.keep_fresh()
+            await verifier.refresh_periodically()
 
 
-class TokenDesk(httpx.AsyncBaseTransport):
-    """Issues service tokens, or keeps silent, and counts who asks; refuses some elsewhere."""
+class TokenServer(httpx.AsyncBaseTransport):
+    """Fakes both Keycloak's token endpoint and a service that rejects selected tokens."""
 
     def __init__(self) -> None:
-        self.asked = 0
-        self.silent = False
-        self.refused: set[str] = set()
+        self.token_requests = 0
+        self.hangs = False
+        self.rejected: set[str] = set()
         self.served: list[tuple[str, bytes]] = []
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         if not request.url.path.endswith("/token"):
             token = request.headers["Authorization"].removeprefix("Bearer ")
             self.served.append((token, await request.aread()))
-            return httpx.Response(401 if token in self.refused else 200)
-        self.asked += 1
-        if self.silent:
+            return httpx.Response(401 if token in self.rejected else 200)
+        self.token_requests += 1
+        if self.hangs:
             await asyncio.Event().wait()
-        return httpx.Response(200, json={"access_token": f"t{self.asked}", "expires_in": 3600})
+        return httpx.Response(
+            200, json={"access_token": f"t{self.token_requests}", "expires_in": 3600}
+        )
 
 
 @pytest.fixture
-def desk() -> TokenDesk:
-    return TokenDesk()
+def token_server() -> TokenServer:
+    return TokenServer()
 
 
 @pytest.fixture
-async def client(desk: TokenDesk) -> AsyncIterator[httpx.AsyncClient]:
-    async with httpx.AsyncClient(transport=desk) as made:
-        yield made
+async def client(token_server: TokenServer) -> AsyncIterator[httpx.AsyncClient]:
+    async with httpx.AsyncClient(transport=token_server) as http_client:
+        yield http_client
 
 
 @pytest.fixture
-def mine(client: httpx.AsyncClient) -> ServiceTokens:
+def tokens(client: httpx.AsyncClient) -> ServiceTokens:
     return ServiceTokens("http://k/realms/r", ConfidentialClient("c", "s"), client)
 
 
 async def test_callers_share_one_fetch_of_a_service_token_and_its_failure(
-    desk: TokenDesk, mine: ServiceTokens, monkeypatch: pytest.MonkeyPatch
+    token_server: TokenServer, tokens: ServiceTokens, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """One after the other they would wait for as many silences as there are callers before them."""
+    """Separate fetches would make each caller wait for the timeouts of all earlier callers."""
     monkeypatch.setattr(service_tokens, "FETCH_SECONDS", 0.3)
-    desk.silent = True
+    token_server.hangs = True
     started = time.monotonic()
-    failed = await asyncio.gather(*(mine.get() for _ in range(50)), return_exceptions=True)
-    assert {type(one) for one in failed} == {UnavailableError}
+    failed = await asyncio.gather(*(tokens.get() for _ in range(50)), return_exceptions=True)
+    assert {type(result) for result in failed} == {UnavailableError}
     assert time.monotonic() - started < 3
-    assert desk.asked == 1
-    desk.silent = False
-    assert set(await asyncio.gather(*(mine.get() for _ in range(50)))) == {"t2"}
-    assert desk.asked == 2
+    assert token_server.token_requests == 1
+    token_server.hangs = False
+    assert set(await asyncio.gather(*(tokens.get() for _ in range(50)))) == {"t2"}
+    assert token_server.token_requests == 2
 
 
-async def test_a_caller_that_leaves_takes_the_fetch_from_nobody(mine: ServiceTokens) -> None:
-    first, second = (asyncio.create_task(mine.get()) for _ in range(2))
+async def test_cancelled_caller_does_not_cancel_shared_token_fetch(tokens: ServiceTokens) -> None:
+    first, second = (asyncio.create_task(tokens.get()) for _ in range(2))
     await asyncio.sleep(0)
     first.cancel()
     assert await second == "t1"
 
 
-async def test_a_refused_service_token_is_replaced_and_the_request_sent_again(
-    desk: TokenDesk,
+async def test_rejected_service_token_is_renewed_and_request_retried(
+    token_server: TokenServer,
     client: httpx.AsyncClient,
-    mine: ServiceTokens,
+    tokens: ServiceTokens,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(service_tokens, "RENEWAL_SECONDS", 0.0)
-    assert await mine.get() == "t1"
-    desk.refused = {"t1"}
-    asked = [client.post("http://media/", auth=mine, files={"file": b"f"}) for _ in range(9)]
-    assert {one.status_code for one in await asyncio.gather(*asked)} == {200}
-    assert desk.asked == 2
-    assert {token for token, _ in desk.served} == {"t1", "t2"}
-    assert all(b"f" in body for _, body in desk.served)
+    assert await tokens.get() == "t1"
+    token_server.rejected = {"t1"}
+    requests = [client.post("http://media/", auth=tokens, files={"file": b"f"}) for _ in range(9)]
+    assert {result.status_code for result in await asyncio.gather(*requests)} == {200}
+    assert token_server.token_requests == 2
+    assert {token for token, _ in token_server.served} == {"t1", "t2"}
+    assert all(b"f" in body for _, body in token_server.served)
 
 
-async def test_service_tokens_that_are_all_refused_are_asked_for_now_and_then(
-    desk: TokenDesk, client: httpx.AsyncClient, mine: ServiceTokens, monkeypatch: pytest.MonkeyPatch
+async def test_service_token_renewal_after_rejection_is_rate_limited(
+    token_server: TokenServer,
+    client: httpx.AsyncClient,
+    tokens: ServiceTokens,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(service_tokens, "RENEWAL_SECONDS", 60.0)
-    desk.refused = {f"t{n}" for n in range(99)}
+    token_server.rejected = {f"t{n}" for n in range(99)}
     for _ in range(5):
-        assert (await client.get("http://media/", auth=mine)).status_code == 401
-    assert (desk.asked, len(desk.served)) == (1, 5)
+        assert (await client.get("http://media/", auth=tokens)).status_code == 401
+    assert (token_server.token_requests, len(token_server.served)) == (1, 5)

@@ -1,4 +1,4 @@
-"""A process that counts the messages it is given, and dies of one: started by a test."""
+"""A consumer subprocess for tests. It counts messages and crashes on the "poison" message."""
 
 import asyncio
 import os

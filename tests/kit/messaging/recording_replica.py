@@ -1,15 +1,15 @@
-"""A replica that appends each message's version to the log of its key: started by a test."""
+"""A consumer subprocess for tests. It records the message versions received for each key."""
 
 import asyncio
 import os
 import sys
 
-from faults.harness.run_without_guard import switch_off
+from faults.harness.run_without_guard import disable_guard
 from services.contracts.messages import UserDeleted
 from services.kit.messaging.broker import Broker
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.inbox import Inbox
-from services.kit.messaging.partition_shares import PartitionShares, Replicas
+from services.kit.messaging.partition_balancer import PartitionBalancer, ReplicaCounter
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.service import supervise
 from services.kit.storage import mongo
@@ -30,19 +30,19 @@ async def _record(database: Mongo, _: UserDeleted, delivery: Delivery) -> None:
 async def main() -> None:
     database = Mongo(os.environ["MONGO_URL"], service="t")
     queue = subscriptions.queue
-    shares = PartitionShares(queue.partitions, Replicas(database, queue.name).count)
+    balancer = PartitionBalancer(queue.partitions, ReplicaCounter(database, queue.name).count)
     consumers = subscriptions.consumers(
         database,
         Broker(os.environ["AMQP_URL"], service="t"),
         inbox=Inbox(database),
         transaction=database.transaction,
-        shares=shares,
+        balancer=balancer,
     )
-    jobs = {"partitions": shares.run, **{consumer.name: consumer.run for consumer in consumers}}
+    jobs = {"partitions": balancer.run, **{consumer.name: consumer.run for consumer in consumers}}
     await asyncio.gather(*(supervise(name, job) for name, job in jobs.items()))
 
 
 if __name__ == "__main__":
     for guard in sys.argv[1:]:
-        switch_off(guard)
+        disable_guard(guard)
     asyncio.run(main())

@@ -1,4 +1,4 @@
-"""Consumers against a real broker and a real database."""
+"""Tests for message consumers, using a real RabbitMQ and MongoDB."""
 
 import asyncio
 import gc
@@ -50,9 +50,9 @@ async def broker(servers: Servers, vhost: str) -> AsyncIterator[Broker]:
         }
         await admin.put(f"policies/{name}/p", json=policy)
         await declare(admin, name)
-    opened = Broker(vhost, service="test")
-    yield opened
-    await opened.close()
+    client = Broker(vhost, service="test")
+    yield client
+    await client.close()
 
 
 async def declare(admin: Any, name: str) -> None:
@@ -63,10 +63,10 @@ async def declare(admin: Any, name: str) -> None:
 
 
 async def send(broker: Broker, name: str, *, body: bytes | None = None) -> None:
-    told = body or encode(
+    content = body or encode(
         UserDeleted(id=name), occurred_at="2026-01-01T00:00:00Z", id=name, key=name, version=1
     )
-    await broker.publish("user.deleted", told, message_id=name, key=name)
+    await broker.publish("user.deleted", content, message_id=name, key=name)
 
 
 @asynccontextmanager
@@ -78,38 +78,38 @@ async def consuming(consumer: Consumer) -> AsyncIterator[None]:
         await cancel_and_wait(task)
 
 
-class Seen:
-    """Handles messages and remembers them."""
+class RecordingHandler:
+    """A message handler that records message IDs, or raises a preset error."""
 
     def __init__(self) -> None:
         self.ids: list[str] = []
-        self.trouble: Exception | None = None
+        self.error: Exception | None = None
 
     async def __call__(self, event: UserDeleted, _: Delivery) -> None:
-        if self.trouble is not None:
-            raise self.trouble
+        if self.error is not None:
+            raise self.error
         self.ids.append(event.id)
 
-    async def count(self, wanted: int) -> None:
+    async def wait_for(self, count: int) -> None:
         async def enough() -> bool:
-            return len(self.ids) >= wanted
+            return len(self.ids) >= count
 
         await eventually(enough)
 
 
 async def test_messages_arrive_in_order(broker: Broker) -> None:
-    seen = Seen()
+    handler = RecordingHandler()
     for n in range(20):
         await send(broker, str(n))
-    async with consuming(Consumer(broker, QUEUE, {UserDeleted: seen}, service="t")):
-        await seen.count(20)
-    assert seen.ids == [str(n) for n in range(20)]
+    async with consuming(Consumer(broker, QUEUE, {UserDeleted: handler}, service="t")):
+        await handler.wait_for(20)
+    assert handler.ids == [str(n) for n in range(20)]
 
 
-async def test_an_outage_holds_the_message_and_the_order(broker: Broker) -> None:
-    seen = Seen()
-    seen.trouble = UnavailableError("the store is away")
-    consumer = Consumer(broker, QUEUE, {UserDeleted: seen}, service="paused")
+async def test_consumer_retries_during_outage_and_preserves_order(broker: Broker) -> None:
+    handler = RecordingHandler()
+    handler.error = UnavailableError("the store is away")
+    consumer = Consumer(broker, QUEUE, {UserDeleted: handler}, service="paused")
     labels = {"service": "paused", "queue": QUEUE, "outcome": "retried"}
     for n in range(3):
         await send(broker, str(n))
@@ -120,37 +120,37 @@ async def test_an_outage_holds_the_message_and_the_order(broker: Broker) -> None
             return (retries or 0) > DELIVERIES
 
         await eventually(paused)
-        seen.trouble = None
-        await seen.count(3)
-    assert seen.ids == ["0", "1", "2"]
+        handler.error = None
+        await handler.wait_for(3)
+    assert handler.ids == ["0", "1", "2"]
     assert await dlq.depth(broker, QUEUE) == 0
 
 
-async def test_what_cannot_be_read_is_dead_at_once_and_can_be_looked_at(broker: Broker) -> None:
-    seen = Seen()
+async def test_undecodable_message_is_dead_lettered_and_can_be_shown(broker: Broker) -> None:
+    handler = RecordingHandler()
     await send(broker, "bad", body=b'{"eventType":"no.such"}')
     await send(broker, "good")
-    async with consuming(Consumer(broker, QUEUE, {UserDeleted: seen}, service="t")):
-        await seen.count(1)
+    async with consuming(Consumer(broker, QUEUE, {UserDeleted: handler}, service="t")):
+        await handler.wait_for(1)
         await eventually(lambda: dlq.depth(broker, QUEUE))
     (letter,) = await dlq.show(broker, QUEUE, limit=5)
     assert letter.message_id == "bad"
     assert await dlq.depth(broker, QUEUE) == 1
 
 
-async def test_a_queue_without_a_place_for_dead_letters_has_none(broker: Broker) -> None:
+async def test_missing_dead_letter_queue_has_depth_zero(broker: Broker) -> None:
     async with await broker.connect() as connection:
         assert await dlq.depth_of(connection, "other") == ("other", 0)
         assert await dlq.depth_of(connection, f"{QUEUE}.3") == (QUEUE, 0)
 
 
 @pytest.mark.parametrize("queue", [QUEUE, "other"])
-async def test_counting_dead_letters_leaves_nothing_in_memory(broker: Broker, queue: str) -> None:
-    """Each consumer does it 17,000 times a day."""
+async def test_counting_dead_letters_does_not_leak_memory(broker: Broker, queue: str) -> None:
+    """Each consumer counts its dead letters 17,000 times a day."""
 
     def futures() -> int:
         gc.collect()
-        return sum(type(one) is asyncio.Future for one in gc.get_objects())
+        return sum(type(obj) is asyncio.Future for obj in gc.get_objects())
 
     async with await broker.connect() as connection:
         before = futures()
@@ -160,87 +160,87 @@ async def test_counting_dead_letters_leaves_nothing_in_memory(broker: Broker, qu
 
 
 async def test_delivery_histogram_is_exported_before_the_first_message(broker: Broker) -> None:
-    Consumer(broker, QUEUE, {UserDeleted: Seen()}, service="idle")
+    Consumer(broker, QUEUE, {UserDeleted: RecordingHandler()}, service="idle")
     name = "eventonight_message_delivery_seconds_count"
     assert REGISTRY.get_sample_value(name, {"service": "idle"}) == 0
 
 
-async def test_dead_letters_and_the_time_that_messages_took_are_told(broker: Broker) -> None:
-    seen = Seen()
+async def test_consumer_exports_dead_letter_and_delivery_time_metrics(broker: Broker) -> None:
+    handler = RecordingHandler()
     await send(broker, "bad", body=b'{"eventType":"no.such"}')
     await send(broker, "good")
 
-    async def told() -> bool:
-        letters = {"service": "telling", "queue": QUEUE}
-        return REGISTRY.get_sample_value("eventonight_dead_letters", letters) == 1
+    async def is_exported() -> bool:
+        labels = {"service": "telling", "queue": QUEUE}
+        return REGISTRY.get_sample_value("eventonight_dead_letters", labels) == 1
 
-    async with consuming(Consumer(broker, QUEUE, {UserDeleted: seen}, service="telling")):
-        await seen.count(1)
-        await eventually(told)
+    async with consuming(Consumer(broker, QUEUE, {UserDeleted: handler}, service="telling")):
+        await handler.wait_for(1)
+        await eventually(is_exported)
     name = "eventonight_message_delivery_seconds_count"
     service = {"service": "telling"}
     assert REGISTRY.get_sample_value(name, service) == 1
 
 
-async def test_a_failing_handler_ends_in_the_dead_letters_and_can_be_replayed(
+async def test_failing_message_is_dead_lettered_and_can_be_replayed(
     broker: Broker,
 ) -> None:
-    seen = Seen()
-    seen.trouble = RuntimeError("a bug")
+    handler = RecordingHandler()
+    handler.error = RuntimeError("a bug")
     await send(broker, "x")
-    async with consuming(Consumer(broker, QUEUE, {UserDeleted: seen}, service="t")):
+    async with consuming(Consumer(broker, QUEUE, {UserDeleted: handler}, service="t")):
         await eventually(lambda: dlq.depth(broker, QUEUE))
-        seen.trouble = None
+        handler.error = None
         assert await dlq.replay(broker, QUEUE, limit=10) == 1
-        await seen.count(1)
-    assert seen.ids == ["x"]
+        await handler.wait_for(1)
+    assert handler.ids == ["x"]
     assert await dlq.depth(broker, QUEUE) == 0
 
 
-async def test_a_dead_letter_stays_until_a_queue_takes_it(
+async def test_replay_to_missing_queue_preserves_dead_letter(
     broker: Broker, servers: Servers, vhost: str
 ) -> None:
     await send(broker, "x")
     async with consuming(Consumer(broker, QUEUE, {}, service="t")):
         await eventually(lambda: dlq.depth(broker, QUEUE))
     queue = f"queues/{vhost.rpartition('/')[2]}/{QUEUE}"
-    seen = Seen()
+    handler = RecordingHandler()
     async with await servers.rabbitmq() as admin:
         (await admin.delete(queue)).raise_for_status()
-        with pytest.raises(UnavailableError, match="stay where they are"):
+        with pytest.raises(UnavailableError, match="not replayed"):
             await dlq.replay(broker, QUEUE, limit=10)
         await eventually(lambda: dlq.depth(broker, QUEUE))
         (await admin.put(f"{queue}.0", json={"durable": True})).raise_for_status()
     assert await dlq.replay(broker, QUEUE, limit=10) == 1
-    async with consuming(Consumer(broker, f"{QUEUE}.0", {UserDeleted: seen}, service="t")):
-        await seen.count(1)
+    async with consuming(Consumer(broker, f"{QUEUE}.0", {UserDeleted: handler}, service="t")):
+        await handler.wait_for(1)
 
 
-async def test_an_effect_that_calls_the_network_is_noted_afterwards_and_not_repeated(
+async def test_non_transactional_consumer_skips_duplicate_messages(
     broker: Broker, database: Mongo
 ) -> None:
-    seen = Seen()
-    consumer = Consumer(broker, QUEUE, {UserDeleted: seen}, service="t", inbox=Inbox(database))
+    handler = RecordingHandler()
+    consumer = Consumer(broker, QUEUE, {UserDeleted: handler}, service="t", inbox=Inbox(database))
     for name in ("same", "same", "last"):
         await send(broker, name)
     async with consuming(consumer):
-        await seen.count(2)
-    assert seen.ids == ["same", "last"]
+        await handler.wait_for(2)
+    assert handler.ids == ["same", "last"]
 
 
 @pytest.mark.parametrize("guarded", [True, False])
-async def test_a_message_delivered_twice_has_one_effect_only_with_the_inbox(
+async def test_duplicate_delivery_is_processed_once_only_with_inbox(
     broker: Broker, database: Mongo, *, guarded: bool
 ) -> None:
     await database.ensure_indexes(inbox.INDEXES)
-    seen = Seen()
-    box = Inbox(database) if guarded else None
+    handler = RecordingHandler()
+    message_inbox = Inbox(database) if guarded else None
     consumer = Consumer(
         broker,
         QUEUE,
-        {UserDeleted: seen},
+        {UserDeleted: handler},
         service="t",
-        inbox=box,
+        inbox=message_inbox,
         transaction=database.transaction if guarded else None,
     )
     for name in ("same", "same", "last"):
@@ -248,17 +248,17 @@ async def test_a_message_delivered_twice_has_one_effect_only_with_the_inbox(
     async with consuming(consumer):
 
         async def last() -> bool:
-            return "last" in seen.ids
+            return "last" in handler.ids
 
         await eventually(last)
-    assert seen.ids.count("same") == (1 if guarded else 2)
+    assert handler.ids.count("same") == (1 if guarded else 2)
 
 
 @pytest.mark.parametrize(
     ("guard", "last_write", "count"),
     [("guarded", "mongodb commitTransaction", 1), ("bare", "mongodb update counts", 2)],
 )
-async def test_a_process_that_dies_before_the_acknowledgement_counts_once_only_with_the_inbox(
+async def test_crash_before_ack_applies_message_once_only_with_inbox(
     broker: Broker,
     database: Mongo,
     mongo_url: str,
@@ -273,16 +273,16 @@ async def test_a_process_that_dies_before_the_acknowledgement_counts_once_only_w
     urls = {"MONGO_URL": mongo_url, "AMQP_URL": vhost, "CRASH_POINTS": str(control)}
     await send(broker, "x")
     async with asyncio.timeout(30):
-        assert await (await counting(guard, urls)).wait() == -signal.SIGKILL
+        assert await (await start_consumer(guard, urls)).wait() == -signal.SIGKILL
     await send(broker, "last")
-    again = await counting(guard, urls)
-    await counted(database, "last", again)
+    restarted = await start_consumer(guard, urls)
+    await stop_after_message(database, "last", restarted)
     row = await database["counts"].find_one({"_id": "x"})
     assert row is not None
     assert row["n"] == count
 
 
-async def test_a_message_that_kills_its_process_takes_no_other_into_the_dead_letters(
+async def test_poison_message_is_dead_lettered_without_later_messages(
     broker: Broker, database: Mongo, mongo_url: str, vhost: str, tmp_path: Path
 ) -> None:
     urls = {"MONGO_URL": mongo_url, "AMQP_URL": vhost, "CRASH_POINTS": str(tmp_path / "crash")}
@@ -290,15 +290,15 @@ async def test_a_message_that_kills_its_process_takes_no_other_into_the_dead_let
         await send(broker, name)
     for _ in range(DELIVERIES):
         async with asyncio.timeout(30):
-            assert await (await counting("guarded", urls)).wait() == -signal.SIGKILL
-    await counted(database, "last", await counting("guarded", urls))
+            assert await (await start_consumer("guarded", urls)).wait() == -signal.SIGKILL
+    await stop_after_message(database, "last", await start_consumer("guarded", urls))
     (letter,) = await dlq.show(broker, QUEUE, limit=5)
     assert letter.message_id == "poison"
     assert await database["counts"].count_documents({}) == 2
 
 
 def batch_consumer(broker: Broker, database: Mongo, sizes: list[int]) -> Consumer:
-    """Return what counts each message of the queue, and fails at the one that is called `bad`."""
+    """Return a batch consumer that counts messages and fails on the message `bad`."""
     subscriptions = Subscriptions[None]("other", owner="t")
 
     @subscriptions.on_batch(QUEUE, UserDeleted)
@@ -308,8 +308,9 @@ def batch_consumer(broker: Broker, database: Mongo, sizes: list[int]) -> Consume
             await mongo.increment(database["counts"], {message.id: {"n": 1}})
             assert message.id != "bad"
 
-    stored: Any = {"inbox": Inbox(database), "transaction": database.transaction}
-    return subscriptions.consumers(None, broker, **stored)[-1]
+    return subscriptions.consumers(
+        None, broker, inbox=Inbox(database), transaction=database.transaction
+    )[-1]
 
 
 async def counts(database: Mongo, last: str) -> dict[str, int]:
@@ -317,7 +318,7 @@ async def counts(database: Mongo, last: str) -> dict[str, int]:
     return {row["_id"]: row["n"] async for row in database["counts"].find()}
 
 
-async def test_batches_share_transactions_and_a_repeated_message_has_one_effect(
+async def test_batch_consumer_batches_messages_and_skips_duplicates(
     broker: Broker, database: Mongo
 ) -> None:
     names = [str(n) for n in range(150)]
@@ -332,9 +333,9 @@ async def test_batches_share_transactions_and_a_repeated_message_has_one_effect(
 @pytest.mark.parametrize(
     "body",
     [None, b"{", b'{"eventType":"user.deleted","id":"\xff"}', b'{"more":' + b"[" * 100_000],
-    ids=["fails", "is no JSON", "is no UTF-8", "is nested too deep"],
+    ids=["handler fails", "invalid JSON", "invalid UTF-8", "nested too deeply"],
 )
-async def test_a_bad_message_in_a_batch_takes_no_other_into_the_dead_letters(
+async def test_batch_consumer_dead_letters_only_the_bad_message(
     broker: Broker, database: Mongo, body: bytes | None
 ) -> None:
     names = [str(n) for n in range(20)]
@@ -347,7 +348,7 @@ async def test_a_bad_message_in_a_batch_takes_no_other_into_the_dead_letters(
     assert letter.message_id == "bad"
 
 
-async def test_nothing_waits_for_the_backoff_of_a_message_of_a_batch(
+async def test_batch_consumer_continues_during_backoff_of_failed_message(
     broker: Broker, database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("services.kit.messaging.consumer._backoff", lambda _: 3_600.0)
@@ -357,15 +358,17 @@ async def test_nothing_waits_for_the_backoff_of_a_message_of_a_batch(
         assert await counts(database, "next") == {"next": 1}
 
 
-async def counting(guard: str, urls: dict[str, str]) -> asyncio.subprocess.Process:
-    words = [str(Path(__file__).with_name("counting_consumer.py")), QUEUE, guard]
+async def start_consumer(guard: str, urls: dict[str, str]) -> asyncio.subprocess.Process:
+    args = [str(Path(__file__).with_name("counting_consumer.py")), QUEUE, guard]
     root = Path(__file__).parents[3]
-    found = {**os.environ, "PYTHONPATH": f"{root}{os.pathsep}{root / 'tests'}", **urls}
-    return await asyncio.create_subprocess_exec(sys.executable, *words, env=found)
+    environment = {**os.environ, "PYTHONPATH": f"{root}{os.pathsep}{root / 'tests'}", **urls}
+    return await asyncio.create_subprocess_exec(sys.executable, *args, env=environment)
 
 
-async def counted(database: Mongo, name: str, process: asyncio.subprocess.Process) -> None:
-    """Wait until a process has counted a message, then end it."""
+async def stop_after_message(
+    database: Mongo, name: str, process: asyncio.subprocess.Process
+) -> None:
+    """Wait until the consumer process has counted a message, then kill the process."""
 
     async def done() -> bool:
         return await database["counts"].find_one({"_id": name}) is not None
@@ -377,15 +380,15 @@ async def counted(database: Mongo, name: str, process: asyncio.subprocess.Proces
         await process.wait()
 
 
-async def test_a_deleted_queue_ends_the_run_and_a_new_one_is_read(
+async def test_consumer_fails_on_queue_deletion_and_resumes_after_recreation(
     servers: Servers, broker: Broker, vhost: str
 ) -> None:
-    seen = Seen()
+    handler = RecordingHandler()
     name = vhost.rpartition("/")[2]
-    consumer = Consumer(broker, QUEUE, {UserDeleted: seen}, service="t")
+    consumer = Consumer(broker, QUEUE, {UserDeleted: handler}, service="t")
     running = asyncio.create_task(consumer.run())
     await send(broker, "before")
-    await seen.count(1)
+    await handler.wait_for(1)
     async with await servers.rabbitmq() as admin:
         await admin.delete(f"queues/{name}/{QUEUE}")
         async with asyncio.timeout(20):
@@ -394,18 +397,18 @@ async def test_a_deleted_queue_ends_the_run_and_a_new_one_is_read(
         await declare(admin, name)
     await send(broker, "after")
     async with consuming(consumer):
-        await seen.count(2)
-    assert seen.ids == ["before", "after"]
+        await handler.wait_for(2)
+    assert handler.ids == ["before", "after"]
 
 
-async def test_consuming_and_publishing_go_on_after_the_connections_were_cut(
+async def test_consumer_and_publisher_reconnect_after_connection_loss(
     servers: Servers, broker: Broker, vhost: str
 ) -> None:
-    seen = Seen()
+    handler = RecordingHandler()
     name = vhost.rpartition("/")[2]
     await send(broker, "before")
-    async with consuming(Consumer(broker, QUEUE, {UserDeleted: seen}, service="t")):
-        await seen.count(1)
+    async with consuming(Consumer(broker, QUEUE, {UserDeleted: handler}, service="t")):
+        await handler.wait_for(1)
         async with await servers.rabbitmq() as admin:
 
             async def listed() -> list[dict[str, Any]]:
@@ -418,9 +421,9 @@ async def test_consuming_and_publishing_go_on_after_the_connections_were_cut(
         async def sent() -> bool:
             try:
                 await send(broker, "after")
-            except Exception:  # noqa: BLE001 - the cut shows in many ways; the relay tries again
+            except Exception:  # noqa: BLE001 - a closed connection raises various errors
                 return False
             return True
 
         await eventually(sent)
-        await seen.count(2)
+        await handler.wait_for(2)

@@ -1,4 +1,4 @@
-"""A queue with partitions keeps each key's order, and each effect happens once, whoever dies."""
+"""Tests that a partitioned queue processes each key in order and once, despite crashes."""
 
 import asyncio
 import itertools
@@ -25,19 +25,19 @@ from topology import declare
 REPLICAS = 3
 KILLS = 3
 KEYS = tuple(f"k{n}" for n in range(40))
-# Enough to see a guard missing.
+# Enough keys for the negative controls to detect a disabled safeguard.
 FEW_KEYS = KEYS[:8]
 VERSIONS = list(range(1, 26))
-# Three heartbeats, and time for a busy machine.
+# Three AMQP heartbeats, plus a margin for slow machines.
 TAKEOVER_SECONDS = 25
 ROOT = Path(__file__).parents[3]
 
 
 @pytest.fixture
 async def broker(vhost: str) -> AsyncIterator[Broker]:
-    opened = Broker(vhost, service="test")
-    yield opened
-    await opened.close()
+    client = Broker(vhost, service="test")
+    yield client
+    await client.close()
 
 
 async def send(broker: Broker, key: str, version: int) -> None:
@@ -58,9 +58,9 @@ async def send(broker: Broker, key: str, version: int) -> None:
 
 
 async def send_all(broker: Broker, keys: Sequence[str]) -> None:
-    """Send each key's versions in order, some again at once and some late, the last one once.
+    """Publish each key's versions in order, with some immediate and some late duplicates.
 
-    Neighbours in a partition are of one key, so that whoever overtakes is seen.
+    Consecutive messages share a key, so that any reordering is detected.
     """
     for key, version in itertools.product(keys, VERSIONS):
         await send(broker, key, version)
@@ -70,7 +70,7 @@ async def send_all(broker: Broker, keys: Sequence[str]) -> None:
 
 
 class Replicas:
-    """Equal processes that record what the queue delivers; one that is killed is replaced."""
+    """Manages identical consumer processes that record the messages they receive."""
 
     def __init__(self, servers: Servers, database: Mongo, urls: dict[str, str]) -> None:
         self._servers = servers
@@ -92,28 +92,30 @@ class Replicas:
         self._running.append(process)
 
     async def start_all(self) -> None:
-        """Start as many as there are to be; one that came late would find no rival."""
+        """Start all replicas and wait until they subscribe, so that they compete for messages."""
         for _ in range(REPLICAS):
             await self.start()
         await eventually(self._all_consume, seconds=60)
 
     async def _all_consume(self) -> bool:
-        """Tell whether each is a consumer of each partition, be it one that stands by."""
+        """Return whether every replica subscribes to every partition, as active or standby."""
         assert all(process.returncode is None for process in self._running)
         async with await self._servers.rabbitmq() as admin:
-            found = (await admin.get(self._consumers)).json()
-        return len(found) == REPLICAS * len(subscriptions.queue.physical_names)
+            consumers = (await admin.get(self._consumers)).json()
+        return len(consumers) == REPLICAS * len(subscriptions.queue.physical_names)
 
-    async def kill_a_working_one(self) -> None:
-        """Kill a replica once it has had an effect: one that stands by would prove nothing."""
+    async def kill_active_replica(self) -> None:
+        """Kill a replica that has processed a message. Killing a standby would prove nothing."""
         killed = await eventually(self.working, seconds=60)
         self._running.remove(killed)
         killed.kill()
         await killed.wait()
 
     async def all_work(self) -> bool:
-        """Tell whether each has had an effect."""
-        return {one.pid for one in self._running} <= set(await self._logs.distinct("replica"))
+        """Return whether every replica has processed a message."""
+        return {process.pid for process in self._running} <= set(
+            await self._logs.distinct("replica")
+        )
 
     async def working(self) -> asyncio.subprocess.Process | None:
         pids = await self._logs.distinct("replica")
@@ -125,14 +127,14 @@ class Replicas:
             await process.wait()
 
     async def logs(self, keys: Sequence[str]) -> dict[str, list[int]]:
-        """Return the versions that each key's log has, once no version is missing."""
+        """Wait until all versions are recorded, and return them by key."""
 
         async def complete() -> dict[str, list[int]]:
             logs = {row["_id"]: row["versions"] async for row in self._logs.find()}
             return logs if all(set(VERSIONS) <= set(logs.get(key, ())) for key in keys) else {}
 
-        found: dict[str, list[int]] = await eventually(complete, seconds=90)
-        return found
+        versions: dict[str, list[int]] = await eventually(complete, seconds=90)
+        return versions
 
 
 @pytest.fixture
@@ -140,20 +142,20 @@ async def replicas(
     servers: Servers, database: Mongo, mongo_url: str, vhost: str
 ) -> AsyncIterator[Replicas]:
     await database.ensure_indexes(inbox.INDEXES)
-    made = Replicas(servers, database, {"MONGO_URL": mongo_url, "AMQP_URL": vhost})
-    yield made
-    await made.stop()
+    processes = Replicas(servers, database, {"MONGO_URL": mongo_url, "AMQP_URL": vhost})
+    yield processes
+    await processes.stop()
 
 
 async def recorded(
     replicas: Replicas, broker: Broker, keys: Sequence[str], *, kills: int = 0
 ) -> dict[str, list[int]]:
-    """Return the logs of these keys, made by replicas of which some are killed meanwhile."""
+    """Publish messages while killing `kills` replicas, and return the recorded versions by key."""
     await replicas.start_all()
     async with asyncio.TaskGroup() as group:
         group.create_task(send_all(broker, keys))
         for _ in range(kills):
-            await replicas.kill_a_working_one()
+            await replicas.kill_active_replica()
             await replicas.start()
     return await replicas.logs(keys)
 
@@ -167,7 +169,7 @@ async def test_each_version_is_recorded_once_and_in_order_while_replicas_are_kil
 
 
 @pytest.mark.long
-async def test_replicas_that_come_later_take_their_share_and_no_key_loses_its_order(
+async def test_added_replicas_take_over_partitions_without_reordering(
     servers: Servers, vhost: str, broker: Broker, replicas: Replicas
 ) -> None:
     await declare(servers, vhost, subscriptions.queue)
@@ -185,7 +187,7 @@ async def test_replicas_that_come_later_take_their_share_and_no_key_loses_its_or
 
 
 @pytest.mark.long
-async def test_a_replica_that_hangs_soon_loses_its_partitions(
+async def test_hung_replica_loses_its_partitions(
     servers: Servers, vhost: str, broker: Broker, replicas: Replicas, database: Mongo
 ) -> None:
     await declare(servers, vhost, subscriptions.queue)
@@ -226,36 +228,36 @@ async def test_versions_are_recorded_out_of_order_without_the_single_active_cons
 
 
 @asynccontextmanager
-async def taken(
+async def consumed(
     broker: Broker, count: int, *, to_dead_letters: bool = False
 ) -> AsyncIterator[dict[str, list[str | None]]]:
-    """Take so many messages and yield the ids of what came from each partition, in its order.
+    """Consume `count` messages and yield their IDs by partition, in order.
 
-    A broker may forget the last settlements of a channel that is closed right after them.
+    The channel stays open during the block, because closing it early can lose acknowledgements.
     """
-    found: dict[str, list[str | None]] = {name: [] for name in subscriptions.queue.physical_names}
+    ids: dict[str, list[str | None]] = {name: [] for name in subscriptions.queue.physical_names}
     arrived: asyncio.Queue[AbstractIncomingMessage] = asyncio.Queue()
     async with await broker.connect() as connection, connection.channel() as channel:
-        for name in found:
+        for name in ids:
             await (await channel.get_queue(name)).consume(arrived.put, consumer_tag=name)
         for _ in range(count):
             async with asyncio.timeout(20):
                 message = await arrived.get()
-            found[message.consumer_tag or ""].append(message.message_id)
+            ids[message.consumer_tag or ""].append(message.message_id)
             await (message.reject() if to_dead_letters else message.ack())
-        yield found
+        yield ids
 
 
-async def dead_letters(vhost: str, action: str, limit: int) -> None:
-    """Run the command by which people look after the queue's dead letters."""
-    words = ["-m", "services", "dlq", action, subscriptions.queue.name, "--limit", str(limit)]
+async def run_dlq_command(vhost: str, action: str, limit: int) -> None:
+    """Run `python -m services dlq` on the test queue."""
+    args = ["-m", "services", "dlq", action, subscriptions.queue.name, "--limit", str(limit)]
     process = await asyncio.create_subprocess_exec(
-        sys.executable, *words, cwd=ROOT, env={**os.environ, "AMQP_URL": vhost}
+        sys.executable, *args, cwd=ROOT, env={**os.environ, "AMQP_URL": vhost}
     )
     assert await process.wait() == 0
 
 
-async def test_replayed_dead_letters_return_to_the_partition_of_their_key_in_their_order(
+async def test_replayed_dead_letters_return_to_original_partition_in_order(
     servers: Servers, vhost: str, broker: Broker
 ) -> None:
     await declare(servers, vhost, subscriptions.queue)
@@ -266,12 +268,12 @@ async def test_replayed_dead_letters_return_to_the_partition_of_their_key_in_the
     async def dead() -> bool:
         return await dlq.depth(broker, subscriptions.queue.name) == len(sent)
 
-    async with taken(broker, len(sent), to_dead_letters=True) as held:
-        assert all(held.values())
+    async with consumed(broker, len(sent), to_dead_letters=True) as original:
+        assert all(original.values())
         await eventually(dead)
-    # Who looks at some and brings back a part at a time changes no order.
-    await dead_letters(vhost, "show", 90)
+    # Showing dead letters and replaying them in chunks must not change their order.
+    await run_dlq_command(vhost, "show", 90)
     for _ in range(2):
-        await dead_letters(vhost, "replay", 100)
-    async with taken(broker, len(sent)) as returned:
-        assert returned == held
+        await run_dlq_command(vhost, "replay", 100)
+    async with consumed(broker, len(sent)) as returned:
+        assert returned == original

@@ -1,4 +1,4 @@
-"""Publishing over a line that hangs without closing, as when a broker's host is gone."""
+"""Tests for publishing over a connection that hangs without closing."""
 
 import asyncio
 import time
@@ -11,11 +11,11 @@ import pytest
 from services.kit.messaging.broker import Broker
 
 
-class Line:
-    """A relay of bytes that can stop relaying, silently, on the connections that are open."""
+class TcpProxy:
+    """A TCP proxy that can silently stop forwarding on its open connections."""
 
     def __init__(self, host: str, port: int) -> None:
-        self._far = host, port
+        self._upstream = host, port
         self._tasks: list[asyncio.Task[None]] = []
         self.opened = 0
 
@@ -26,13 +26,13 @@ class Line:
 
     async def _accept(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self.opened += 1
-        far_reader, far_writer = await asyncio.open_connection(*self._far)
+        upstream_reader, upstream_writer = await asyncio.open_connection(*self._upstream)
         self._tasks += [
-            asyncio.create_task(self._pass_on(reader, far_writer)),
-            asyncio.create_task(self._pass_on(far_reader, writer)),
+            asyncio.create_task(self._forward(reader, upstream_writer)),
+            asyncio.create_task(self._forward(upstream_reader, writer)),
         ]
 
-    async def _pass_on(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    async def _forward(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with suppress(OSError):
             while data := await reader.read(65_536):
                 writer.write(data)
@@ -40,7 +40,7 @@ class Line:
         writer.close()
 
     def hang(self) -> None:
-        """Pass nothing on any more on what is open; new connections work."""
+        """Stop forwarding on open connections. New connections still work."""
         for task in self._tasks:
             task.cancel()
         self._tasks = []
@@ -51,55 +51,53 @@ class Line:
 
 
 @pytest.fixture
-async def line(vhost: str) -> AsyncIterator[Line]:
-    place = urlsplit(vhost)
-    made = Line(place.hostname or "", place.port or 0)
-    yield made
-    await made.stop()
+async def proxy(vhost: str) -> AsyncIterator[TcpProxy]:
+    url = urlsplit(vhost)
+    instance = TcpProxy(url.hostname or "", url.port or 0)
+    yield instance
+    await instance.stop()
 
 
 @pytest.fixture
-async def broker(line: Line, vhost: str) -> AsyncIterator[Broker]:
-    place = urlsplit(vhost)
-    far = f"{place.username}:{place.password}@127.0.0.1:{await line.start()}{place.path}"
-    made = Broker(f"amqp://{far}", service="t")
-    yield made
-    await made.close()
+async def broker(proxy: TcpProxy, vhost: str) -> AsyncIterator[Broker]:
+    url = urlsplit(vhost)
+    target = f"{url.username}:{url.password}@127.0.0.1:{await proxy.start()}{url.path}"
+    client = Broker(f"amqp://{target}", service="t")
+    yield client
+    await client.close()
 
 
 async def send(broker: Broker) -> None:
     await broker.publish("user.deleted", b"{}", message_id="m", key="k")
 
 
-async def test_an_unconfirmed_message_costs_the_connection_and_the_next_one_gets_through(
-    line: Line, broker: Broker
-) -> None:
+async def test_publisher_reconnects_after_confirm_timeout(proxy: TcpProxy, broker: Broker) -> None:
     await send(broker)
-    line.hang()
+    proxy.hang()
     started = time.monotonic()
     with pytest.raises((TimeoutError, ConnectionError)):
         await send(broker)
     assert time.monotonic() - started < 8
     await send(broker)
-    assert line.opened == 2
+    assert proxy.opened == 2
 
 
-async def test_a_connection_is_given_up_although_its_buffer_cannot_be_sent(
-    line: Line, broker: Broker
+async def test_publisher_reconnects_even_with_full_send_buffer(
+    proxy: TcpProxy, broker: Broker
 ) -> None:
     await send(broker)
-    line.hang()
+    proxy.hang()
     publishing = broker.publish("user.deleted", bytes(20_000_000), message_id="m", key="k")
     async with asyncio.timeout(15):
         with pytest.raises((TimeoutError, ConnectionError)):
             await publishing
         await send(broker)
-    assert line.opened == 2
+    assert proxy.opened == 2
 
 
-async def test_a_ping_goes_to_the_broker_and_back(line: Line, broker: Broker) -> None:
+async def test_broker_ping_fails_on_hung_connection(proxy: TcpProxy, broker: Broker) -> None:
     await broker.ping()
-    line.hang()
+    proxy.hang()
     with pytest.raises((TimeoutError, ConnectionError)):
         async with asyncio.timeout(2):
             await broker.ping()

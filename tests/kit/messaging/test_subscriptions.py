@@ -1,4 +1,4 @@
-"""Subscriptions: what a queue is bound to, and which handler gets what."""
+"""Tests for declaring queue bindings and message handlers."""
 
 import pytest
 
@@ -36,15 +36,17 @@ def test_queue_is_bound_to_the_declared_messages(subscriptions: Subscriptions[li
     assert queue.messages == (UserCreated, UserUpdated, UserDeleted)
 
 
-def test_a_message_type_has_one_handler(subscriptions: Subscriptions[list[str]]) -> None:
+def test_second_handler_for_message_type_is_rejected(
+    subscriptions: Subscriptions[list[str]],
+) -> None:
     with pytest.raises(ValueError, match="q: UserDeleted"):
         subscriptions.on(EventDeleted, UserDeleted)(None)  # type: ignore[arg-type]
 
 
-def test_a_queue_beside_has_its_own_bindings_and_all_handlers(
+def test_additional_queue_has_own_bindings_and_shares_handlers(
     subscriptions: Subscriptions[list[str]],
 ) -> None:
-    other = subscriptions.beside("urgent")
+    other = subscriptions.add_queue("urgent")
 
     @other.on(EventDeleted)
     async def gone(seen: list[str], message: EventDeleted, _: Delivery) -> None:

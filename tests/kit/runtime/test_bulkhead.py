@@ -1,4 +1,4 @@
-"""Who finds no place in time is told to come back, and takes none."""
+"""Tests for the `Bulkhead` concurrency limit."""
 
 import pytest
 
@@ -6,10 +6,10 @@ from services.contracts.errors import TooManyRequestsError
 from services.kit.runtime import bulkhead
 
 
-async def test_who_waits_too_long_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_full_bulkhead_rejects_caller_after_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bulkhead, "WAIT_SECONDS", 0.01)
     printing = bulkhead.Bulkhead("documents", 1)
     for _ in range(2):
-        async with printing.turn():
+        async with printing.slot():
             with pytest.raises(TooManyRequestsError, match="many documents"):
-                await printing.turn().__aenter__()
+                await printing.slot().__aenter__()

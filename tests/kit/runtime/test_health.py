@@ -7,20 +7,20 @@ from services.contracts.errors import UnavailableError
 from services.kit.runtime.health import Health
 
 
-async def test_a_process_joins_when_all_is_there_and_stays_when_something_goes() -> None:
-    away = True
+async def test_replica_serves_once_dependencies_are_up_and_during_later_outage() -> None:
+    is_down = True
 
-    async def part() -> None:
-        if away:
+    async def check() -> None:
+        if is_down:
             raise OSError("gone")
 
-    health = Health("t", {"part": part})
+    health = Health("t", {"part": check})
     health.prepared = True
     assert not await health.serving()
-    away = False
+    is_down = False
     health._checked_at = float("-inf")
     assert await health.serving()
-    away = True
+    is_down = True
     health._checked_at = float("-inf")
     assert await health.serving()
     up = REGISTRY.get_sample_value(
@@ -31,7 +31,7 @@ async def test_a_process_joins_when_all_is_there_and_stays_when_something_goes()
     assert not await health.serving()
 
 
-async def test_what_is_optional_is_warned_of_only_after_the_start(
+async def test_optional_dependency_failure_logs_warning_only_after_startup(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("services.kit.runtime.health.log", log := Mock())
@@ -44,18 +44,18 @@ async def test_what_is_optional_is_warned_of_only_after_the_start(
     log.warning.assert_called_once()
 
 
-async def test_health_names_each_part() -> None:
+async def test_health_reports_status_of_each_dependency() -> None:
     async def good() -> None:
         return
 
     async def bad() -> None:
         raise OSError("gone")
 
-    async def told() -> None:
+    async def unavailable() -> None:
         raise UnavailableError("pictures are away")
 
-    found = await Health("t", {"good": good, "bad": bad, "told": told}).dependencies()
-    assert found == {
+    statuses = await Health("t", {"good": good, "bad": bad, "told": unavailable}).dependencies()
+    assert statuses == {
         "good": None,
         "bad": "does not answer as it should",
         "told": "pictures are away",

@@ -2,7 +2,7 @@ import pytest
 
 from services.kit.runtime.settings import Settings, SettingsError, load
 
-GOOD = {
+VALID_ENVIRONMENT = {
     "PORT": "9000",
     "HOST": "localhost:8080",
     "KEYCLOAK_URL": "http://k:1",
@@ -11,9 +11,9 @@ GOOD = {
 }
 
 
-def test_every_wrong_variable_is_named_at_once() -> None:
+def test_settings_error_lists_every_invalid_variable() -> None:
     with pytest.raises(SettingsError) as caught:
-        load(Settings, {**GOOD, "PORT": "x", "LOG_LEVEL": "loud", "TOKEN_ISSUER": ""})
-    words = str(caught.value)
-    assert all(name in words for name in ("PORT", "LOG_LEVEL", "TOKEN_ISSUER"))
-    assert load(Settings, GOOD).public_url("media") == "http://media.localhost:8080"
+        load(Settings, {**VALID_ENVIRONMENT, "PORT": "x", "LOG_LEVEL": "loud", "TOKEN_ISSUER": ""})
+    message = str(caught.value)
+    assert all(name in message for name in ("PORT", "LOG_LEVEL", "TOKEN_ISSUER"))
+    assert load(Settings, VALID_ENVIRONMENT).public_url("media") == "http://media.localhost:8080"

@@ -1,4 +1,4 @@
-"""Which time zone a place has."""
+"""Tests for time zone lookup by country."""
 
 import pytest
 
@@ -15,5 +15,5 @@ from services.kit.runtime.time_zones import zone_of
         ("XX", None),
     ],
 )
-def test_a_country_has_the_zone_of_most_of_its_people(country: str, zone: str | None) -> None:
+def test_country_maps_to_its_most_populous_time_zone(country: str, zone: str | None) -> None:
     assert zone_of(country) == zone

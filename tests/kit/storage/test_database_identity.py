@@ -1,4 +1,4 @@
-"""A database that lost its data under a running process: the process starts again."""
+"""Tests that a service terminates when its database is re-created."""
 
 import asyncio
 import contextlib
@@ -22,26 +22,26 @@ ELECTIONS = 2
 
 
 class Member:
-    """A replica set of one member whose data may be lost."""
+    """A single-member replica set that loses its data on every restart."""
 
     def __init__(self, folder: Path) -> None:
-        self.place = f"127.0.0.1:{next(iter(free_ports().values()))}"
+        self.host = f"127.0.0.1:{next(iter(free_ports().values()))}"
         self._folder = folder
         self._process: subprocess.Popen[bytes] | None = None
 
     @property
     def url(self) -> str:
-        return f"mongodb://{self.place}/d?replicaSet=rs0"
+        return f"mongodb://{self.host}/d?replicaSet=rs0"
 
     def start(self) -> None:
-        """Start on an empty folder."""
-        home = self._folder / secrets.token_hex(4)
-        home.mkdir()
-        words = [str(fetch.program("mongod")), "--dbpath", str(home), "--replSet", "rs0"]
-        words += ["--port", self.place.partition(":")[2], "--bind_ip", "127.0.0.1"]
-        words += ["--nounixsocket", "--wiredTigerCacheSizeGB", "0.25", "--oplogSize", "50"]
+        """Start mongod with an empty data directory."""
+        data_dir = self._folder / secrets.token_hex(4)
+        data_dir.mkdir()
+        command = [str(fetch.program("mongod")), "--dbpath", str(data_dir), "--replSet", "rs0"]
+        command += ["--port", self.host.partition(":")[2], "--bind_ip", "127.0.0.1"]
+        command += ["--nounixsocket", "--wiredTigerCacheSizeGB", "0.25", "--oplogSize", "50"]
         with (self._folder / "log").open("ab") as log:
-            self._process = subprocess.Popen(words, stdout=log, stderr=log)
+            self._process = subprocess.Popen(command, stdout=log, stderr=log)
 
     def kill(self) -> None:
         if self._process is not None:
@@ -49,44 +49,44 @@ class Member:
             self._process.wait(timeout=20)
 
     async def initiate(self) -> None:
-        config = {"_id": "rs0", "members": [{"_id": 0, "host": self.place}]}
-        async with self._opened() as client:
+        config = {"_id": "rs0", "members": [{"_id": 0, "host": self.host}]}
+        async with self._client() as client:
             await client.admin.command("replSetInitiate", config)
-        await self._leads()
+        await self._wait_for_primary()
 
     async def elect_again(self) -> None:
-        async with self._opened() as client:
+        async with self._client() as client:
             await client.admin.command("replSetStepDown", 1, force=True)
-        await self._leads()
+        await self._wait_for_primary()
 
-    def _opened(self) -> AsyncMongoClient[dict[str, Any]]:
-        return AsyncMongoClient(self.place, directConnection=True)
+    def _client(self) -> AsyncMongoClient[dict[str, Any]]:
+        return AsyncMongoClient(self.host, directConnection=True)
 
-    async def _leads(self) -> None:
-        async with self._opened() as client:
+    async def _wait_for_primary(self) -> None:
+        async with self._client() as client:
 
-            async def leads() -> bool:
+            async def is_primary() -> bool:
                 return bool((await client.admin.command("hello"))["isWritablePrimary"])
 
-            await eventually(leads, seconds=60)
+            await eventually(is_primary, seconds=60)
 
 
 @pytest.fixture
 async def member(tmp_path: Path) -> AsyncIterator[Member]:
     fetch.fetch_all(lambda _: None)
-    made = Member(tmp_path)
-    made.start()
-    await made.initiate()
-    yield made
-    made.kill()
+    server = Member(tmp_path)
+    server.start()
+    await server.initiate()
+    yield server
+    server.kill()
 
 
 @pytest.mark.system
 @pytest.mark.parametrize("elections", [0, ELECTIONS])
-async def test_a_database_made_anew_ends_the_process_and_an_outage_does_not(
+async def test_recreated_database_terminates_process_but_outage_does_not(
     member: Member, elections: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """After some elections the driver itself never follows the new set."""
+    """After several elections, PyMongo rejects the re-created primary as stale."""
     monkeypatch.setattr(database_identity, "CHECK_SECONDS", 0.2)
     for _ in range(elections):
         await member.elect_again()
@@ -107,25 +107,25 @@ async def test_a_database_made_anew_ends_the_process_and_an_outage_does_not(
     if elections:
         with pytest.raises(FAILURES):
             await database.ping()
-    opened = database.reopened()
-    await opened.ping()
-    await opened.close()
+    new_client = database.reopened()
+    await new_client.ping()
+    await new_client.close()
     await database.close()
 
 
-async def test_processes_of_one_database_go_on(
+async def test_replicas_sharing_unchanged_database_do_not_terminate(
     database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(database_identity, "CHECK_SECONDS", 0.01)
     ended = asyncio.Event()
     replicas = [DatabaseIdentity(database.reopened(), ended.set) for _ in range(2)]
-    for one in replicas:
-        await one.prepare()
-    watching = [asyncio.create_task(one.watch()) for one in replicas]
+    for replica in replicas:
+        await replica.prepare()
+    watching = [asyncio.create_task(replica.watch()) for replica in replicas]
     with pytest.raises(TimeoutError):
         async with asyncio.timeout(1):
             await ended.wait()
     for task in watching:
         task.cancel()
-    for one in replicas:
-        await one._database.close()
+    for replica in replicas:
+        await replica._database.close()

@@ -1,4 +1,4 @@
-"""Several callers' transactions as one, against a real database."""
+"""Tests for group commit, using a real MongoDB."""
 
 import asyncio
 import math
@@ -24,21 +24,21 @@ async def store(database: Mongo) -> Mongo:
     return database
 
 
-def adding(store: Mongo, row_id: str, done: Callable[[], None] = lambda: None) -> Any:
+def insert_work(store: Mongo, row_id: str, on_start: Callable[[], None] = lambda: None) -> Any:
     async def work() -> str:
-        done()
+        on_start()
         await mongo.insert(store["a"], [{"_id": row_id}])
-        await mongo.insert(store["news"], [{"of": row_id, "place": n} for n in range(2)])
+        await mongo.insert(store["messages"], [{"of": row_id, "place": n} for n in range(2)])
         return row_id
 
     return work
 
 
 async def stored(store: Mongo) -> set[str]:
-    """Return what is stored, each with its news or neither."""
+    """Return the stored IDs, asserting that each was stored atomically with its messages."""
     rows = {row["_id"] async for row in store["a"].find({"_id": {"$ne": "taken"}})}
-    news = [row["of"] async for row in store["news"].find()]
-    assert sorted(news) == sorted([*rows, *rows])
+    messages = [row["of"] async for row in store["messages"].find()]
+    assert sorted(messages) == sorted([*rows, *rows])
     return rows
 
 
@@ -52,56 +52,58 @@ class Commits(monitoring.CommandListener):
         self.count += event.command_name == "commitTransaction"
 
     def succeeded(self, event: monitoring.CommandSucceededEvent) -> None:
-        """Nothing to do."""
+        """Ignore successful commands."""
 
     def failed(self, event: monitoring.CommandFailedEvent) -> None:
-        """Nothing to do."""
+        """Ignore failed commands."""
 
 
 @pytest.fixture
 async def watched(
     mongo_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[tuple[Mongo, Commits]]:
-    """A store, and what counts its commits."""
+    """Yield a database and a listener that counts its commits."""
     seen = Commits()
     monkeypatch.setattr(mongo, "_listeners", lambda _: [seen])
-    opened = Mongo(mongo_url, service="test")
-    await opened["a"].insert_one({"_id": "taken"})
-    yield opened, seen
-    await opened.close()
+    database = Mongo(mongo_url, service="test")
+    await database["a"].insert_one({"_id": "taken"})
+    yield database, seen
+    await database.close()
 
 
-async def test_many_at_once_share_few_commits(watched: tuple[Mongo, Commits]) -> None:
+async def test_concurrent_transactions_share_few_commits(watched: tuple[Mongo, Commits]) -> None:
     store, commits = watched
     group = GroupCommit(store)
     ids = [f"row {number}" for number in range(3 * MAX_GROUP_SIZE)]
-    assert await asyncio.gather(*(group(adding(store, one)) for one in ids)) == ids
+    assert await asyncio.gather(*(group(insert_work(store, row_id)) for row_id in ids)) == ids
     assert await stored(store) == set(ids)
     assert 3 <= commits.count <= 4
     before = commits.count
-    await asyncio.gather(*(store.transaction(adding(store, f"{one}'")) for one in ids))
+    await asyncio.gather(*(store.transaction(insert_work(store, f"{row_id}'")) for row_id in ids))
     assert commits.count - before == len(ids)
 
 
-async def test_who_fails_costs_the_others_few_commits(watched: tuple[Mongo, Commits]) -> None:
+async def test_failing_group_member_causes_logarithmic_number_of_commits(
+    watched: tuple[Mongo, Commits],
+) -> None:
     store, commits = watched
     group = GroupCommit(store)
     ids = [*(f"row {number}" for number in range(MAX_GROUP_SIZE - 1)), "taken"]
-    works = [group(adding(store, one)) for one in ids]
-    *_, refused = await asyncio.gather(*works, return_exceptions=True)
-    assert isinstance(refused, DuplicateKeyError)
+    works = [group(insert_work(store, row_id)) for row_id in ids]
+    *_, error = await asyncio.gather(*works, return_exceptions=True)
+    assert isinstance(error, DuplicateKeyError)
     assert await stored(store) == set(ids) - {"taken"}
     assert commits.count <= math.log2(MAX_GROUP_SIZE)
 
 
-async def test_who_fails_fails_alone_and_leaves_nothing(store: Mongo) -> None:
+async def test_failing_group_member_is_rolled_back_and_others_commit(store: Mongo) -> None:
     group = GroupCommit(store)
 
-    async def refused() -> None:
-        await mongo.insert(store["news"], [{"of": "refused"}])
+    async def failing() -> None:
+        await mongo.insert(store["messages"], [{"of": "refused"}])
         raise LookupError
 
-    works = [adding(store, "x"), refused, adding(store, "taken"), adding(store, "y")]
+    works = [insert_work(store, "x"), failing, insert_work(store, "taken"), insert_work(store, "y")]
     outcomes = await asyncio.gather(*map(group, works), return_exceptions=True)
     assert [outcomes[0], outcomes[3]] == ["x", "y"]
     assert isinstance(outcomes[1], LookupError)
@@ -109,43 +111,43 @@ async def test_who_fails_fails_alone_and_leaves_nothing(store: Mongo) -> None:
     assert await stored(store) == {"x", "y"}
 
 
-async def test_a_commit_with_an_unknown_end_is_not_run_again(
+async def test_group_commit_with_unknown_outcome_is_not_retried(
     store: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     runs: list[str] = []
     commit = store.transaction
 
-    async def answer_lost(work: Any) -> Any:
+    async def commit_and_lose_reply(work: Any) -> Any:
         await commit(work)
         raise PyMongoError("the answer to the commit is lost")
 
-    monkeypatch.setattr(store, "transaction", answer_lost)
+    monkeypatch.setattr(store, "transaction", commit_and_lose_reply)
     group = GroupCommit(store)
-    works = [adding(store, one, partial(runs.append, one)) for one in "xyz"]
+    works = [insert_work(store, row_id, partial(runs.append, row_id)) for row_id in "xyz"]
     outcomes = await asyncio.gather(*map(group, works), return_exceptions=True)
-    assert all(isinstance(one, PyMongoError) for one in outcomes)
+    assert all(isinstance(outcome, PyMongoError) for outcome in outcomes)
     assert runs == ["x", "y", "z"]
     assert await stored(store) == {"x", "y", "z"}
 
 
-async def test_each_runs_with_its_own_log_ids_and_trace(store: Mongo) -> None:
+async def test_group_members_run_with_their_own_context_variables(store: Mongo) -> None:
     group = GroupCommit(store)
     seen: list[str] = []
 
     async def call(name: str) -> None:
         caller.set(name)
-        await group(adding(store, name, lambda: seen.append(caller.get())))
+        await group(insert_work(store, name, lambda: seen.append(caller.get())))
 
-    await asyncio.gather(*(call(one) for one in "xyz"))
+    await asyncio.gather(*(call(row_id) for row_id in "xyz"))
     assert seen == ["x", "y", "z"]
     assert mongo.session() is None
 
 
-async def test_inside_a_transaction_it_joins_that_one(store: Mongo) -> None:
+async def test_group_commit_joins_enclosing_transaction(store: Mongo) -> None:
     group = GroupCommit(store)
 
     async def outer() -> None:
-        await group(adding(store, "x"))
+        await group(insert_work(store, "x"))
         raise LookupError
 
     with pytest.raises(LookupError):
@@ -153,8 +155,8 @@ async def test_inside_a_transaction_it_joins_that_one(store: Mongo) -> None:
     assert await stored(store) == set()
 
 
-async def test_what_a_group_counts_is_added_up(store: Mongo) -> None:
-    """One member fails: what it had counted goes with it, and nothing else does."""
+async def test_group_commit_sums_counter_increments(store: Mongo) -> None:
+    """One member fails. Only that member's increments are rolled back."""
 
     def counting(number: int) -> Any:
         async def work() -> None:
@@ -166,14 +168,16 @@ async def test_what_a_group_counts_is_added_up(store: Mongo) -> None:
         return work
 
     commit = GroupCommit(store)
-    done = await asyncio.gather(*(commit(counting(n)) for n in range(20)), return_exceptions=True)
-    assert [type(one) for one in done if one is not None] == [DuplicateKeyError]
+    outcomes = await asyncio.gather(
+        *(commit(counting(n)) for n in range(20)), return_exceptions=True
+    )
+    assert [type(outcome) for outcome in outcomes if outcome is not None] == [DuplicateKeyError]
     days = {row["_id"]: row["likes"] async for row in store["days"].find()}
     assert days == {"today": 19, **{f"d{n}": 2 for n in range(20) if n != 7}}
 
 
-async def test_a_group_with_nothing_to_count_is_written(store: Mongo) -> None:
-    """Events of deleted organizations are on nobody's days."""
+async def test_write_buffer_accepts_empty_increment(store: Mongo) -> None:
+    """Empty increments occur for events whose organizer was deleted."""
     buffer = mongo.WriteBuffer()
     with buffer.active():
         await mongo.increment(store["days"], {})
@@ -181,20 +185,20 @@ async def test_a_group_with_nothing_to_count_is_written(store: Mongo) -> None:
     assert await store["days"].count_documents({}) == 0
 
 
-async def test_nobody_inherits_the_log_ids_of_another_member(store: Mongo) -> None:
+async def test_context_variables_do_not_leak_between_group_members(store: Mongo) -> None:
     group = GroupCommit(store)
 
-    async def whose() -> str:
+    async def current_caller() -> str:
         return caller.get("nobody's")
 
     async def named() -> str:
         caller.set("x")
-        return await group(whose)
+        return await group(current_caller)
 
-    assert list(await asyncio.gather(named(), group(whose))) == ["x", "nobody's"]
+    assert list(await asyncio.gather(named(), group(current_caller))) == ["x", "nobody's"]
 
 
-async def test_other_work_of_the_process_does_not_come_between_members(store: Mongo) -> None:
+async def test_group_members_run_without_yielding_to_other_callbacks(store: Mongo) -> None:
     group = GroupCommit(store)
     order: list[str] = []
 

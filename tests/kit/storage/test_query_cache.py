@@ -1,4 +1,4 @@
-"""Results that are kept: shared while nothing changes, and never once something may have."""
+"""Tests for `QueryCache` and its invalidation."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -20,69 +20,69 @@ async def cache(database: Mongo) -> QueryCache:
 
 @pytest.fixture
 async def stream(cache: QueryCache) -> AsyncIterator[asyncio.Task[None]]:
-    async def is_whole() -> bool:
-        return cache.changes.is_whole
+    async def is_up_to_date() -> bool:
+        return cache.changes.is_up_to_date
 
     running = asyncio.create_task(cache.changes.run())
-    await eventually(is_whole)
+    await eventually(is_up_to_date)
     yield running
     await cancel_and_wait(running)
 
 
 @pytest.fixture
-def deaf(cache: QueryCache, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Have the stream seem whole though it does not run: a change is not told yet."""
-    monkeypatch.setattr(type(cache.changes), "is_whole", True)
+def stalled_stream(cache: QueryCache, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Make the change stream appear up to date without running it, so nothing is invalidated."""
+    monkeypatch.setattr(type(cache.changes), "is_up_to_date", True)
 
 
-async def words(cache: QueryCache, limit: int = 9, *, fresh: bool = False) -> list[str]:
+async def find_ids(cache: QueryCache, limit: int = 9, *, fresh: bool = False) -> list[str]:
     return [row["_id"] for row in await cache.find({}, limit, fresh=fresh)]
 
 
-@pytest.mark.usefixtures("deaf")
-async def test_a_result_is_kept_but_not_for_who_may_have_written(
+@pytest.mark.usefixtures("stalled_stream")
+async def test_query_result_is_cached_unless_fresh_is_requested(
     cache: QueryCache, database: Mongo
 ) -> None:
-    await words(cache)
+    await find_ids(cache)
     await database["words"].insert_one({"_id": "notte"})
-    assert await words(cache) == ["alba"]
-    assert await words(cache, fresh=True) == await words(cache, limit=8) == ["alba", "notte"]
+    assert await find_ids(cache) == ["alba"]
+    assert await find_ids(cache, fresh=True) == await find_ids(cache, limit=8) == ["alba", "notte"]
 
 
 @pytest.mark.usefixtures("stream")
-async def test_a_change_ends_it(cache: QueryCache, database: Mongo) -> None:
-    async def is_forgotten() -> bool:
+async def test_collection_change_clears_query_cache(cache: QueryCache, database: Mongo) -> None:
+    async def is_cleared() -> bool:
         return not cache._results
 
-    await words(cache)
+    await find_ids(cache)
     await database["words"].insert_one({"_id": "notte"})
-    await eventually(is_forgotten)
-    assert await words(cache) == ["alba", "notte"]
+    await eventually(is_cleared)
+    assert await find_ids(cache) == ["alba", "notte"]
 
 
-async def test_without_its_stream_every_query_reaches_the_database(
+async def test_query_cache_is_bypassed_when_change_stream_stops(
     cache: QueryCache, stream: asyncio.Task[None], database: Mongo
 ) -> None:
-    await words(cache)
+    await find_ids(cache)
     await cancel_and_wait(stream)
     await database["words"].insert_one({"_id": "notte"})
-    assert await words(cache) == ["alba", "notte"]
+    assert await find_ids(cache) == ["alba", "notte"]
 
 
-@pytest.mark.usefixtures("deaf")
-async def test_a_result_that_a_change_overtook_is_not_kept(
+@pytest.mark.usefixtures("stalled_stream")
+async def test_query_result_is_not_cached_if_invalidated_in_flight(
     cache: QueryCache, database: Mongo
 ) -> None:
-    asking = asyncio.create_task(words(cache))
+    query_task = asyncio.create_task(find_ids(cache))
     await asyncio.sleep(0)
     cache.clear()
-    await asking
+    await query_task
     await database["words"].insert_one({"_id": "notte"})
-    assert await words(cache) == ["alba", "notte"]
+    assert await find_ids(cache) == ["alba", "notte"]
 
 
-@pytest.mark.usefixtures("deaf")
-async def test_results_without_rows_fill_it_too(
+@pytest.mark.usefixtures("stalled_stream")
+async def test_empty_query_results_count_towards_cache_limit(
     cache: QueryCache, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(query_cache, "MAX_ROWS", 3)

@@ -1,4 +1,4 @@
-"""Replicas take the newest version of what is published, and nothing of what was deleted."""
+"""Tests for `MongoReplica`, the versioned local copy of another service's records."""
 
 import asyncio
 import itertools
@@ -33,16 +33,16 @@ class Event(msgspec.Struct, frozen=True, omit_defaults=True):
     status: str = ""
 
 
-async def test_parts_in_any_order_make_the_same_copy(database: Mongo) -> None:
-    told = {1: Event("x", "PUBLISHED"), 2: Event("y", "PUBLISHED"), 3: Event(status="COMPLETED")}
+async def test_partial_updates_converge_in_any_order(database: Mongo) -> None:
+    updates = {1: Event("x", "PUBLISHED"), 2: Event("y", "PUBLISHED"), 3: Event(status="COMPLETED")}
     for events in (MongoReplica(database, "events", Event), fakes.Replica[Event](fakes.Database())):
-        for order in itertools.permutations(told):
+        for order in itertools.permutations(updates):
             for version in order * 2:
-                await events.put(str(order), told[version], version)
+                await events.put(str(order), updates[version], version)
             assert await events.get(str(order)) == Event("y", "COMPLETED"), order
 
 
-async def test_replica_replaces_many_by_their_newest_and_tells_what_changed(
+async def test_replace_many_stores_newest_versions_and_returns_changes(
     replica: MongoReplica[Profile],
 ) -> None:
     old = Profile("old")
@@ -57,7 +57,7 @@ async def test_replica_replaces_many_by_their_newest_and_tells_what_changed(
     assert await replica.replace_many([("behind", new, 2)]) == []
 
 
-async def test_replica_recreates_nothing_after_a_deletion(replica: MongoReplica[Profile]) -> None:
+async def test_replica_does_not_recreate_deleted_record(replica: MongoReplica[Profile]) -> None:
     await replica.put("u", Profile("a"), 1)
     assert not await replica.is_deleted("u")
     assert [await replica.delete("u") for _ in range(2)] == [1, 0]
@@ -66,6 +66,6 @@ async def test_replica_recreates_nothing_after_a_deletion(replica: MongoReplica[
     assert await replica.is_deleted("u")
 
 
-async def test_huge_ids_fail_nobody_who_shares_their_read(replica: MongoReplica[Profile]) -> None:
+async def test_oversized_ids_do_not_fail_batched_lookup(replica: MongoReplica[Profile]) -> None:
     huge = [str(number) * 1_000_000 for number in range(20)]
     assert await asyncio.gather(*map(replica.get, [*huge, "nobody"])) == [None] * 21

@@ -1,4 +1,4 @@
-"""What only the primary has is acknowledged to nobody: a failover would roll it back."""
+"""Tests that unreplicated writes are never acknowledged, since a failover could undo them."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -12,22 +12,20 @@ from pymongo.errors import PyMongoError
 from interactions import test_storage as interactions
 from services.contracts.errors import RefusedError, UnavailableError
 from services.interactions import domain
-from services.interactions.application.follows import FollowUseCases
-from services.interactions.application.likes import LikeUseCases
+from services.interactions.app import build_use_cases
 from services.kit.caching.change_stream import ChangeStream
-from services.kit.messaging.consumer import DuplicateMessageError
+from services.kit.messaging.errors import DuplicateMessageError
 from services.kit.messaging.inbox import Inbox
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.ports import Block
 from services.kit.storage.replica import MongoBlocks
-from services.ticketing.application.ports import News
 from services.ticketing.domain.events import Event
-from services.ticketing.domain.orders import Payment
-from services.ticketing.storage.provider_news import MongoProviderNews
-from services.ticketing.storage.rush import RushCommit
-from services.ticketing.storage.stores import INDEXES
+from services.ticketing.domain.orders import Payment, WebhookEvent
+from services.ticketing.storage.indexes import INDEXES
+from services.ticketing.storage.load_shedding import LoadSheddingCommit
+from services.ticketing.storage.webhook_events import MongoWebhookEvents
 from ticketing.test_storage import EVENT, Replica, sell
 
 pytestmark = pytest.mark.system
@@ -35,14 +33,14 @@ pytestmark = pytest.mark.system
 
 @pytest.fixture(autouse=True)
 def _short_transactions(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Each of them waits for a majority until its time is over."""
+    """Shorten the transaction timeout, because these tests wait for it to expire."""
     monkeypatch.setattr(mongo, "TRANSACTION_SECONDS", 3.0)
     monkeypatch.setattr(mongo, "COMMIT_SECONDS", 0.2)
 
 
 @asynccontextmanager
 async def lagging(database: Mongo, collection: str) -> AsyncIterator[None]:
-    """Keep the majority commit point where it is, as secondaries do that fall behind."""
+    """Simulate replication lag by freezing the majority commit point."""
     await database.database.create_collection(collection, check_exists=False)
     admin = database.database.client.admin
     await admin.command("configureFailPoint", "disableSnapshotting", mode="alwaysOn")
@@ -57,8 +55,8 @@ async def store_on_primary(database: Mongo, collection: str, row: mongo.Document
     await database[collection].with_options(write_concern=WriteConcern(1)).insert_one(row)
 
 
-async def test_a_message_is_a_duplicate_only_once_its_effect_is_replicated(database: Mongo) -> None:
-    claim = partial(Inbox(database).once, "m")
+async def test_message_counts_as_duplicate_only_after_replication(database: Mongo) -> None:
+    claim = partial(Inbox(database).claim, "m")
     async with lagging(database, "inbox"):
         await store_on_primary(database, "inbox", {"_id": "m"})
         with pytest.raises(UnavailableError):
@@ -67,51 +65,53 @@ async def test_a_message_is_a_duplicate_only_once_its_effect_is_replicated(datab
         await database.transaction(claim)
 
 
-async def test_a_webhook_came_before_only_once_it_is_replicated(database: Mongo) -> None:
-    add = partial(MongoProviderNews(database).add, News(id="n", payment=Payment()))
-    async with lagging(database, "payment_news"):
-        await store_on_primary(database, "payment_news", {"_id": "n"})
-        # The server gives up waiting for a majority; of its two errors the driver raises the other.
-        gives_up = {
+async def test_webhook_counts_as_duplicate_only_after_replication(database: Mongo) -> None:
+    add = partial(MongoWebhookEvents(database).add, WebhookEvent(id="n", payment=Payment()))
+    async with lagging(database, "webhook_events"):
+        await store_on_primary(database, "webhook_events", {"_id": "n"})
+        # Simulate a write concern timeout. PyMongo raises only the duplicate key error.
+        fail_point = {
             "failCommands": ["insert"],
-            "namespace": database["payment_news"].full_name,
+            "namespace": database["webhook_events"].full_name,
             "writeConcernError": {"code": 64, "errmsg": "waiting for replication timed out"},
         }
         await database.database.client.admin.command(
-            "configureFailPoint", "failCommand", mode={"times": 1}, data=gives_up
+            "configureFailPoint", "failCommand", mode={"times": 1}, data=fail_point
         )
         with pytest.raises(UnavailableError):
             await add()
     assert await add() is False
 
 
-async def test_an_order_that_may_be_stored_is_not_refused(database: Mongo) -> None:
+async def test_order_with_unknown_commit_outcome_raises_database_error(database: Mongo) -> None:
     async with lagging(database, "orders"):
         with pytest.raises(PyMongoError):
-            await RushCommit(database)(partial(mongo.insert, database["orders"], [{}]))
+            await LoadSheddingCommit(database)(partial(mongo.insert, database["orders"], [{}]))
     assert await database["orders"].count_documents({}) == 1
 
 
-async def test_a_transaction_sees_copies_of_the_one_before_it(database: Mongo) -> None:
-    """Their locks do not conflict, so it must know what that one wrote."""
-    found: list[Block] = []
+async def test_transaction_reads_unreplicated_write_of_previous_transaction(
+    database: Mongo,
+) -> None:
+    """Sequential transactions do not conflict, so the second must see the first one's writes."""
+    blocks: list[Block] = []
 
-    async def look() -> None:
-        found.extend(await MongoBlocks(database).between("a", "b"))
+    async def read_blocks() -> None:
+        blocks.extend(await MongoBlocks(database).between("a", "b"))
 
     async with lagging(database, "blocks"):
         row = {"_id": "a:b", "blockerId": "a", "blockedId": "b", "active": True}
         await store_on_primary(database, "blocks", row)
         with pytest.raises(PyMongoError):
-            await database.transaction(look)
-    assert [block.blocker_id for block in found] == ["a"]
+            await database.transaction(read_blocks)
+    assert [block.blocker_id for block in blocks] == ["a"]
 
 
-async def test_a_repeated_purchase_is_not_told_that_its_key_is_used_up(mongo_url: str) -> None:
-    """A client would take a new key then, and buy twice."""
+async def test_purchase_retry_during_replication_lag_raises_unavailable(mongo_url: str) -> None:
+    """A "key reused" error would make the client pick a new idempotency key and buy twice."""
     shop = Replica(mongo_url)
     await shop.database.ensure_indexes(INDEXES)
-    await shop.ports["events"].put(EVENT, Event(creator_id="club", status="PUBLISHED"), 1)
+    await shop.event_store.put(EVENT, Event(creator_id="club", status="PUBLISHED"), 1)
     buy = partial(shop.buy, (await sell(shop)).id, "anna", key="the-same-key")
     async with lagging(shop.database, "orders"):
         with pytest.raises(PyMongoError):
@@ -122,7 +122,7 @@ async def test_a_repeated_purchase_is_not_told_that_its_key_is_used_up(mongo_url
     await shop.database.close()
 
 
-async def test_a_new_change_stream_tells_of_what_no_read_could_see_yet(database: Mongo) -> None:
+async def test_new_change_stream_reports_earlier_unreplicated_write(database: Mongo) -> None:
     changed = asyncio.Queue[list[str]]()
     opened = asyncio.Event()
     stream = ChangeStream(database["a"], "", changed=changed.put_nowait, interrupted=opened.set)
@@ -137,20 +137,20 @@ async def test_a_new_change_stream_tells_of_what_no_read_could_see_yet(database:
 
 
 @pytest.mark.parametrize("action", ["like", "follow", "unblock"])
-async def test_a_repetition_is_no_change_only_once_it_is_replicated(
+async def test_repeated_action_returns_no_change_only_after_replication(
     database: Mongo, action: str
 ) -> None:
-    """Clients take that refusal for success."""
-    ports = interactions.ports(database)
+    """Clients treat the "no-change" error as success."""
+    stores = interactions.build_stores(database)
     anna = interactions.as_caller("anna")
     for name in ("anna", "bruno", "club"):
-        await ports["users"].put(name, domain.User(name=name), 1)
-    await ports["events"].put("e", domain.Event(creator_id="club", status="PUBLISHED"), 1)
-    follows = FollowUseCases(**ports)
+        await stores.users.put(name, domain.User(name=name), 1)
+    await stores.events.put("e", domain.Event(creator_id="club", status="PUBLISHED"), 1)
+    follows = build_use_cases(stores).follows
     await follows.block(anna, "anna", "bruno")
     await database.database.create_collection("follows")
     act = {
-        "like": partial(LikeUseCases(**ports).like, anna, "e"),
+        "like": partial(build_use_cases(stores).likes.like, anna, "e"),
         "follow": partial(follows.follow, anna, "anna", "club"),
         "unblock": partial(follows.unblock, anna, "anna", "bruno"),
     }[action]
@@ -158,6 +158,6 @@ async def test_a_repetition_is_no_change_only_once_it_is_replicated(
         for _ in range(2):
             with pytest.raises(PyMongoError):
                 await act()
-    with pytest.raises(RefusedError) as refused:
+    with pytest.raises(RefusedError) as caught:
         await act()
-    assert refused.value.code == "no-change"
+    assert caught.value.code == "no-change"

@@ -1,4 +1,4 @@
-"""The key that replicas share: one for all, and the same after a restart."""
+"""Tests for `SharedKey`, the random key shared by a service's replicas."""
 
 import asyncio
 import uuid
@@ -12,16 +12,16 @@ from services.kit.storage.shared_key import SharedKey
 REPLICAS = 8
 
 
-async def test_replicas_that_start_at_once_share_one_key(database: Mongo) -> None:
+async def test_concurrently_starting_replicas_get_same_key(database: Mongo) -> None:
     name = uuid.uuid4().hex
     replicas = [SharedKey(database, name) for _ in range(REPLICAS)]
-    await asyncio.gather(*(one.prepare() for one in replicas))
-    (key,) = {one() for one in replicas}
+    await asyncio.gather(*(replica.prepare() for replica in replicas))
+    (key,) = {replica() for replica in replicas}
     other = SharedKey(database, f"{name}-other")
     await other.prepare()
     assert other() != key
 
 
-async def test_a_key_that_was_not_read_yet_is_no_empty_key(database: Mongo) -> None:
+async def test_shared_key_raises_unavailable_before_it_is_loaded(database: Mongo) -> None:
     with pytest.raises(UnavailableError, match="starting"):
         SharedKey(database, "x")()

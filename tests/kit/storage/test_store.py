@@ -1,4 +1,4 @@
-"""Transactions, leases, outbox, inbox and intents against a real database."""
+"""Tests for transactions, leases, the outbox, the inbox and intents, using a real MongoDB."""
 
 import asyncio
 import time
@@ -18,7 +18,7 @@ from client import eventually
 from services.contracts.errors import UnavailableError
 from services.contracts.messages import EventCancelled, UserDeleted, decode
 from services.kit.messaging import inbox, outbox
-from services.kit.messaging.consumer import DuplicateMessageError
+from services.kit.messaging.errors import DuplicateMessageError
 from services.kit.messaging.inbox import Inbox
 from services.kit.messaging.outbox import Outbox, Relay
 from services.kit.runtime import clock, write_budget
@@ -31,19 +31,19 @@ from services.kit.storage.mongo import Mongo
 from services.kit.storage.mutex import Mutex
 
 
-class Collected:
-    """Where a relay publishes to."""
+class FakePublisher:
+    """A fake publisher that records messages and fails for selected keys."""
 
     def __init__(self) -> None:
-        self.seen: list[tuple[str, int, str]] = []
-        self.refuse: set[str] = set()
+        self.published: list[tuple[str, int, str]] = []
+        self.failing_keys: set[str] = set()
 
     async def publish(self, routing_key: str, body: bytes, *, message_id: str, key: str) -> None:
         del routing_key
         await asyncio.sleep(0)
-        if key in self.refuse:
+        if key in self.failing_keys:
             raise ConnectionError("refused")
-        self.seen.append((key, decode(body).version, message_id))
+        self.published.append((key, decode(body).version, message_id))
 
 
 @pytest.fixture
@@ -53,7 +53,7 @@ async def store(database: Mongo) -> Mongo:
     return database
 
 
-async def test_a_transaction_is_all_or_nothing(store: Mongo) -> None:
+async def test_transaction_rolls_back_on_error(store: Mongo) -> None:
     async def work() -> None:
         await store["a"].insert_one({"_id": 1}, session=mongo.session())
         raise LookupError
@@ -63,7 +63,7 @@ async def test_a_transaction_is_all_or_nothing(store: Mongo) -> None:
     assert await store["a"].count_documents({}) == 0
 
 
-async def test_write_conflicts_are_tried_again_and_lose_nothing(store: Mongo) -> None:
+async def test_write_conflicts_are_retried_without_lost_updates(store: Mongo) -> None:
     await store["a"].insert_one({"_id": 1, "n": 0})
 
     async def add() -> None:
@@ -79,25 +79,25 @@ async def test_write_conflicts_are_tried_again_and_lose_nothing(store: Mongo) ->
     assert row["n"] == 20
 
 
-async def test_a_document_that_somebody_holds_is_tried_often(store: Mongo) -> None:
-    """The driver waits longer each time: whoever writes all the time would keep others from it."""
+async def test_write_conflict_is_retried_without_exponential_backoff(store: Mongo) -> None:
+    """PyMongo's exponential backoff would let a frequent writer starve other transactions."""
     rows = store["a"]
     tries = 0
-    often = asyncio.Event()
+    retried_often = asyncio.Event()
     await rows.insert_one({"_id": "busy", "n": 0})
 
     async def add() -> None:
         nonlocal tries
         tries += 1
         if tries == 100:
-            often.set()
+            retried_often.set()
         await rows.update_one({"_id": "busy"}, {"$inc": {"n": 1}}, session=mongo.session())
 
     async def hold() -> None:
         await add()
         waiting.append(asyncio.create_task(store.transaction(add), context=Context()))
         async with asyncio.timeout(mongo.TRANSACTION_SECONDS):
-            await often.wait()
+            await retried_often.wait()
 
     waiting: list[asyncio.Task[None]] = []
     await store.transaction(hold)
@@ -105,7 +105,7 @@ async def test_a_document_that_somebody_holds_is_tried_often(store: Mongo) -> No
     assert await rows.find_one({"_id": "busy"}) == {"_id": "busy", "n": 2}
 
 
-async def test_a_document_that_stays_held_is_an_outage_in_time(
+async def test_persistent_write_conflict_times_out_as_outage(
     store: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     rows = store["a"]
@@ -119,18 +119,18 @@ async def test_a_document_that_stays_held_is_an_outage_in_time(
         monkeypatch.setattr(mongo, "TRANSACTION_SECONDS", 0.5)
         waiting = asyncio.create_task(store.transaction(add), context=Context())
         async with asyncio.timeout(5):
-            with pytest.raises(PyMongoError) as ended:
+            with pytest.raises(PyMongoError) as caught:
                 await waiting
-        assert mongo.is_outage(ended.value)
+        assert mongo.is_outage(caught.value)
 
     await store.transaction(hold)
     assert await rows.find_one({"_id": "busy"}) == {"_id": "busy", "n": 1}
 
 
-async def test_what_comes_too_late_to_be_committed_in_time_is_not_stored(
+async def test_transaction_aborts_when_too_little_time_remains_for_commit(
     store: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A commit that is cut off may be stored, though its caller hears of a failure."""
+    """A commit that times out may be applied although the caller receives an error."""
     monkeypatch.setattr(mongo, "TRANSACTION_SECONDS", mongo.COMMIT_SECONDS + 0.5)
 
     async def work() -> None:
@@ -138,13 +138,13 @@ async def test_what_comes_too_late_to_be_committed_in_time_is_not_stored(
         await asyncio.sleep(0.6)
         await store["a"].insert_one({"_id": 2}, session=mongo.session())
 
-    with pytest.raises(PyMongoError) as ended:
+    with pytest.raises(PyMongoError) as caught:
         await store.transaction(work)
-    assert mongo.is_outage(ended.value)
+    assert mongo.is_outage(caught.value)
     assert await store["a"].count_documents({}) == 0
 
 
-async def test_without_a_transaction_the_same_additions_are_lost(store: Mongo) -> None:
+async def test_concurrent_updates_without_transaction_are_lost(store: Mongo) -> None:
     await store["a"].insert_one({"_id": 1, "n": 0})
     gate = asyncio.Barrier(20)
 
@@ -160,7 +160,7 @@ async def test_without_a_transaction_the_same_additions_are_lost(store: Mongo) -
     assert row["n"] < 20
 
 
-async def test_refusals_are_not_tried_again(store: Mongo) -> None:
+async def test_transaction_does_not_retry_application_errors(store: Mongo) -> None:
     calls = 0
 
     async def work() -> None:
@@ -168,12 +168,12 @@ async def test_refusals_are_not_tried_again(store: Mongo) -> None:
         calls += 1
         raise ValueError
 
-    with pytest.raises(ValueError):  # noqa: PT011 - any would do
+    with pytest.raises(ValueError):  # noqa: PT011 - the message is irrelevant
         await store.transaction(work)
     assert calls == 1
 
 
-async def test_an_inner_transaction_joins_the_outer(store: Mongo) -> None:
+async def test_nested_transaction_joins_outer_transaction(store: Mongo) -> None:
     async def inner() -> None:
         await store["a"].insert_one({"_id": 1}, session=mongo.session())
 
@@ -186,21 +186,21 @@ async def test_an_inner_transaction_joins_the_outer(store: Mongo) -> None:
     assert await store["a"].count_documents({}) == 0
 
 
-async def test_a_missing_server_is_an_outage_within_seconds() -> None:
-    away = Mongo("mongodb://127.0.0.1:1/x", service="t")
+async def test_unreachable_mongodb_raises_outage_within_seconds() -> None:
+    unreachable = Mongo("mongodb://127.0.0.1:1/x", service="t")
     with pytest.raises(PyMongoError) as caught:
         async with asyncio.timeout(10):
-            await away.transaction(away.ping)
+            await unreachable.transaction(unreachable.ping)
     assert mongo.is_outage(caught.value)
-    await away.close()
+    await unreachable.close()
 
 
-async def test_one_of_many_holds_a_lease_and_it_passes_on(store: Mongo) -> None:
+async def test_lease_has_one_holder_until_expiry_or_release(store: Mongo) -> None:
     leases = [Lease(store, "x", term=timedelta(seconds=3)) for _ in range(10)]
-    held = await asyncio.gather(*(one.claim() for one in leases))
+    held = await asyncio.gather(*(lease.claim() for lease in leases))
     assert sum(held) == 1
     holder = leases[held.index(True)]
-    other = next(one for one in leases if one is not holder)
+    other = next(lease for lease in leases if lease is not holder)
     assert await holder.claim()
     assert not await other.claim()
     await eventually(other.claim, seconds=7)
@@ -209,194 +209,198 @@ async def test_one_of_many_holds_a_lease_and_it_passes_on(store: Mongo) -> None:
     assert await holder.claim()
 
 
-async def test_events_go_out_by_version_whatever_the_order_they_were_stored_in(
+async def test_relay_publishes_in_version_order_not_insert_order(
     store: Mongo,
 ) -> None:
-    box = Outbox(store)
-    collected = Collected()
+    message_outbox = Outbox(store)
+    publisher = FakePublisher()
     for version in (3, 1, 2):
-        await box.append(EventCancelled(event_id="e"), key="e", version=version)
-    await box.append(UserDeleted(id="u"), UserDeleted(id="u"), key="u", version=1)
-    assert await Relay(store, collected.publish, service="t").drain() == 5
-    assert [version for key, version, _ in collected.seen if key == "e"] == [1, 2, 3]
-    assert len({one for _, _, one in collected.seen}) == 5
+        await message_outbox.append(EventCancelled(event_id="e"), key="e", version=version)
+    await message_outbox.append(UserDeleted(id="u"), UserDeleted(id="u"), key="u", version=1)
+    assert await Relay(store, publisher.publish, service="t").drain() == 5
+    assert [version for key, version, _ in publisher.published if key == "e"] == [1, 2, 3]
+    assert len({message_id for _, _, message_id in publisher.published}) == 5
     assert await store["outbox"].count_documents({"pending": True}) == 0
     assert await store["outbox"].count_documents({"body": {"$exists": False}}) == 5
 
 
-async def test_what_is_refused_stays_and_the_rest_goes_out(store: Mongo) -> None:
-    box = Outbox(store)
-    collected = Collected()
-    collected.refuse = {"bad"}
+async def test_relay_leaves_failed_messages_pending_and_publishes_other_keys(store: Mongo) -> None:
+    message_outbox = Outbox(store)
+    publisher = FakePublisher()
+    publisher.failing_keys = {"bad"}
     for key in ("bad", "good", "bad"):
-        await box.append(EventCancelled(event_id=key), key=key, version=1)
-    relay = Relay(store, collected.publish, service="t")
+        await message_outbox.append(EventCancelled(event_id=key), key=key, version=1)
+    relay = Relay(store, publisher.publish, service="t")
     with pytest.raises(ConnectionError):
         await relay.drain()
-    assert [key for key, _, _ in collected.seen] == ["good"]
-    collected.refuse = set()
+    assert [key for key, _, _ in publisher.published] == ["good"]
+    publisher.failing_keys = set()
     await relay.drain()
-    assert sorted(key for key, _, _ in collected.seen) == ["bad", "bad", "good"]
+    assert sorted(key for key, _, _ in publisher.published) == ["bad", "bad", "good"]
 
 
-async def test_what_is_rolled_back_is_never_published(store: Mongo) -> None:
-    box = Outbox(store)
-    collected = Collected()
+async def test_rolled_back_outbox_message_is_not_published(store: Mongo) -> None:
+    message_outbox = Outbox(store)
+    publisher = FakePublisher()
 
     async def work() -> None:
-        await box.append(UserDeleted(id="u"), key="u", version=1)
+        await message_outbox.append(UserDeleted(id="u"), key="u", version=1)
         raise LookupError
 
     with pytest.raises(LookupError):
         await store.transaction(work)
-    assert await Relay(store, collected.publish, service="t").drain() == 0
+    assert await Relay(store, publisher.publish, service="t").drain() == 0
 
 
-async def test_two_relays_publish_each_event_once_while_both_live(store: Mongo) -> None:
-    box = Outbox(store)
-    collected = Collected()
-    relays = [Relay(store, collected.publish, service="t") for _ in range(2)]
-    tasks = [asyncio.create_task(one.run()) for one in relays]
+async def test_two_running_relays_publish_each_message_once(store: Mongo) -> None:
+    message_outbox = Outbox(store)
+    publisher = FakePublisher()
+    relays = [Relay(store, publisher.publish, service="t") for _ in range(2)]
+    tasks = [asyncio.create_task(relay.run()) for relay in relays]
     for version in range(1, 31):
-        await box.append(EventCancelled(event_id="e"), key="e", version=version)
+        await message_outbox.append(EventCancelled(event_id="e"), key="e", version=version)
 
-    async def through() -> bool:
-        return len(collected.seen) >= 30
+    async def all_published() -> bool:
+        return len(publisher.published) >= 30
 
-    await eventually(through)
-    assert [version for _, version, _ in collected.seen] == list(range(1, 31))
+    await eventually(all_published)
+    assert [version for _, version, _ in publisher.published] == list(range(1, 31))
     await cancel_and_wait(*tasks)
 
 
-async def test_a_relay_tells_how_old_messages_are_though_another_hangs(store: Mongo) -> None:
+async def test_standby_relay_reports_outbox_age(store: Mongo) -> None:
     assert await Lease(store, "outbox-relay", term=timedelta(minutes=1)).claim()
     await Outbox(store).append(EventCancelled(event_id="e"), key="e", version=1)
-    relay = asyncio.create_task(Relay(store, Collected().publish, service="waiting").run())
+    relay = asyncio.create_task(Relay(store, FakePublisher().publish, service="waiting").run())
 
-    async def told() -> float | None:
+    async def outbox_age() -> float | None:
         name = "eventonight_outbox_oldest_pending_seconds"
         return REGISTRY.get_sample_value(name, {"service": "waiting"})
 
-    assert await eventually(told) > 0
+    assert await eventually(outbox_age) > 0
     await cancel_and_wait(relay)
 
 
 @pytest.fixture
 def claims(monkeypatch: pytest.MonkeyPatch) -> list[None]:
-    """Return what grows by one with each claim of a lease."""
+    """Return a list that gains one item per `Lease.claim` call."""
     return _counted(monkeypatch, Lease, "claim")
 
 
 @pytest.fixture
-def looks(monkeypatch: pytest.MonkeyPatch) -> list[None]:
-    """Return what grows by one with each look into a change stream."""
+def stream_reads(monkeypatch: pytest.MonkeyPatch) -> list[None]:
+    """Return a list that gains one item per change stream read."""
     return _counted(monkeypatch, AsyncChangeStream, "try_next")
 
 
 def _counted(monkeypatch: pytest.MonkeyPatch, kind: type, step: str) -> list[None]:
-    found: list[None] = []
+    calls: list[None] = []
     original = getattr(kind, step)
 
     async def counted(self: object) -> Any:
-        found.append(None)
+        calls.append(None)
         return await original(self)
 
     monkeypatch.setattr(kind, step, counted)
-    return found
+    return calls
 
 
-async def test_a_busy_relay_renews_its_lease_now_and_then_and_gives_it_back(
+async def test_busy_relay_reuses_lease_and_releases_it_on_stop(
     store: Mongo, claims: list[None]
 ) -> None:
-    box = Outbox(store)
-    collected = Collected()
-    relay = Relay(store, collected.publish, service="t")
+    message_outbox = Outbox(store)
+    publisher = FakePublisher()
+    relay = Relay(store, publisher.publish, service="t")
     for started in (1, 2):
         running = asyncio.create_task(relay.run())
         for version in range(1, 11):
-            await box.append(EventCancelled(event_id="e"), key=f"{started}", version=version)
-            await eventually(partial(_is_out, collected, f"{started}", version))
+            await message_outbox.append(
+                EventCancelled(event_id="e"), key=f"{started}", version=version
+            )
+            await eventually(partial(_is_published, publisher, f"{started}", version))
         await cancel_and_wait(running)
         assert len(claims) == started
         assert await store["leases"].count_documents({}) == 0
 
 
-async def _is_out(collected: Collected, key: str, version: int) -> bool:
-    return (key, version) in {(told, at) for told, at, _ in collected.seen}
+async def _is_published(publisher: FakePublisher, key: str, version: int) -> bool:
+    return (key, version) in {
+        (seen_key, seen_version) for seen_key, seen_version, _ in publisher.published
+    }
 
 
-async def test_a_relay_that_was_idle_for_long_is_still_woken_at_once(
+async def test_insert_wakes_relay_after_long_idle_period(
     mongo_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(mongo, "OPERATION_MS", 1_500)
     monkeypatch.setattr(outbox, "POLL_SECONDS", 60.0)
     store = Mongo(mongo_url, service="t")
-    collected = Collected()
+    publisher = FakePublisher()
     await store.ensure_indexes(outbox.INDEXES)
-    box = Outbox(store)
-    relay = Relay(store, collected.publish, service="t")
+    message_outbox = Outbox(store)
+    relay = Relay(store, publisher.publish, service="t")
     running = asyncio.create_task(relay.run())
     try:
-        await asyncio.sleep(2.0)  # longer than the driver lets one operation take
-        await box.append(UserDeleted(id="u"), key="u", version=1)
+        await asyncio.sleep(2.0)  # Longer than the operation timeout.
+        await message_outbox.append(UserDeleted(id="u"), key="u", version=1)
 
-        async def out() -> bool:
-            return len(collected.seen) == 1
+        async def is_published() -> bool:
+            return len(publisher.published) == 1
 
-        await eventually(out, seconds=10)
+        await eventually(is_published, seconds=10)
     finally:
         await cancel_and_wait(running)
         await store.close()
 
 
-async def test_a_relay_reads_the_change_stream_only_when_it_has_nothing_to_publish(
-    store: Mongo, looks: list[None]
+async def test_relay_reads_change_stream_only_when_idle(
+    store: Mongo, stream_reads: list[None]
 ) -> None:
-    box = Outbox(store)
+    message_outbox = Outbox(store)
     for version in range(1, 21):
-        await box.append(EventCancelled(event_id="e"), key="e", version=version)
-    looks_when_busy: list[int] = []
+        await message_outbox.append(EventCancelled(event_id="e"), key="e", version=version)
+    reads_when_busy: list[int] = []
 
     async def publish(*_: object, **__: object) -> None:
-        await store["other"].find_one({})  # gives the listener its turns
-        looks_when_busy.append(len(looks))
+        await store["other"].find_one({})  # Lets the change stream listener run.
+        reads_when_busy.append(len(stream_reads))
 
     running = asyncio.create_task(Relay(store, publish, service="t").run())
     try:
-        await eventually(partial(_are, looks, 1))
-        assert looks_when_busy == [0] * 20
+        await eventually(partial(_has_calls, stream_reads, 1))
+        assert reads_when_busy == [0] * 20
     finally:
         await cancel_and_wait(running)
 
 
-async def test_a_relay_without_the_lease_does_not_read_the_change_stream(
-    store: Mongo, looks: list[None], claims: list[None], monkeypatch: pytest.MonkeyPatch
+async def test_relay_without_lease_does_not_read_change_stream(
+    store: Mongo, stream_reads: list[None], claims: list[None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(outbox, "POLL_SECONDS", 0.05)
     assert await Lease(store, "outbox-relay").claim()
-    collected = Collected()
-    running = asyncio.create_task(Relay(store, collected.publish, service="t").run())
+    publisher = FakePublisher()
+    running = asyncio.create_task(Relay(store, publisher.publish, service="t").run())
     try:
         await Outbox(store).append(UserDeleted(id="u"), key="u", version=1)
-        await eventually(partial(_are, claims, 11))
+        await eventually(partial(_has_calls, claims, 11))
     finally:
         await cancel_and_wait(running)
-    assert not looks
-    assert not collected.seen
+    assert not stream_reads
+    assert not publisher.published
 
 
-async def test_a_relay_reads_the_change_stream_only_while_there_is_another_replica(
+async def test_relay_opens_change_stream_only_with_several_replicas(
     store: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(outbox, "POLL_SECONDS", 0.05)
-    running = asyncio.create_task(Relay(store, Collected().publish, service="t").run())
+    running = asyncio.create_task(Relay(store, FakePublisher().publish, service="t").run())
     admin = store.database.client.get_database("admin", read_concern=ReadConcern("local"))
 
     async def is_watched(*, expected: bool) -> bool:
         watched = {"ns": f"{store.database.name}.outbox", "cursor.tailable": True}
         steps: list[Any] = [{"$currentOp": {"idleCursors": True}}, {"$match": watched}]
-        found = await admin.aggregate(steps)
-        return bool(await found.to_list()) is expected
+        cursor = await admin.aggregate(steps)
+        return bool(await cursor.to_list()) is expected
 
     try:
         await eventually(partial(is_watched, expected=True))
@@ -409,24 +413,24 @@ async def test_a_relay_reads_the_change_stream_only_while_there_is_another_repli
         await cancel_and_wait(running)
 
 
-async def _are(found: list[None], count: int) -> bool:
-    return len(found) >= count
+async def _has_calls(calls: list[None], count: int) -> bool:
+    return len(calls) >= count
 
 
-async def test_a_relay_stops_before_another_may_have_its_lease_and_keeps_what_went_out(
+async def test_relay_stops_before_lease_expiry_and_marks_confirmed_messages(
     store: Mongo,
 ) -> None:
-    """Confirms that take longer than the lease must not have two relays publish at once."""
-    box = Outbox(store)
-    collected = Collected()
+    """A confirm that outlasts the lease must not lead to two relays publishing concurrently."""
+    message_outbox = Outbox(store)
+    publisher = FakePublisher()
     loop = asyncio.get_running_loop()
     for key in ("quick", "slow"):
-        await box.append(EventCancelled(event_id=key), key=key, version=1)
+        await message_outbox.append(EventCancelled(event_id=key), key=key, version=1)
 
     async def publish(routing_key: str, body: bytes, *, message_id: str, key: str) -> None:
         if key == "slow":
             await asyncio.Event().wait()
-        await collected.publish(routing_key, body, message_id=message_id, key=key)
+        await publisher.publish(routing_key, body, message_id=message_id, key=key)
 
     relay = Relay(store, publish, service="t")
     started = loop.time()
@@ -437,11 +441,11 @@ async def test_a_relay_stops_before_another_may_have_its_lease_and_keeps_what_we
     assert [row["key"] async for row in pending] == ["slow"]
 
 
-async def test_the_inbox_lets_a_message_in_once(store: Mongo) -> None:
-    box = Inbox(store)
+async def test_inbox_rejects_duplicate_message(store: Mongo) -> None:
+    message_inbox = Inbox(store)
 
     async def effect() -> None:
-        await box.once("m")
+        await message_inbox.claim("m")
         await store["a"].insert_one({}, session=mongo.session())
 
     await store.transaction(effect)
@@ -450,182 +454,180 @@ async def test_the_inbox_lets_a_message_in_once(store: Mongo) -> None:
     assert await store["a"].count_documents({}) == 1
 
 
-async def test_a_rolled_back_effect_may_come_again(store: Mongo) -> None:
-    box = Inbox(store)
+async def test_inbox_accepts_message_again_after_rollback(store: Mongo) -> None:
+    message_inbox = Inbox(store)
 
     async def fails() -> None:
-        await box.once("m")
+        await message_inbox.claim("m")
         raise LookupError
 
     with pytest.raises(LookupError):
         await store.transaction(fails)
-    await store.transaction(lambda: box.once("m"))
+    await store.transaction(lambda: message_inbox.claim("m"))
 
 
 GRACE = timedelta(seconds=30)
 
 
-async def age(store: Mongo, subject: str) -> None:
-    """Make an intent as old as one whose process died."""
+async def backdate(store: Mongo, subject: str) -> None:
+    """Backdate an intent beyond the grace period."""
     aged = [{"$set": {"openedAt": {"$subtract": ["$$NOW", 40_000]}}}]
     await store["intents"].update_one({"subject": subject}, aged)
 
 
-async def test_the_sweeper_settles_the_dead_and_leaves_the_living(store: Mongo) -> None:
-    notes = Intents(store)
-    settled = []
+async def test_sweeper_recovers_only_stale_intents(store: Mongo) -> None:
+    intent_store = Intents(store)
+    recovered = []
 
-    async def settle(subject: str, facts: Mapping[str, Any]) -> None:
+    async def recover(subject: str, data: Mapping[str, Any]) -> None:
         if subject == "broken":
             raise OSError
-        settled.append((subject, facts["why"]))
-        await notes.close("k", subject)
+        recovered.append((subject, data["why"]))
+        await intent_store.close("k", subject)
 
     for why, subject in enumerate(("broken", "dead", "alive")):
-        await notes.open("k", subject, why=why)
-    await age(store, "broken")
-    await age(store, "dead")
-    sweeper = Sweeper(store, {"k": settle}, grace=GRACE)
+        await intent_store.open("k", subject, why=why)
+    await backdate(store, "broken")
+    await backdate(store, "dead")
+    sweeper = Sweeper(store, {"k": recover}, grace=GRACE)
     assert await sweeper.sweep() == 1
-    assert settled == [("dead", 1)]
-    assert await notes.exists("k", "alive")
-    assert await notes.exists("k", "broken")
+    assert recovered == [("dead", 1)]
+    assert await intent_store.exists("k", "alive")
+    assert await intent_store.exists("k", "broken")
 
 
-async def test_what_a_settler_leaves_open_is_looked_at_twice(store: Mongo) -> None:
-    notes = Intents(store)
-    looks = []
+async def test_intent_left_open_by_handler_is_recovered_twice(store: Mongo) -> None:
+    intent_store = Intents(store)
+    recovered = []
 
-    async def look(subject: str, _: Mapping[str, Any]) -> None:
-        looks.append(subject)
+    async def recover(subject: str, _: Mapping[str, Any]) -> None:
+        recovered.append(subject)
 
-    await notes.open("k", "late")
-    sweeper = Sweeper(store, {"k": look}, grace=GRACE)
+    await intent_store.open("k", "late")
+    sweeper = Sweeper(store, {"k": recover}, grace=GRACE)
     for expected in (1, 2, 2):
-        await age(store, "late")
+        await backdate(store, "late")
         await sweeper.sweep()
         await sweeper.sweep()
-        assert looks == ["late"] * expected
-    assert not await notes.exists("k", "late")
+        assert recovered == ["late"] * expected
+    assert not await intent_store.exists("k", "late")
 
 
 @pytest.mark.parametrize("recovery", ["ends", "fails halfway"])
-async def test_a_process_taken_for_dead_learns_of_it_as_it_closes_its_intent(
+async def test_closing_intent_returns_false_after_recovery_started(
     store: Mongo, recovery: str
 ) -> None:
-    """Else it would acknowledge a poster that the recovery has removed."""
+    """Otherwise a slow process could confirm a poster upload that recovery has deleted."""
 
     async def undo(*_: object) -> None:
         if recovery != "ends":
             raise UnavailableError("no answer")
 
-    notes = Intents(store)
+    intent_store = Intents(store)
     for subject in ("slow", "again"):
-        await notes.open("k", subject)
-        await age(store, subject)
+        await intent_store.open("k", subject)
+        await backdate(store, subject)
     await Sweeper(store, {"k": undo}, grace=GRACE).sweep()
-    assert not await notes.close("k", "slow")
-    await notes.open("k", "again")
-    assert await notes.close("k", "again")
+    assert not await intent_store.close("k", "slow")
+    await intent_store.open("k", "again")
+    assert await intent_store.close("k", "again")
 
 
-async def test_nobody_opens_what_is_being_settled_and_an_opened_one_keeps_its_facts(
+async def test_reopening_intent_preserves_data_and_fails_during_recovery(
     store: Mongo,
 ) -> None:
-    notes = Intents(store)
-    met = []
+    intent_store = Intents(store)
+    recovered = []
 
-    async def settle(subject: str, facts: Mapping[str, Any]) -> None:
+    async def recover(subject: str, data: Mapping[str, Any]) -> None:
         with pytest.raises(UnavailableError):
-            await notes.open("k", subject, before="later")
-        met.append(facts["before"])
-        await notes.close("k", subject)
+            await intent_store.open("k", subject, before="later")
+        recovered.append(data["before"])
+        await intent_store.close("k", subject)
 
-    await notes.open("k", "x", before="first")
-    await notes.open("k", "x", before="second")
-    await age(store, "x")
-    assert await Sweeper(store, {"k": settle}, grace=GRACE).sweep() == 1
-    assert met == ["first"]
-    assert not await notes.close("k", "x")
+    await intent_store.open("k", "x", before="first")
+    await intent_store.open("k", "x", before="second")
+    await backdate(store, "x")
+    assert await Sweeper(store, {"k": recover}, grace=GRACE).sweep() == 1
+    assert recovered == ["first"]
+    assert not await intent_store.close("k", "x")
 
 
-async def test_slow_recoveries_of_one_kind_starve_no_other(
+async def test_slow_intent_kind_does_not_starve_other_kinds(
     store: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("services.kit.storage.intents.BATCH", 2)
     monkeypatch.setattr("services.kit.storage.intents.SECONDS_PER_KIND", 0.0)
-    met = []
+    recovered = []
 
-    async def recover(_: str, facts: Mapping[str, Any]) -> None:
-        met.append(facts["kind"])
+    async def recover(_: str, data: Mapping[str, Any]) -> None:
+        recovered.append(data["kind"])
 
     for number, kind in enumerate(["picture"] * 3 + ["erasure"]):
         await Intents(store).open(kind, str(number))
     await Sweeper(store, {"picture": recover, "erasure": recover}, grace=-GRACE).sweep()
-    assert sorted(met) == ["erasure", "picture"]
+    assert sorted(recovered) == ["erasure", "picture"]
 
 
-async def test_an_intent_is_old_by_the_clock_of_the_database_alone(
+async def test_intent_age_uses_only_database_clock(
     store: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     ahead = utc_now() + timedelta(minutes=10)
     monkeypatch.setattr(clock, "utc_now", lambda: ahead)
     monkeypatch.setattr(time, "time", ahead.timestamp)
-    notes = Intents(store)
-    await notes.open("k", "x")
-    assert await notes.stale(GRACE) == []
-    await age(store, "x")
-    assert [row["subject"] for row in await notes.stale(GRACE)] == ["x"]
+    intent_store = Intents(store)
+    await intent_store.open("k", "x")
+    assert await intent_store.stale(GRACE) == []
+    await backdate(store, "x")
+    assert [row["subject"] for row in await intent_store.stale(GRACE)] == ["x"]
 
 
-async def test_mutex_lets_one_in_at_a_time_over_all_processes(store: Mongo) -> None:
+async def test_mutex_has_one_holder_at_a_time(store: Mongo) -> None:
     inside = 0
-    most = 0
+    max_inside = 0
 
     async def enter(mutex: Mutex) -> None:
-        nonlocal inside, most
+        nonlocal inside, max_inside
         async with mutex.hold("a:1"):
             inside += 1
-            most = max(most, inside)
+            max_inside = max(max_inside, inside)
             await asyncio.sleep(0.05)
             inside -= 1
 
     await asyncio.gather(*(enter(Mutex(store)) for _ in range(6)))
-    assert (inside, most) == (0, 1)
+    assert (inside, max_inside) == (0, 1)
     assert await store["leases"].count_documents({}) == 0
 
 
-async def test_mutex_renews_what_is_held_for_long_and_gives_up_in_words(store: Mongo) -> None:
+async def test_mutex_is_renewed_while_held_and_waiter_times_out(store: Mongo) -> None:
     async with Mutex(store).hold("a:1"), Mutex(store).hold("a:2"):
         with pytest.raises(UnavailableError, match="too many changes of this at once"):
             async with Mutex(store, max_wait=7.0).hold("a:1"):
-                pytest.fail("two hold it")
+                pytest.fail("the mutex was acquired twice")
 
 
-async def test_an_index_that_somebody_drops_is_made_again(
-    store: Mongo, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_dropped_index_is_recreated(store: Mongo, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(mongo, "INDEXES_CHECK_SECONDS", 0.05)
-    keeping = asyncio.create_task(store.keep_indexes(inbox.INDEXES))
+    task = asyncio.create_task(store.maintain_indexes(inbox.INDEXES))
     (name,) = inbox.INDEXES
     for _ in range(2):
         await eventually(lambda: _has_indexes(store, name))
         await store[name].drop_indexes()
     await eventually(lambda: _has_indexes(store, name))
-    await cancel_and_wait(keeping)
+    await cancel_and_wait(task)
 
 
 async def _has_indexes(store: Mongo, collection: str) -> bool:
     return len(await store[collection].index_information()) > 1
 
 
-async def test_what_the_databases_log_shows_of_a_mutex_names_nobody(store: Mongo) -> None:
+async def test_mutex_lease_does_not_store_plaintext_name(store: Mongo) -> None:
     async with Mutex(store).hold("registration:anna@example.com"):
         (lease,) = await store["leases"].find().to_list()
     assert "anna" not in str(lease)
 
 
-async def test_a_pass_that_keeps_losing_conflicts_gets_shorter(store: Mongo) -> None:
+async def test_repeated_write_conflicts_reduce_write_budget(store: Mongo) -> None:
     await store["a"].insert_one({})
     write = partial(store["a"].update_one, {}, {"$inc": {"writes": 1}})
 
@@ -633,7 +635,7 @@ async def test_a_pass_that_keeps_losing_conflicts_gets_shorter(store: Mongo) -> 
         await store["a"].find_one(session=mongo.session())
         with write_budget.limited() as budget:
             if budget.left == write_budget.ROWS_PER_PASS:
-                await write()  # somebody else is always faster than a long pass
+                await write()  # A concurrent write conflicts with every full-size pass.
             await write(session=mongo.session())
         return budget.left
 

@@ -1,1 +1,1 @@
-"""A service's OpenAPI document, and the page that shows it."""
+"""OpenAPI document generation and the Swagger UI page."""

@@ -1,10 +1,10 @@
-// Opens Swagger UI on the document beside this page and keeps whoever signs in on it signed in.
+// Starts Swagger UI and authorizes later requests with the token from a sign-in response.
 "use strict";
 
 const SIGNS_IN = /\/(login|register|refresh)$/;
 
-// Where the service is: a host of its own, or below a prefix of the main host. This file is in its
-// folder "docs", whether or not the page was asked for with a slash at the end.
+// The service's base URL, on its own host or under a path prefix. It is derived from this script's
+// URL, because the page URL may or may not end with a slash.
 const base = new URL("..", document.currentScript.src).href.replace(/\/$/, "");
 
 const dark = window.matchMedia("(prefers-color-scheme: dark)");
@@ -15,15 +15,15 @@ paint();
 function signIn(response) {
   if (response.ok && SIGNS_IN.test(new URL(response.url).pathname) && response.obj?.accessToken) {
     ui.preauthorizeApiKey("bearer", response.obj.accessToken);
-    // Only what is typed into the viewer's own dialog is kept over pages by itself.
+    // Swagger UI persists a token automatically only if it was entered in the Authorize dialog.
     ui.authActions.persistAuthorizationIfNeeded();
   }
   return response;
 }
 
-// The viewer types an example into its field, so that a search without changes would ask for all of
-// them at once. They stand beside the fields instead.
-function examplesInWords(spec) {
+// Swagger UI prefills fields with their examples, so a search would apply every filter by default.
+// Show the examples in the parameter descriptions instead.
+function inlineExamples(spec) {
   const operations = Object.values(spec.paths).flatMap((path) => Object.values(path));
   for (const parameter of operations.flatMap((operation) => operation.parameters ?? [])) {
     if (parameter.in !== "query" || !("example" in parameter)) continue;
@@ -39,7 +39,7 @@ fetch(`${base}/openapi.json`)
   .then((response) => response.json())
   .then((spec) => {
     ui = SwaggerUIBundle({
-      spec: { ...examplesInWords(spec), servers: [{ url: base }] },
+      spec: { ...inlineExamples(spec), servers: [{ url: base }] },
       domNode: document.getElementById("viewer"),
       deepLinking: true,
       displayRequestDuration: true,

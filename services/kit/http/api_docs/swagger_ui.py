@@ -1,7 +1,6 @@
-"""The interactive page of a service's API: Swagger UI, served from its package's files here.
+"""The Swagger UI page that each service serves under ``/docs`` (ADR 19).
 
-Requests go to the address that the page came from, whatever the gateway calls it; who signs in on
-the page stays signed in on it. Nothing is loaded from another host, which the page's policy holds.
+The service serves all assets itself. The Content Security Policy blocks other hosts.
 """
 
 import functools
@@ -9,23 +8,22 @@ import gzip
 import hashlib
 from collections.abc import Mapping
 from html import escape
-from importlib import util
 from pathlib import Path
 from typing import NamedTuple
 
 from services.contracts.errors import NotFoundError
 
-PACKAGE = "drf_spectacular_sidecar"
-FOLDER = Path("static") / PACKAGE / "swagger-ui-dist"
-OWN = Path(__file__).parent
-# Swagger UI sets styles on elements and draws its icons from data addresses.
+MODULE_DIR = Path(__file__).parent
+# `make web` copies these files from the npm package swagger-ui-dist.
+DIST_DIR = MODULE_DIR / "files"
+# Swagger UI needs inline styles, and data URLs for its icons.
 POLICY = (
     "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; "
     "img-src 'self' data: blob:; connect-src 'self'; base-uri 'none'; form-action 'none'; "
     "frame-ancestors 'none'"
 )
 PAGE_HEADERS = {"Content-Security-Policy": POLICY, "Cache-Control": "no-cache"}
-# By name, so that nothing else of the package can be asked for.
+# The allowlist of files that can be requested, with their media types.
 _MEDIA_TYPES = {
     "swagger-ui.css": "text/css",
     "swagger-ui-bundle.js": "text/javascript",
@@ -36,7 +34,7 @@ _MEDIA_TYPES = {
 
 
 class Asset(NamedTuple):
-    """A file of the page, as it is and compressed, by coding."""
+    """A static file of the docs page. ``coded`` has compressed variants by content encoding."""
 
     content: bytes
     media_type: str
@@ -45,12 +43,12 @@ class Asset(NamedTuple):
 
 
 def page(title: str, summary: str, root: str = "") -> str:
-    """Return the page; its addresses are relative, so that it works below any prefix.
+    """Return the docs page's HTML. Its URLs are relative, so it works under any path prefix.
 
     Args:
-        title: of the API.
-        summary: what the service does.
-        root: the way from the page to where `docs` is, empty or ``../``.
+        title: API title.
+        summary: Short description of the service.
+        root: Relative path from the page to the service root, either empty or ``../``.
     """
     return (
         "<!doctype html><html lang=en><head><meta charset=utf-8>"
@@ -68,23 +66,17 @@ def page(title: str, summary: str, root: str = "") -> str:
 
 @functools.lru_cache(maxsize=len(_MEDIA_TYPES))
 def asset(name: str) -> Asset:
-    """Return a file of the page.
+    """Load a static file of the docs page.
 
     Raises:
-        NotFoundError: the page has no such file.
+        NotFoundError: The name is unknown, or `make web` has not copied the Swagger UI files.
     """
     if name not in _MEDIA_TYPES:
         raise NotFoundError("no such page")
-    folder = OWN if name.startswith("docs.") else _package()
-    content = (folder / name).read_bytes()
+    path = (MODULE_DIR if name.startswith("docs.") else DIST_DIR) / name
+    if not path.is_file():
+        raise NotFoundError("the viewer is not installed")
+    content = path.read_bytes()
     etag = hashlib.sha256(content).hexdigest()[:32]
     coded = {"gzip": gzip.compress(content, mtime=0)}
     return Asset(content, _MEDIA_TYPES[name], f'"{etag}"', coded)
-
-
-def _package() -> Path:
-    """Return the folder of the viewer's files; the package itself is made for Django."""
-    found = util.find_spec(PACKAGE)
-    if found is None or found.origin is None:
-        raise NotFoundError("the viewer is not installed")
-    return Path(found.origin).parent / FOLDER

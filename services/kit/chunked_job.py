@@ -1,6 +1,7 @@
-"""Work on any number of rows: a first pass with its message, the others by the sweeper.
+"""Jobs that write too many documents for one transaction, and so run in several passes.
 
-Each pass is one transaction with a `write_budget`; an intent stands while rows are left.
+Each pass is one transaction limited by a `write_budget`. The first pass runs in a message handler.
+If work remains, an open intent makes the sweeper run the other passes.
 """
 
 from collections.abc import Awaitable, Callable, Mapping
@@ -15,14 +16,14 @@ Work = Callable[[str], Awaitable[None]]
 
 
 @dataclass(frozen=True)
-class MultiPass:
-    """One kind of such work.
+class ChunkedJob:
+    """A resumable job that writes one chunk of documents per transaction.
 
     Args:
-        kind: of its intents.
-        work: takes a subject's id, and writes within the budget what no pass has written yet.
-        intents: have what the first pass left done later.
-        transaction: in which that is done.
+        kind: The intent kind that identifies the job.
+        work: Takes the subject's ID and processes remaining documents within the write budget.
+        intents: Schedules the remaining passes.
+        transaction: Runs each remaining pass.
     """
 
     kind: str
@@ -31,7 +32,7 @@ class MultiPass:
     transaction: Transaction
 
     async def run_pass(self, subject: str) -> bool:
-        """Do one pass in the caller's transaction, and return whether it was the last."""
+        """Run one pass in the caller's transaction, and return whether the job is complete."""
         with write_budget.limited() as budget:
             await self.work(subject)
         await self.intents.close(self.kind, subject)
@@ -40,6 +41,6 @@ class MultiPass:
         return not budget.is_exceeded
 
     async def recover(self, subject: str, _intent: Mapping[str, Any]) -> None:
-        """Do what the first pass left."""
+        """Run the remaining passes, each in its own transaction."""
         while not await self.transaction(partial(self.run_pass, subject)):
             pass
