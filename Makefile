@@ -96,16 +96,16 @@ services/frontend/files/index.html: $(wildcard $(UNFINISHED)) web/node_modules/.
 	@cd web && npm run --silent build -- --logLevel warn && touch ../$@
 	@rm $(UNFINISHED)
 
-# No Python package has a font for Tibetan, which tickets may need.
-services/ticketing/files/tibetan.ttf: web/node_modules/.stamp
-	@install -D -m 644 web/node_modules/@expo-google-fonts/noto-serif-tibetan/400Regular/*.ttf $@.new && mv $@.new $@
+# The fonts for ticket PDFs.
+services/ticketing/files/fonts/.stamp: web/node_modules/.stamp web/build/ticket-fonts.js
+	@rm -rf $(@D) && cd web && node build/ticket-fonts.js ../$(@D) && touch ../$@
 
 # The Swagger UI files that every service serves under /docs.
 SWAGGER_UI := $(addprefix services/kit/http/api_docs/files/,swagger-ui.css swagger-ui-bundle.js favicon-32x32.png LICENSE NOTICE swagger-ui-bundle.js.LICENSE.txt)
 $(SWAGGER_UI): web/node_modules/.stamp
 	@mkdir -p $(@D) && cp web/node_modules/swagger-ui-dist/$(@F) $@.new && mv $@.new $@
 
-web: services/frontend/files/index.html services/ticketing/files/tibetan.ttf $(SWAGGER_UI) ## build the web app and the static files that the services need
+web: services/frontend/files/index.html services/ticketing/files/fonts/.stamp $(SWAGGER_UI) ## build the web app and the static files that the services need
 
 lint: lint-style lint-types lint-generated lint-web ## check style, import contracts, types and generated files
 
