@@ -1198,7 +1198,7 @@ spec:
                           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                           default: rs0
                         members:
-                          description: 'Number of replica set members: 1, 3, 5 or 7.'
+                          description: 'Replica set size: 1, 3, 5 or 7 members.'
                           type: integer
                           minimum: 1
                           maximum: 7
