@@ -7,7 +7,7 @@ from services.chat.domain import User
 from services.chat.storage import contacts, conversations, messages, rate_counters, users
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Indexes, Mongo
-from services.kit.storage.ports import Blocks, Outbox, Transaction
+from services.kit.storage.ports import Blocks, GroupTransaction, Outbox
 from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks
 
 INDEXES: Indexes = {
@@ -31,7 +31,7 @@ class Stores:
     messages: ports.Messages
     rate_counters: ports.RateCounters
     outbox: Outbox
-    group_commit: Transaction
+    group_commit: GroupTransaction
 
 
 def mongo_stores(database: Mongo, outbox: Outbox, media_url: str) -> Stores:

@@ -38,7 +38,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Pictures
 from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Intents, Outbox, Replica, Transaction
+from services.kit.storage.ports import GroupTransaction, Intents, Outbox, Replica, Transaction
 
 POSTER_INTENT = "poster"
 MAX_LISTED = 1_000
@@ -66,7 +66,7 @@ class EventUseCases:
     outbox: Outbox
     intents: Intents
     transaction: Transaction
-    group_commit: Transaction
+    group_commit: GroupTransaction
     orders: Orders
     poster_access: PosterAccess
     relations: UserRelations

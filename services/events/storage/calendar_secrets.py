@@ -9,7 +9,7 @@ from pymongo import IndexModel
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Indexes, Mongo
 
-COLLECTION = "calendarSecrets"
+COLLECTION = "calendar_secrets"
 CALENDAR_INDEXES: Indexes = {COLLECTION: [IndexModel("secret", unique=True)]}
 
 

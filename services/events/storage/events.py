@@ -29,7 +29,7 @@ from services.kit.storage.replica import MongoReplica
 COLLECTION = "events"
 # Replicas of user data, updated from broker messages.
 PROFILES = "profiles"
-PRIVACY_SETTINGS = "privacySettings"
+PRIVACY_SETTINGS = "privacy_settings"
 SEARCH_SECONDS = 3.0
 # Number of search results sampled to find their most common time zone.
 ZONE_SAMPLE_SIZE = 200
@@ -68,7 +68,7 @@ class MongoEvents:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
-        self._ticket_types = MongoReplica(database, "ticketTypes", TicketType)
+        self._ticket_types = MongoReplica(database, "ticket_types", TicketType)
         self._term_index = TermIndex(database, self._rows)
         self._places = Places(database, self._rows)
         self.index_maintenance = IndexMaintenance(
@@ -76,7 +76,7 @@ class MongoEvents:
         )
         self.jobs = {
             "search maintenance": self.index_maintenance.run,
-            "searchWords change stream": self._term_index.lookups.changes.run,
+            "search_words change stream": self._term_index.lookups.changes.run,
         }
 
     async def get(self, event_id: str) -> Event | None:

@@ -14,8 +14,8 @@ from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.ports import Change
 from services.kit.storage.replica import MongoReplica
 
-RELATIONS = "userRelations"
-MUTED = "feedMutes"
+RELATIONS = "user_relations"
+MUTED = "feed_mutes"
 # Ended relations are retained this long, so that a late, older message cannot restore them.
 RETENTION: Final = timedelta(days=30)
 MAX_FOLLOWED = 1_000

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from services.contracts.errors import ConflictError
 from services.interactions.application.ports import Relation
-from services.kit.storage.ports import Transaction
+from services.kit.storage.ports import GroupTransaction, Transaction
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -19,7 +19,7 @@ class Transactions:
     """
 
     single: Transaction
-    grouped: Transaction
+    grouped: GroupTransaction
 
     async def add_once(
         self, relation: Relation[str], target: str, user_id: str, add: Callable[[], Awaitable[None]]

@@ -1,1 +1,1 @@
-"""Executes searches against the `events`, `searchWords` and `searchPlaces` collections."""
+"""Executes searches against the `events`, `search_words` and `search_places` collections."""

@@ -26,7 +26,7 @@ class IndexMaintenance:
         self._events = events
         self._term_index = term_index
         self._places = places
-        self._rebuilds = database["searchRebuilds"]
+        self._rebuilds = database["search_rebuilds"]
         # The ID of the last event that `refresh_prices` checked, or None once it has finished.
         self._price_cursor: str | None = ""
         self._lease = Lease(

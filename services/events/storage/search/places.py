@@ -17,7 +17,7 @@ from services.events.storage.search.term_index import RECOUNT_INTERVAL, REFRESH_
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Collection, Document, Indexes, Mongo
 
-COLLECTION = "searchPlaces"
+COLLECTION = "search_places"
 INDEXES: Indexes = {
     COLLECTION: [
         IndexModel([("geo", GEOSPHERE)]),

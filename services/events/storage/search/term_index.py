@@ -26,7 +26,7 @@ from services.kit.caching.query_cache import QueryCache
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Collection, Document, Indexes, Mongo
 
-COLLECTION = "searchWords"
+COLLECTION = "search_words"
 # A word document has `suffixes` for infix lookups, `deletes` for typo lookups, and `fields`, the
 # codes of the event fields in which the word occurs.
 INDEXES: Indexes = {
