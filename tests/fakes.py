@@ -11,6 +11,7 @@ import itertools
 from collections import UserDict, defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
+from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any, Generic, NamedTuple, TypeVar
 
@@ -20,7 +21,7 @@ from services.contracts.errors import InvalidError, UnavailableError
 from services.contracts.messages import Message, decode, encode
 from services.kit.pictures import Picture
 from services.kit.storage.intents import RecoveryHandler
-from services.kit.storage.ports import Block, Change
+from services.kit.storage.ports import Block, Change, Transaction
 
 T = TypeVar("T", bound=msgspec.Struct)
 R = TypeVar("R")
@@ -366,3 +367,14 @@ class Pictures(Remote):
         await self._called()
         self.stored.pop(owner_id, None)
         await self._wrote()
+
+
+@dataclass(frozen=True)
+class SingleMemberGroups:
+    """A `GroupTransaction` that commits the work of each caller separately."""
+
+    transaction: Transaction
+    max_group_size: int = 1
+
+    async def __call__(self, work: Callable[[], Awaitable[R]]) -> R:
+        return await self.transaction(work)

@@ -115,7 +115,7 @@ async def test_organization_can_start_chat_only_with_followers_and_buyers(club: 
 
 
 async def test_message_flood_is_rejected_with_retry_after(club: Club) -> None:
-    conversation_id = await club.backend.converse(club.guest, club.organizer)
+    conversation_id = await club.backend.start_conversation(club.guest, club.organizer)
     route = f"chat POST /users/{club.guest.id}/conversations/{conversation_id}/messages"
     responses = [await club.call(route, club.guest, content="Hello?") for _ in range(30)]
     assert [response.status_code for response in responses] == [201] * 29 + [429]

@@ -114,7 +114,7 @@ async def test_organizer_finds_order_by_attendee_or_buyer_name(club: Club) -> No
 
 async def test_failed_refund_is_owed_reported_and_paid_once_on_retry(club: Club) -> None:
     checkout = (await club.backend.checkout(club.guest, await club.sell(), count=2)).json()
-    await club.backend.choose(checkout["redirectUrl"], "pay")
+    await club.backend.submit_payment(checkout["redirectUrl"], "pay")
     order = await club.backend.order(club.guest, checkout["orderId"], "COMPLETED")
     path = f"/orders/{order['id']}"
     orders = club.backend.databases["ticketing"]["orders"]
@@ -125,7 +125,7 @@ async def test_failed_refund_is_owed_reported_and_paid_once_on_retry(club: Club)
 
     for user in (club.organizer, club.guest):
         await eventually(lambda: orders.find_one(refunded))
-        await club.backend.choose(checkout["redirectUrl"], "refund-fails")
+        await club.backend.submit_payment(checkout["redirectUrl"], "refund-fails")
         await club.wait_for(f"ticketing GET {path}", "owed", {"amount": 15, "currency": "USD"})
         assert "refunded" not in await club.json(f"ticketing GET {path}", user)
         assert (await club.notifications(user))["refund-failed"]["amount"] == 15

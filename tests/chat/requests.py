@@ -3,7 +3,7 @@
 from typing import Any
 
 from client import Person, picture
-from scene import Asked, Call, Scene, request
+from scene import Call, RouteCase, Scene, request
 
 MESSAGE = {"content": "Ci sono ancora tavoli?"}
 
@@ -17,24 +17,24 @@ async def _post(scene: Scene, person: Person, path: str, body: dict[str, Any]) -
 async def _partner(scene: Scene) -> Person:
     """Register a member to whom the owner can send messages."""
     member = await scene.client.register()
-    await scene.client.reachable(scene.owner, member)
+    await scene.client.allow_chat(scene.owner, member)
     return member
 
 
 async def _conversation(scene: Scene) -> tuple[str, str]:
     """Return the ID of the owner's conversation and the ID of the member in it."""
-    if "conversation" not in scene.kept:
+    if "conversation" not in scene.cached_ids:
         member = await _partner(scene)
         body = {**MESSAGE, "recipientId": scene.owner.id}
         sent = await _post(scene, member, f"/users/{member.id}/conversations", body)
-        scene.kept["conversation"] = f"{sent['conversationId']} {member.id}"
-    conversation_id, _, member_id = scene.kept["conversation"].partition(" ")
+        scene.cached_ids["conversation"] = f"{sent['conversationId']} {member.id}"
+    conversation_id, _, member_id = scene.cached_ids["conversation"].partition(" ")
     return conversation_id, member_id
 
 
 @request("chat POST /users/{user_id}/conversations")
-async def _start(scene: Scene, asked: Asked) -> Call:
-    other = (await _partner(scene)).id if asked.allowed else "x"
+async def _start(scene: Scene, route_case: RouteCase) -> Call:
+    other = (await _partner(scene)).id if route_case.allowed else "x"
     path = f"/users/{scene.owner.id}/conversations"
     return Call(path, {"json": {**MESSAGE, "recipientId": other}})
 
@@ -43,15 +43,15 @@ async def _start(scene: Scene, asked: Asked) -> Call:
 @request("chat GET /users/{user_id}/conversations/{conversation_id}/messages")
 @request("chat PATCH /users/{user_id}/conversations/{conversation_id}/read")
 @request("chat POST /users/{user_id}/conversations/{conversation_id}/messages")
-async def _in_a_conversation(scene: Scene, asked: Asked) -> Call:
+async def _in_a_conversation(scene: Scene, route_case: RouteCase) -> Call:
     conversation_id, _ = await _conversation(scene)
-    path = asked.path.format(user_id=scene.owner.id, conversation_id=conversation_id)
+    path = route_case.path.format(user_id=scene.owner.id, conversation_id=conversation_id)
     return Call(path, {"json": MESSAGE} if path.endswith("/messages") else {})
 
 
 @request("chat PUT /users/{user_id}/conversations/{conversation_id}/messages/{message_id}")
 @request("chat DELETE /users/{user_id}/conversations/{conversation_id}/messages/{message_id}")
-async def _change(scene: Scene, _: Asked) -> Call:
+async def _change(scene: Scene, _: RouteCase) -> Call:
     conversation_id, _member_id = await _conversation(scene)
     path = f"/users/{scene.owner.id}/conversations/{conversation_id}/messages"
     sent = await _post(scene, scene.owner, path, MESSAGE)
@@ -60,15 +60,15 @@ async def _change(scene: Scene, _: Asked) -> Call:
 
 @request("chat GET /conversations/{organization_id}/{user_id}")
 @request("chat GET /conversations/{organization_id}/{user_id}/messages")
-async def _by_participants(scene: Scene, asked: Asked) -> Call:
+async def _by_participants(scene: Scene, route_case: RouteCase) -> Call:
     _, member_id = await _conversation(scene)
-    return Call(asked.path.format(organization_id=scene.owner.id, user_id=member_id))
+    return Call(route_case.path.format(organization_id=scene.owner.id, user_id=member_id))
 
 
 @request("chat PUT /users/{user_id}/conversations/{conversation_id}/messages/{message_id}/picture")
 @request("chat GET /users/{user_id}/conversations/{conversation_id}/messages/{message_id}/picture")
-async def _picture(scene: Scene, asked: Asked) -> Call:
-    sent = await _change(scene, asked)
+async def _picture(scene: Scene, route_case: RouteCase) -> Call:
+    sent = await _change(scene, route_case)
     path = f"{sent.path}/picture"
     files = {"picture": ("p.jpg", picture())}
     attached = await scene.client.chat("PUT", path, headers=scene.owner.auth, files=files)

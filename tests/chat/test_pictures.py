@@ -14,7 +14,7 @@ async def test_picture_is_private_to_participants_and_deleted_with_message(
     club = await backend.register("organization")
     anna = await backend.register()
     other = await backend.register()
-    await backend.reachable(anna, club)
+    await backend.allow_chat(anna, club)
     body = {"recipientId": club.id, "content": "Il palco?"}
     path = f"/users/{anna.id}/conversations"
     sent = (await backend.chat("POST", path, json=body, headers=anna.auth)).json()

@@ -10,6 +10,7 @@ import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from chat.test_use_cases import LIMITS
+from fakes import SingleMemberGroups
 from services.chat.app import build_use_cases
 from services.chat.application.messages import MessageUseCases
 from services.chat.domain import Contact, Message, User
@@ -141,6 +142,8 @@ async def test_retry_racing_with_deletion_does_not_restore_message(
         await service.withdraw(ANNA, "anna", sent.conversation_id, sent.id)
         return await database.transaction(work)
 
-    overtaken = message_use_cases(replace(replicas[0], group_commit=after_the_withdrawal))
+    overtaken = message_use_cases(
+        replace(replicas[0], group_commit=SingleMemberGroups(after_the_withdrawal))
+    )
     with pytest.raises(ConflictError, match="taken back"):
         await overtaken.send(ANNA, "anna", sent.conversation_id, "Ciao", "key")

@@ -14,6 +14,7 @@ from fakes import (
     Intents,
     Outbox,
     Pictures,
+    SingleMemberGroups,
 )
 from services.chat import messaging
 from services.chat.app import build_use_cases
@@ -82,7 +83,7 @@ class Context:
             messages=self.stored,
             rate_counters=RateCounters(),
             outbox=self.outbox,
-            group_commit=self.database.transaction,
+            group_commit=SingleMemberGroups(self.database.transaction),
         )
         use_cases = build_use_cases(stores, LIMITS, self.clock)
         self.messages = use_cases.messages

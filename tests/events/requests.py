@@ -4,13 +4,13 @@ import json
 from urllib.parse import urlsplit
 
 from client import picture
-from scene import Asked, Call, Scene, json_request, request
+from scene import Call, RouteCase, Scene, json_request, request
 
 
 @request("events POST /")
-async def _create(scene: Scene, asked: Asked) -> Call:
-    person = scene.people.get(asked.caller)
-    creator = person.id if person and asked.case == "as oneself" else scene.owner.id
+async def _create(scene: Scene, route_case: RouteCase) -> Call:
+    person = scene.users.get(route_case.caller)
+    creator = person.id if person and route_case.case == "as oneself" else scene.owner.id
     event = {"creatorId": creator, "status": "DRAFT", "title": "Notte"}
     return Call("/", {"files": {"event": (None, json.dumps(event))}})
 
@@ -19,64 +19,64 @@ json_request("events PUT /feed/muted", organizations=[], tags=["Dinner"])
 
 
 @request("events GET /search")
-async def _search(scene: Scene, asked: Asked) -> Call:
+async def _search(scene: Scene, route_case: RouteCase) -> Call:
     await scene.event("draft")
-    status = "DRAFT" if "drafts" in asked.case else "PUBLISHED"
+    status = "DRAFT" if "drafts" in route_case.case else "PUBLISHED"
     return Call("/search", {"params": {"organizationId": scene.owner.id, "status": status}})
 
 
 @request("events GET /tags/{category}")
-async def _tags(_: Scene, __: Asked) -> Call:
+async def _tags(_: Scene, __: RouteCase) -> Call:
     return Call("/tags/Venue")
 
 
 @request("events PUT /{event_id}")
-async def _change(scene: Scene, asked: Asked) -> Call:
-    event = await scene.event(asked.case, fresh=asked.allowed)
-    body = {"status": asked.case.upper(), "title": "Altra", "date": scene.date}
+async def _change(scene: Scene, route_case: RouteCase) -> Call:
+    event = await scene.event(route_case.case, fresh=route_case.allowed)
+    body = {"status": route_case.case.upper(), "title": "Altra", "date": scene.date}
     return Call(f"/{event}", {"json": body})
 
 
 @request("events DELETE /{event_id}")
-async def _delete(scene: Scene, asked: Asked) -> Call:
-    return Call(f"/{await scene.event(asked.case, fresh=asked.allowed)}")
+async def _delete(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(f"/{await scene.event(route_case.case, fresh=route_case.allowed)}")
 
 
 @request("events DELETE /{event_id}/collaboration")
-async def _leave(scene: Scene, asked: Asked) -> Call:
-    return Call(f"/{await scene.event(asked.case, fresh=asked.allowed)}/collaboration")
+async def _leave(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(f"/{await scene.event(route_case.case, fresh=route_case.allowed)}/collaboration")
 
 
 @request("events POST /{event_id}/poster")
-async def _poster(scene: Scene, asked: Asked) -> Call:
+async def _poster(scene: Scene, route_case: RouteCase) -> Call:
     files = {"poster": ("p.jpg", picture())}
-    return Call(f"/{await scene.event(asked.case)}/poster", {"files": files})
+    return Call(f"/{await scene.event(route_case.case)}/poster", {"files": files})
 
 
 @request("events GET /internal/people/{user_id}")
-async def _people(scene: Scene, _: Asked) -> Call:
+async def _people(scene: Scene, _: RouteCase) -> Call:
     await scene.event("draft")
     return Call(f"/internal/people/{scene.owner.id}")
 
 
 @request("events GET /internal/events/{event_id}")
-async def _details(scene: Scene, _: Asked) -> Call:
+async def _details(scene: Scene, _: RouteCase) -> Call:
     return Call(f"/internal/events/{await scene.event('draft')}")
 
 
 @request("events GET /organizations/{organization_id}/calendar")
-async def _organization_calendar(scene: Scene, _: Asked) -> Call:
+async def _organization_calendar(scene: Scene, _: RouteCase) -> Call:
     return Call(f"/organizations/{scene.owner.id}/calendar")
 
 
 @request("events GET /calendar")
-async def _calendar(scene: Scene, asked: Asked) -> Call:
-    if asked.allowed:
-        await scene.client.events("POST", "/calendar", headers=scene.auths[asked.caller])
+async def _calendar(scene: Scene, route_case: RouteCase) -> Call:
+    if route_case.allowed:
+        await scene.client.events("POST", "/calendar", headers=scene.auths[route_case.caller])
     return Call("/calendar")
 
 
 @request("events GET /calendar/{secret}")
-async def _personal_calendar(scene: Scene, _: Asked) -> Call:
+async def _personal_calendar(scene: Scene, _: RouteCase) -> Call:
     response = await scene.client.events("POST", "/calendar", headers=scene.owner.auth)
     return Call(urlsplit(response.json()["url"]).path)

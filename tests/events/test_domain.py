@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from error_assertions import refusal
+from error_assertions import raised_error
 from services.contracts.errors import InvalidError
 from services.events.domain import event
 from services.events.domain.event import Event, EventValues, Location, Status
@@ -92,7 +92,7 @@ def test_update_error_distinguishes_invalid_status_from_invalid_date(
         changed = draft.applied_to(event, NOW)
         assert (changed.status, changed.date) == (new, date)
         return
-    assert refusal(lambda: draft.applied_to(event, NOW)) == expected
+    assert raised_error(lambda: draft.applied_to(event, NOW)) == expected
 
 
 def test_update_with_omitted_fields_keeps_texts_and_removes_tags_and_date() -> None:
@@ -116,7 +116,7 @@ def test_update_can_clear_title_and_location_only_on_draft() -> None:
     for name in ("title", "location"):
         bare = EventValues(**public, cleared=frozenset({name}))
         message = f"{name}: only a draft can do without"
-        assert refusal(partial(bare.applied_to, old, NOW)) == (name, message)
+        assert raised_error(partial(bare.applied_to, old, NOW)) == (name, message)
 
 
 def test_tags_are_normalized_and_unknown_tags_dropped() -> None:

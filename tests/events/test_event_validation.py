@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta, timezone
 
 import pytest
 
-from error_assertions import refusal
+from error_assertions import raised_error
 from services.events.domain import event
 from services.events.domain.event import Event, EventValues, Location, Status
 
@@ -43,15 +43,15 @@ def test_draft_is_visible_only_to_editors() -> None:
 def test_rejected_status_transition_reports_reason() -> None:
     ended = LATER.replace(tzinfo=UTC)
     completed = ("status", "status: a completed event is not changed any more")
-    assert refusal(lambda: PUBLISHED.with_status(Status.CANCELLED, ended)) == completed
+    assert raised_error(lambda: PUBLISHED.with_status(Status.CANCELLED, ended)) == completed
     assert PUBLISHED.with_status(Status.CANCELLED, NOW).status is Status.CANCELLED
-    assert refusal(lambda: DRAFT.with_status(Status.PUBLISHED, ended)) == (
+    assert raised_error(lambda: DRAFT.with_status(Status.PUBLISHED, ended)) == (
         "date",
         "date: must be in the future to publish",
     )
     bare = EventValues(status=Status.DRAFT).applied_to(DRAFT, NOW)
     assert bare.collaborator_ids == DRAFT.collaborator_ids
-    assert refusal(lambda: bare.with_status(Status.PUBLISHED, NOW)) == (
+    assert raised_error(lambda: bare.with_status(Status.PUBLISHED, NOW)) == (
         "date",
         "date: is needed to publish",
     )
@@ -72,7 +72,7 @@ def test_update_applies_values_unless_event_is_completed() -> None:
     assert (changed.title, changed.description, changed.location) == ("Altra", "d", draft.location)
     assert (changed.tags, changed.date, changed.invited_ids) == (("Rock",), soon, ("y",))
     apply = draft.applied_to
-    assert refusal(lambda: apply(PUBLISHED, LATER.replace(tzinfo=UTC)))[0] == "status"
+    assert raised_error(lambda: apply(PUBLISHED, LATER.replace(tzinfo=UTC)))[0] == "status"
 
 
 def test_dates_are_compared_in_utc() -> None:
@@ -87,11 +87,11 @@ def test_collaborator_ids_are_trimmed_deduplicated_and_limited() -> None:
     assert event.collaborators([]) == event.collaborators([" "]) == ()
     assert len(event.collaborators([str(n) for n in range(50)]) or ()) == 50
     assert event.collaborators(["i" * 100]) == ("i" * 100,)
-    assert refusal(lambda: event.collaborators([str(n) for n in range(51)])) == (
+    assert raised_error(lambda: event.collaborators([str(n) for n in range(51)])) == (
         "collaboratorIds",
         "collaboratorIds: at most 50",
     )
-    assert refusal(lambda: event.collaborators(["a", "i" * 101])) == (
+    assert raised_error(lambda: event.collaborators(["a", "i" * 101])) == (
         "collaboratorIds",
         "collaboratorIds: expected ids of at most 100 characters",
     )
@@ -105,21 +105,21 @@ def test_title_requires_3_to_200_characters() -> None:
         "a" * 200,
     ]
     for wrong in ("ab", "a" * 201):
-        error = refusal(lambda wrong=wrong: event.title(wrong))  # type: ignore[misc]
+        error = raised_error(lambda wrong=wrong: event.title(wrong))  # type: ignore[misc]
         assert error == ("title", "title: expected 3 to 200 characters")
-    assert refusal(lambda: event.title("a\x00b")) == ("title", f"title: {CONTROL_ERROR}")
+    assert raised_error(lambda: event.title("a\x00b")) == ("title", f"title: {CONTROL_ERROR}")
 
 
 def test_description_allows_line_breaks_and_5000_characters() -> None:
     valid = (None, " a\n\r\tb ", "a" * 5_000)
     assert tuple(event.description(value) for value in valid) == valid
     assert event.description(" ") is None
-    assert refusal(lambda: event.description("a" * 5_001)) == (
+    assert raised_error(lambda: event.description("a" * 5_001)) == (
         "description",
         "description: at most 5000 characters",
     )
     for char in ("\x00", "\x7f", "\ud800"):
-        error = refusal(lambda char=char: event.description(char + "a"))  # type: ignore[misc]
+        error = raised_error(lambda char=char: event.description(char + "a"))  # type: ignore[misc]
         assert error == ("description", f"description: {CONTROL_ERROR}")
     assert event.description("X") == "X"
 
@@ -144,7 +144,7 @@ def test_omitted_tags_become_empty_tuple() -> None:
 def test_invalid_location_reports_field_and_reason(
     place: Location, field: str, message: str
 ) -> None:
-    assert refusal(lambda: event.location(place)) == (field, f"{field}: {message}")
+    assert raised_error(lambda: event.location(place)) == (field, f"{field}: {message}")
 
 
 @pytest.mark.parametrize(

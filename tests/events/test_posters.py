@@ -10,7 +10,7 @@ import pytest
 from PIL import Image
 
 from client import Person, picture
-from fault_injection import cut_off
+from fault_injection import crash_at
 from in_process.backend import Backend
 from services.contracts.errors import UnavailableError
 from services.events.app import Settings, build
@@ -83,7 +83,7 @@ async def test_poster_replacement_crashing_at_any_step_is_atomic(
     caller = caller_of(organizer)
     for port, step, before, stored in REPLACE_CRASH_POINTS:
         event_id = await backend.create_event(organizer)
-        with cut_off(attrgetter(port)(use_cases), step, before=before):
+        with crash_at(attrgetter(port)(use_cases), step, before=before):
             await use_cases.set_poster(caller, event_id, NEW_POSTER)
         await recover(use_cases, event_id)
         assert await poster_state(backend, event_id) == (
@@ -99,7 +99,7 @@ async def test_event_creation_crashing_at_any_step_leaves_no_orphaned_poster(
     intents: Any = use_cases.poster.intents
     for port, step, before in CREATE_CRASH_POINTS:
         known = {row["_id"] async for row in intents._rows.find({})}
-        with cut_off(attrgetter(port)(use_cases), step, before=before):
+        with crash_at(attrgetter(port)(use_cases), step, before=before):
             await use_cases.create(
                 caller, organizer.id, EventValues(status=Status.DRAFT), NEW_POSTER
             )

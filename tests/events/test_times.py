@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from msgspec.structs import asdict
 
-from error_assertions import refusal
+from error_assertions import raised_error
 from services.contracts import nights, texts
 from services.events.domain import times
 from services.events.domain.event import Event, EventValues, Location, Status
@@ -124,7 +124,7 @@ def test_when_and_time_zone_parameters_reject_unknown_names() -> None:
     assert times.when("tonight") == "tonight"
     assert times.when(" ") is times.when(None) is None
     expected = ("when", "when: expected one of now, tonight, weekend")
-    assert refusal(lambda: times.when("yesterday")) == expected
+    assert raised_error(lambda: times.when("yesterday")) == expected
     assert texts.time_zone(" Europe/Rome ") == ROME
     assert texts.time_zone("Asia/Calcutta") == "Asia/Calcutta"
     assert texts.time_zone("") is texts.time_zone(None) is None
@@ -138,7 +138,7 @@ def test_when_and_time_zone_parameters_reject_unknown_names() -> None:
         "localtime",
         "Factory",
     ):
-        error = refusal(lambda wrong=wrong: texts.time_zone(wrong))  # type: ignore[misc]
+        error = raised_error(lambda wrong=wrong: texts.time_zone(wrong))  # type: ignore[misc]
         assert error == ("timeZone", "timeZone: expected the name of a zone like Europe/Rome")
 
 
@@ -147,11 +147,11 @@ def test_when_and_time_zone_parameters_reject_unknown_names() -> None:
 )
 def test_end_date_must_be_within_14_days_after_start(end: str) -> None:
     expected = ("endDate", "endDate: expected a time after date, at most 14 days later")
-    assert refusal(lambda: times.check_end(at("2026-06-05T20:00"), at(end))) == expected
-    assert refusal(lambda: times.check_end(None, at(end))) == expected
+    assert raised_error(lambda: times.check_end(at("2026-06-05T20:00"), at(end))) == expected
+    assert raised_error(lambda: times.check_end(None, at(end))) == expected
     draft = EventValues(status=Status.DRAFT, date=at("2026-06-05T20:00"), end_date=at(end))
     old = Event(**{**asdict(make_event(None)), "status": Status.DRAFT})
-    assert refusal(lambda: draft.applied_to(old, old.created_at)) == expected
+    assert raised_error(lambda: draft.applied_to(old, old.created_at)) == expected
     times.check_end(at("2026-06-05T20:00"), at("2026-06-19T20:00"))
     times.check_end(None, None)
 
@@ -160,7 +160,7 @@ def test_year_outside_1900_to_2999_is_rejected() -> None:
     times.check_year("date", None)
     times.check_year("date", at("2999-12-31T23:59"))
     for wrong in ("1899-12-31T23:59", "3000-01-01T00:00", "9999-12-31T23:59"):
-        error = refusal(lambda wrong=wrong: times.check_year("date", at(wrong)))  # type: ignore[misc]
+        error = raised_error(lambda wrong=wrong: times.check_year("date", at(wrong)))  # type: ignore[misc]
         assert error == ("date", "date: expected a year from 1900 to 2999")
 
 

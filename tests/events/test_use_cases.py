@@ -14,7 +14,7 @@ import pytest
 from events.fakes import CalendarSecrets, Events, Feeds, Orders, PosterAccess, UserRelations
 from fakes import (
     ANOTHER_PICTURE,
-    NO_PICTURE,
+    INVALID_PICTURE,
     PICTURE,
     Clock,
     Database,
@@ -22,6 +22,7 @@ from fakes import (
     Outbox,
     Pictures,
     Replica,
+    SingleMemberGroups,
     each_crash,
 )
 from services.contracts.errors import (
@@ -114,7 +115,7 @@ class Context:
             profiles=self.profiles,
             posters=self.posters,
             intents=self.intents,
-            group_commit=self.database.transaction,
+            group_commit=SingleMemberGroups(self.database.transaction),
             orders=self.orders,
             poster_access=PosterAccess(),
             relations=relations,
@@ -247,7 +248,7 @@ async def test_create_draft_emits_only_created_message(context: Context) -> None
         (MEDIA, "club", PUBLISHED, PICTURE, "creatorId: is not yours"),
         (as_caller("anna"), "anna", PUBLISHED, PICTURE, "creatorId: only organizations"),
         (CLUB, "club", PUBLISHED, None, "poster: is needed"),
-        (CLUB, "club", PUBLISHED, NO_PICTURE, "file: expected a picture"),
+        (CLUB, "club", PUBLISHED, INVALID_PICTURE, "file: expected a picture"),
         (CLUB, "club", replace(PUBLISHED, status=Status.CANCELLED), PICTURE, "status: a new event"),
         (CLUB, "club", replace(PUBLISHED, status=Status.COMPLETED), PICTURE, "status: a new event"),
         (CLUB, "club", replace(PUBLISHED, title=None), PICTURE, "title: is needed"),
@@ -287,13 +288,13 @@ async def test_removed_poster_is_not_restored_by_recovery_of_failed_upload(
     context: Context,
 ) -> None:
     event_id = await context.create()
-    context.posters.answers_too_late = True
+    context.posters.loses_responses = True
     with pytest.raises(UnavailableError):
         await context.use_cases.set_poster(CLUB, event_id, PICTURE + b"new")
-    context.posters.answers_too_late = False
-    context.posters.away = True
+    context.posters.loses_responses = False
+    context.posters.unavailable = True
     await context.use_cases.set_poster(CLUB, event_id, None)
-    context.posters.away = False
+    context.posters.unavailable = False
     await context.sweep()
     assert ((await context.stored(event_id)).poster, context.posters.stored) == (None, {})
 
@@ -301,10 +302,10 @@ async def test_removed_poster_is_not_restored_by_recovery_of_failed_upload(
 async def test_create_with_media_unavailable_stores_event_and_reports_poster_error(
     context: Context,
 ) -> None:
-    context.posters.away = True
+    context.posters.unavailable = True
     created = await context.use_cases.create(CLUB, "club", PUBLISHED, PICTURE)
     assert created.poster_error == "no answer"
-    context.posters.away = False
+    context.posters.unavailable = False
     await context.sweep()
     assert (await context.stored(created.id)).poster is None
     assert context.outbox.types[:2] == [("event.created", 1), ("event.published", 1)]
@@ -321,9 +322,9 @@ async def test_update_without_changes_publishes_no_message(context: Context) -> 
 
 
 async def test_create_with_timed_out_upload_sets_poster_after_recovery(context: Context) -> None:
-    context.posters.answers_too_late = True
+    context.posters.loses_responses = True
     event_id = await context.create()
-    context.posters.answers_too_late = False
+    context.posters.loses_responses = False
     assert (await context.stored(event_id)).poster is None
     await context.sweep()
     assert (await context.stored(event_id)).poster == context.posters.address(event_id)
@@ -339,7 +340,7 @@ async def test_create_crashing_at_any_step_leaves_no_orphaned_poster(context: Co
 
 
 async def test_create_fails_if_sweeper_recovers_its_intent_first(context: Context) -> None:
-    context.posters.meanwhile = context.sweep
+    context.posters.after_next_write = context.sweep
     with pytest.raises(UnavailableError, match="took too long"):
         await context.create()
     assert (context.outbox.sent, context.posters.stored) == ([], {})
@@ -522,10 +523,10 @@ async def test_set_poster_crashing_at_any_step_is_consistent_after_recovery(
 async def test_failed_poster_upload_keeps_previous_poster(context: Context, fault: str) -> None:
     event_id = await context.create()
     before = await context.stored(event_id)
-    context.posters.away = fault == "unavailable"
+    context.posters.unavailable = fault == "unavailable"
     with pytest.raises(RefusedError):
-        await context.use_cases.set_poster(CLUB, event_id, NO_PICTURE)
-    context.posters.away = False
+        await context.use_cases.set_poster(CLUB, event_id, INVALID_PICTURE)
+    context.posters.unavailable = False
     await context.sweep()
     assert await context.stored(event_id) == before
     assert context.posters.stored[event_id] == PICTURE
@@ -535,7 +536,7 @@ async def test_set_poster_during_event_deletion_leaves_no_image(
     context: Context,
 ) -> None:
     event_id = await context.create(DRAFT)
-    context.posters.meanwhile = lambda: context.use_cases.delete(CLUB, event_id)
+    context.posters.after_next_write = lambda: context.use_cases.delete(CLUB, event_id)
     with pytest.raises(ForbiddenError):
         await context.use_cases.set_poster(CLUB, event_id, PICTURE)
     await context.sweep()
@@ -554,7 +555,7 @@ async def test_concurrent_poster_changes_keep_event_and_image_consistent(context
 
 async def test_remove_poster_succeeds_while_media_is_unavailable(context: Context) -> None:
     event_id = await context.create()
-    context.posters.away = True
+    context.posters.unavailable = True
     await context.use_cases.set_poster(CLUB, event_id, None)
     assert (await context.stored(event_id)).poster is None
 

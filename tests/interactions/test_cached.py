@@ -31,7 +31,7 @@ class Liked(NamedTuple):
 async def liked(backend: Backend) -> Liked:
     club = await backend.register("organization")
     fan = await backend.register()
-    await backend.known(club, fan)
+    await backend.wait_for_users(club, fan)
     event_id = await seed_event(backend, club, status="PUBLISHED")
     path = f"/events/{event_id}/likes"
     (await backend.interactions("POST", path, headers=fan.auth)).raise_for_status()
@@ -77,7 +77,7 @@ async def wait_until_cached(backend: Backend, path: str) -> None:
 async def test_rating_statistics_are_cached_until_new_review(backend: Backend) -> None:
     club = await backend.register("organization")
     guest = await backend.register()
-    await backend.known(club, guest)
+    await backend.wait_for_users(club, guest)
     event_id = await seed_event(backend, club, [guest])
     path = f"/organizations/{club.id}/reviews/statistics"
     await wait_until_cached(backend, path)

@@ -14,7 +14,8 @@ import pymongo.monitoring
 import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
-from fault_injection import run_overtaken
+from fakes import SingleMemberGroups
+from fault_injection import run_with_concurrent_write
 from services.contracts.errors import ConflictError, RefusedError
 from services.contracts.messages import DELETED_USER_ID, Message, OrderConfirmed, encode
 from services.contracts.personal_data import Item
@@ -447,7 +448,7 @@ async def test_review_racing_with_event_deletion_is_rejected(
         await database.transaction(work)
 
     await replicas[0].attendance.add("e", "u0", utc_now())
-    transactions = replace(replicas[0].transactions, grouped=after_the_deletion)
+    transactions = replace(replicas[0].transactions, grouped=SingleMemberGroups(after_the_deletion))
     overtaken = build_use_cases(replace(replicas[0], transactions=transactions)).reviews
     with pytest.raises(RefusedError, match="no such event"):
         await overtaken.create(as_caller("u0"), "e", "u0", ReviewContent(5, "Bella", None))
@@ -475,5 +476,5 @@ async def test_attendance_racing_with_privacy_change_is_hidden(
     confirm = partial(
         build_use_cases(replicas[0]).attendance.confirmed, "e", "u0", instant_text(utc_now())
     )
-    await run_overtaken(database, confirm, by=hiding)
+    await run_with_concurrent_write(database, confirm, by=hiding)
     assert await replicas[0].attendance.hidden("e") == 1

@@ -8,7 +8,7 @@ from typing import Literal
 
 import pytest
 
-from fakes import Clock, Database, Intents, Outbox, Replica
+from fakes import Clock, Database, Intents, Outbox, Replica, SingleMemberGroups
 from interactions.fakes import Insights, Privacy, PurchaseTimes, Relation, Reviews
 from services.contracts.errors import (
     ConflictError,
@@ -89,7 +89,8 @@ class Context:
             blocks=Relation(self.database, "blocks", users),
             outbox=self.outbox,
             transactions=Transactions(
-                single=self.database.transaction, grouped=self.database.transaction
+                single=self.database.transaction,
+                grouped=SingleMemberGroups(self.database.transaction),
             ),
         )
         use_cases = build_use_cases(self.stores, self.clock)

@@ -3,7 +3,7 @@
 import uuid
 
 from client import picture
-from scene import Asked, Call, Scene, request
+from scene import Call, RouteCase, Scene, request
 
 
 async def _stored(scene: Scene) -> str:
@@ -18,28 +18,28 @@ async def _stored(scene: Scene) -> str:
 
 @request("media GET /{path}")
 @request("media HEAD /{path}")
-async def _default(_: Scene, __: Asked) -> Call:
+async def _default(_: Scene, __: RouteCase) -> Call:
     return Call("/default.png")
 
 
 @request("media POST /{kind}/{entity_id}")
 @request("media PUT /{kind}/{entity_id}")
-async def _store(scene: Scene, __: Asked) -> Call:
+async def _store(scene: Scene, __: RouteCase) -> Call:
     owner_path, _, name = (await _stored(scene)).rpartition("/")
     return Call(f"/{owner_path}", {"files": {"file": (name, picture())}})
 
 
 @request("media DELETE /{kind}/{entity_id}/{file_name}")
-async def _remove(scene: Scene, _: Asked) -> Call:
+async def _remove(scene: Scene, _: RouteCase) -> Call:
     return Call(f"/{await _stored(scene)}")
 
 
 @request("media GET /internal/pictures/{kind}/{entity_id}/{file_name}")
-async def _own_picture(scene: Scene, __: Asked) -> Call:
+async def _own_picture(scene: Scene, __: RouteCase) -> Call:
     return Call(f"/internal/pictures/{await _stored(scene)}")
 
 
 @request("media PUT /internal/poster-restrictions/events/{event_id}")
 @request("media DELETE /internal/poster-restrictions/events/{event_id}")
-async def _restriction(_: Scene, asked: Asked) -> Call:
-    return Call(asked.path.format(event_id=uuid.uuid4()), {"json": {"previewToken": "secret"}})
+async def _restriction(_: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(event_id=uuid.uuid4()), {"json": {"previewToken": "secret"}})

@@ -4,7 +4,7 @@ import hashlib
 
 import pytest
 
-from error_assertions import refusal
+from error_assertions import raised_error
 from services.media import domain
 from services.media.domain import ImageEncoding, Owner
 
@@ -30,7 +30,7 @@ ID = "expected letters, digits, '-' or '_'"
     ],
 )
 def test_unsafe_or_internal_path_is_not_found(path: str) -> None:
-    assert refusal(lambda: domain.readable_key(path)) == (None, "no such picture")
+    assert raised_error(lambda: domain.readable_key(path)) == (None, "no such picture")
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_a_file_name_is_reduced_to_safe_characters(name: str, expected: str) -> 
 
 @pytest.mark.parametrize("name", ["...", "", "a/", "a\\"])
 def test_empty_file_name_is_rejected(name: str) -> None:
-    assert refusal(lambda: domain.object_key(Owner("users", "u1"), name)) == (
+    assert raised_error(lambda: domain.object_key(Owner("users", "u1"), name)) == (
         "file",
         "file: expected a file name",
     )
@@ -73,12 +73,12 @@ def test_picture_owner_requires_known_kind_and_valid_id() -> None:
     for kind in ("users", "events", "messages"):
         assert domain.parse_owner(kind, "A-1_b") == Owner(kind, "A-1_b")
     assert domain.parse_owner("users", "u" * 64).id == "u" * 64
-    assert refusal(lambda: domain.parse_owner("x", "1")) == (
+    assert raised_error(lambda: domain.parse_owner("x", "1")) == (
         "type",
         "type: expected one of users, events, messages",
     )
     for wrong in ("..", "a/b", "", "_a", "u" * 65, "default.png"):
-        assert refusal(lambda wrong=wrong: domain.parse_owner("users", wrong)) == (  # type: ignore[misc]
+        assert raised_error(lambda wrong=wrong: domain.parse_owner("users", wrong)) == (  # type: ignore[misc]
             "entityId",
             f"entityId: {ID}",
         )
@@ -137,4 +137,4 @@ def test_dimensions_at_limit_are_accepted(size: tuple[int, int, int]) -> None:
     ],
 )
 def test_dimensions_over_limit_are_rejected(size: tuple[int, int, int], message: str) -> None:
-    assert refusal(lambda: domain.check_dimensions(*size)) == ("file", f"file: {message}")
+    assert raised_error(lambda: domain.check_dimensions(*size)) == ("file", f"file: {message}")

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from fakes import ANOTHER_PICTURE, NO_PICTURE, PICTURE, Clock, Database, each_crash, idle
+from fakes import ANOTHER_PICTURE, INVALID_PICTURE, PICTURE, Clock, Database, each_crash, idle
 from media.fakes import ErasureReports, ImageProcessor, ObjectStore
 from services.contracts.errors import (
     InvalidError,
@@ -85,7 +85,7 @@ async def test_write_stores_sanitized_image(context: Context) -> None:
 @pytest.mark.parametrize(
     ("name", "content", "replace", "error"),
     [
-        ("avatar.png", NO_PICTURE, False, InvalidError),
+        ("avatar.png", INVALID_PICTURE, False, InvalidError),
         ("poster.png", PICTURE, False, InvalidError),
         ("../avatar.exe", PICTURE, False, InvalidError),
         ("avatar.png", PICTURE, True, NotFoundError),
@@ -107,7 +107,7 @@ async def test_replacing_picture_deletes_its_variants(context: Context) -> None:
 
 
 async def test_upload_during_or_after_erasure_is_discarded(context: Context) -> None:
-    context.store.meanwhile = lambda: context.handle(UserDeleted(id="anna"))
+    context.store.after_next_write = lambda: context.handle(UserDeleted(id="anna"))
     for _ in range(2):
         with pytest.raises(NotFoundError, match="gone"):
             await context.write()
@@ -183,7 +183,7 @@ async def test_animated_picture_resize_is_not_retried(context: Context) -> None:
 
 async def test_variant_is_deleted_if_original_is_replaced_concurrently(context: Context) -> None:
     await context.write()
-    context.store.meanwhile = lambda: context.store.put(AVATAR, ANOTHER_PICTURE, "image/png")
+    context.store.after_next_write = lambda: context.store.put(AVATAR, ANOTHER_PICTURE, "image/png")
     assert await context.variant() is None
     assert context.keys("variants/") == []
 
@@ -201,9 +201,9 @@ async def test_slow_variant_is_finished_in_background(
 
 async def test_variant_store_timeout_falls_back_to_original(context: Context) -> None:
     await context.write()
-    context.store.answers_too_late = True
+    context.store.loses_responses = True
     assert await context.variant() is None
-    context.store.answers_too_late = False
+    context.store.loses_responses = False
     assert await context.variant() is not None
 
 
@@ -246,10 +246,10 @@ async def test_erasure_fails_during_outage_and_succeeds_on_retry(
     await context.write()
     remotes: tuple[Any, ...] = (context.store, context.reports)
     for remote in remotes:
-        remote.away = True
+        remote.unavailable = True
         with pytest.raises(UnavailableError):
             await context.handle(UserDeleted(id="anna"))
-        remote.away = False
+        remote.unavailable = False
     await context.handle(UserDeleted(id="anna"))
     assert [report.removed["pictures"] for report in context.reports.sent] == [1]
 

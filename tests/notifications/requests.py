@@ -1,7 +1,7 @@
 """Builds a valid request for each notifications route, for the tests that cover all routes."""
 
 from client import eventually
-from scene import Asked, Call, Scene, json_request, request
+from scene import Call, RouteCase, Scene, json_request, request
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.shared_key import SharedKey
 from services.notifications.http.unsubscribe import SignedUnsubscribeLinks
@@ -16,10 +16,10 @@ json_request("notifications PUT /v2/notifications/preferences", muted=["reminder
 
 
 @request("notifications POST /{notification_id}")
-async def _read(scene: Scene, asked: Asked) -> Call:
-    if "notification" not in scene.kept:
+async def _read(scene: Scene, route_case: RouteCase) -> Call:
+    if "notification" not in scene.cached_ids:
         member = await scene.client.register()
-        await scene.client.known(member, scene.owner)
+        await scene.client.wait_for_users(member, scene.owner)
         path = f"/users/{member.id}/following"
         body = {"followedId": scene.owner.id}
         response = await scene.client.interactions("POST", path, json=body, headers=member.auth)
@@ -30,36 +30,36 @@ async def _read(scene: Scene, asked: Asked) -> Call:
             listed = page.json()["notifications"]["notifications"]
             return str(listed[0]["id"]) if listed else ""
 
-        scene.kept["notification"] = await eventually(first_notification_id)
-    return Call(asked.path.format(notification_id=scene.kept["notification"]))
+        scene.cached_ids["notification"] = await eventually(first_notification_id)
+    return Call(route_case.path.format(notification_id=scene.cached_ids["notification"]))
 
 
 @request("notifications GET /v2/notifications")
-async def _list(scene: Scene, asked: Asked) -> Call:
+async def _list(scene: Scene, route_case: RouteCase) -> Call:
     """Put an invitation that mentions a draft event on the collaborator's first page."""
-    if asked.caller == "collaborator":
-        invited = scene.people["collaborator"]
+    if route_case.caller == "collaborator":
+        invited = scene.users["collaborator"]
         event_id = await scene.client.create_event(
             scene.owner, title=scene.secret_title, status="DRAFT", collaboratorIds=[invited.id]
         )
 
         async def is_notified() -> bool:
-            page = await scene.client.notifications("GET", asked.path, headers=invited.auth)
+            page = await scene.client.notifications("GET", route_case.path, headers=invited.auth)
             return event_id in page.text
 
         await eventually(is_notified)
         await scene.client.accept_invitation(invited, event_id)
-    return Call(asked.path)
+    return Call(route_case.path)
 
 
 @request("notifications DELETE /v2/notifications/devices")
-async def _device(_: Scene, __: Asked) -> Call:
+async def _device(_: Scene, __: RouteCase) -> Call:
     return Call(
         "/v2/notifications/devices", {"params": {"endpoint": "https://fcm.googleapis.com/x"}}
     )
 
 
-async def _unsubscribe(scene: Scene, _: Asked) -> Call:
+async def _unsubscribe(scene: Scene, _: RouteCase) -> Call:
     """Build a request to the owner's unsubscribe URL."""
     url = scene.client.servers.environment("notifications")["MONGO_URL"]
     database = Mongo(url, service="test")

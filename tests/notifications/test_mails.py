@@ -42,7 +42,7 @@ from services.notifications.storage.delivery_schedule import MongoRecipients
 from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.stores import INDEXES, mongo_stores
 from simulators.mail.mailbox import Mail, Mailbox
-from stand_ins.authority import Authority
+from stand_ins.authority import CertificateAuthority
 from stand_ins.mail_server import LOGIN, mail_server
 
 pytestmark = pytest.mark.shared_database
@@ -81,12 +81,12 @@ class Contacts:
     """Fake contact lookup with a fixed set of email addresses."""
 
     def __init__(self) -> None:
-        self.known = {"anna": Contact("anna@example.com", is_verified=True, language="it")}
+        self.wait_for_users = {"anna": Contact("anna@example.com", is_verified=True, language="it")}
 
     async def get(self, user_id: str) -> Contact:
-        if user_id not in self.known:
+        if user_id not in self.wait_for_users:
             raise NotFoundError("no such user")
-        return self.known[user_id]
+        return self.wait_for_users[user_id]
 
 
 def mailer(port: int, **login: str) -> SmtpMailer:
@@ -356,7 +356,9 @@ async def test_withdrawn_notification_is_neither_listed_nor_emailed(harness: Mai
 
 
 async def test_unverified_or_deleted_user_gets_no_digest(harness: MailHarness) -> None:
-    harness.contacts.known["bruno"] = Contact("x@example.com", is_verified=False, language="en")
+    harness.contacts.wait_for_users["bruno"] = Contact(
+        "x@example.com", is_verified=False, language="en"
+    )
     for user_id in ("bruno", "who left"):
         await harness.notify("reminder", "e", user_id=user_id)
     assert await harness.send(minutes=6) == []
@@ -383,10 +385,10 @@ async def test_smtp_outage_retries_email_up_to_attempt_limit(harness: MailHarnes
 async def test_smtp_over_tls_requires_trusted_certificate_and_valid_login(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, encryption: str
 ) -> None:
-    authority = Authority(tmp_path)
+    authority = CertificateAuthority(tmp_path)
     content = EmailContent("Notte", "text", "<p>text</p>")
     is_implicit_tls = encryption == "TLS"
-    async with mail_server(authority.certificate(), from_the_first_byte=is_implicit_tls) as server:
+    async with mail_server(authority.certificate(), implicit_tls=is_implicit_tls) as server:
         port, received = server
         options = {"smtp_encryption": encryption, "smtp_username": LOGIN[0]}
         right = mailer(port, **options, smtp_password=LOGIN[1])
@@ -449,7 +451,7 @@ async def test_unsubscribe_link_stops_digest_emails(harness: MailHarness) -> Non
 async def test_cancelling_liked_event_sends_email_end_to_end(product: Client) -> None:
     organizer = await product.register("organization")
     member = await product.register()
-    await product.known(organizer, member)
+    await product.wait_for_users(organizer, member)
     keycloak = Keycloak(product, product.http)
     (user,) = await keycloak.call("GET", f"eventonight/users?exact=true&email={member.email}")
     path = f"eventonight/users/{user['id']}"

@@ -19,7 +19,7 @@ from pymongo.errors import AutoReconnect
 from redis.asyncio import Redis
 
 from client import eventually
-from phone import Phone, phone, refusal
+from realtime_client import RealtimeClient, connect_error, connected_client
 from servers import Servers, free_port
 from services.contracts.errors import UnauthenticatedError, UnavailableError
 from services.kit.identity.verifier import Identity
@@ -181,7 +181,7 @@ async def is_subscribed(replica: Replica) -> bool:
     return True
 
 
-def numbers(client: Phone) -> list[int]:
+def numbers(client: RealtimeClient) -> list[int]:
     return [data["number"] for data in client.events("like")]
 
 
@@ -189,14 +189,14 @@ async def test_push_reaches_all_sockets_of_its_user_only(redis_url: str) -> None
     store = FakeStore()
     async with (
         replicas(store, redis_url) as (first, second),
-        phone(first.url, token="anna") as client,
-        phone(second.url, token="anna") as other,
-        phone(second.url, token="bruno") as stranger,
+        connected_client(first.url, token="anna") as client,
+        connected_client(second.url, token="anna") as other,
+        connected_client(second.url, token="bruno") as stranger,
     ):
         for _ in range(50):
             first.sockets.push({"anna": store.append("anna")})
-        await client.has_heard("like", 50)
-        await other.has_heard("like", 50)
+        await client.wait_for("like", 50)
+        await other.wait_for("like", 50)
         assert numbers(client) == numbers(other) == list(range(1, 51))
         assert stranger.events("like") == []
 
@@ -219,7 +219,7 @@ async def test_pushes_lost_by_redis_are_recovered_from_store(
     admin = Redis.from_url(redis_url)
     async with (
         replicas(store, redis_url) as (first, second),
-        phone(second.url, token="anna") as client,
+        connected_client(second.url, token="anna") as client,
     ):
         for number in range(200):
             if number % 40 == 20:
@@ -228,7 +228,7 @@ async def test_pushes_lost_by_redis_are_recovered_from_store(
             await asyncio.sleep(0.002)
         # The last pushes arrive with the next periodic poll of the store.
         if guarded:
-            await client.has_heard("like", 200, seconds=5)
+            await client.wait_for("like", 200, seconds=5)
         else:
             await asyncio.sleep(sockets_module.SWEEP_SECONDS)
         assert (numbers(client) == list(range(1, 201))) is guarded
@@ -239,11 +239,11 @@ async def test_pushes_without_redis_arrive_within_seconds() -> None:
     store = FakeStore()
     async with (
         replicas(store, "") as (first, second),
-        phone(second.url, token="anna") as client,
+        connected_client(second.url, token="anna") as client,
     ):
         for _ in range(PAGE + 20):
             first.sockets.push({"anna": store.append("anna")})
-        await client.has_heard("like", PAGE + 20, seconds=5)
+        await client.wait_for("like", PAGE + 20, seconds=5)
         assert numbers(client) == list(range(1, PAGE + 21))
 
 
@@ -264,11 +264,11 @@ async def test_unknown_signal_type_does_not_drop_rest_of_batch(redis_url: str) -
     envelope = {"sender": "newer", "signals": [{"type": "Unheard"}, typing]}
     async with (
         replicas(FakeStore(), redis_url, 1) as (replica,),
-        phone(replica.url, token="anna") as client,
+        connected_client(replica.url, token="anna") as client,
         Redis.from_url(redis_url) as newer,
     ):
         await newer.publish(CHANNEL, json.dumps(envelope))
-        await client.has_heard("typing", 1, seconds=5)
+        await client.wait_for("typing", 1, seconds=5)
 
 
 async def test_reconnect_with_cursor_replays_missed_pushes_in_pages(redis_url: str) -> None:
@@ -277,17 +277,17 @@ async def test_reconnect_with_cursor_replays_missed_pushes_in_pages(redis_url: s
         store.append("anna")
     async with (
         replicas(store, redis_url, 1) as (replica,),
-        phone(replica.url, token="anna", cursor=3) as client,
+        connected_client(replica.url, token="anna", cursor=3) as client,
     ):
-        await client.has_heard("resumed")
+        await client.wait_for("resumed")
         assert client.events("resumed") == [{"number": 3 + PAGE, "hasMore": True}]
         # New pushes are held back until the client has requested all replay pages.
         replica.sockets.push({"anna": store.append("anna")})
         position = client.events("resumed")[0]
         while position["hasMore"]:
-            position = await client.line.call("resume", {"cursor": position["number"]})
+            position = await client.socket.call("resume", {"cursor": position["number"]})
         replica.sockets.push({"anna": store.append("anna")})
-        await client.has_heard("like", 2 * PAGE + 6)
+        await client.wait_for("like", 2 * PAGE + 6)
         assert numbers(client) == list(range(4, 2 * PAGE + 10))
 
 
@@ -297,19 +297,19 @@ async def test_legacy_client_resumes_after_disconnect_but_new_tab_gets_no_replay
     monkeypatch.setattr(sockets_module, "SWEEP_SECONDS", 0.1)
     store = FakeStore()
     async with replicas(store, redis_url, 1) as (replica,):
-        async with phone(replica.url, token="anna") as client:
+        async with connected_client(replica.url, token="anna") as client:
             replica.sockets.push({"anna": store.append("anna")})
             # Wait for the pong, because an unconfirmed push would be sent again.
             await eventually(lambda: _has_bookmarks(store, 1), every=0.01)
-            client.lose_line()
+            client.drop_connection()
             replica.sockets.push({"anna": store.append("anna")})
-            await client.has_heard("like", 2)
+            await client.wait_for("like", 2)
             assert (numbers(client), client.connections) == ([1, 2], 2)
         await eventually(lambda: _has_bookmarks(store), every=0.01)
         store.append("anna")  # A new tab gets this notification from the HTTP list.
-        async with phone(replica.url, token="anna") as page:
+        async with connected_client(replica.url, token="anna") as page:
             replica.sockets.push({"anna": store.append("anna")})
-            await page.has_heard("like")
+            await page.wait_for("like")
             assert numbers(page) == [4]
 
 
@@ -317,12 +317,12 @@ async def test_legacy_client_resumes_while_another_tab_stays_connected(redis_url
     store = FakeStore()
     async with (
         replicas(store, redis_url, 1) as (replica,),
-        phone(replica.url, token="anna") as staying,
-        phone(replica.url, token="anna") as client,
+        connected_client(replica.url, token="anna") as staying,
+        connected_client(replica.url, token="anna") as client,
     ):
-        client.lose_line()
+        client.drop_connection()
         replica.sockets.push({"anna": store.append("anna")})
-        await client.has_heard("like", seconds=5)
+        await client.wait_for("like", seconds=5)
         assert (numbers(client), numbers(staying), client.connections) == ([1], [1], 2)
 
 
@@ -340,19 +340,22 @@ async def test_concurrent_sockets_respect_limit_and_emit_one_offline_event(
     monkeypatch.setattr(store, "is_signed_out", is_signed_out)
     async with (
         replicas(store, redis_url, 1) as (replica,),
-        phone(replica.url, token="bruno") as other,
+        connected_client(replica.url, token="bruno") as other,
     ):
-        many = [Phone(replica.url, {"token": "anna", "cursor": 0}) for _ in range(barrier.parties)]
+        many = [
+            RealtimeClient(replica.url, {"token": "anna", "cursor": 0})
+            for _ in range(barrier.parties)
+        ]
         ends = await asyncio.gather(*(client.connect() for client in many), return_exceptions=True)
-        await asyncio.gather(*(client.hang_up() for client in many))
+        await asyncio.gather(*(client.close() for client in many))
         assert ends.count(None) == MAX_SOCKETS
-        async with phone(replica.url, token="carla"):
+        async with connected_client(replica.url, token="carla"):
             pass
         await eventually(lambda: _is_reported_offline(other, "carla"))
         assert [data["userId"] for data in other.events("user-offline")] == ["anna", "carla"]
 
 
-async def _is_reported_offline(watcher: Phone, user_id: str) -> bool:
+async def _is_reported_offline(watcher: RealtimeClient, user_id: str) -> bool:
     return any(data["userId"] == user_id for data in watcher.events("user-offline"))
 
 
@@ -385,13 +388,13 @@ async def test_legacy_client_resumes_after_half_open_connection(redis_url: str) 
         await eventually(lambda: replica.sockets.is_online("anna"), every=0.01)
         for _ in range(3):
             replica.sockets.push({"anna": store.append("anna")})
-        async with phone(replica.url, token="anna") as reconnected:
-            await reconnected.has_heard("like", 3)
+        async with connected_client(replica.url, token="anna") as reconnected:
+            await reconnected.wait_for("like", 3)
             assert numbers(reconnected) == [1, 2, 3]
             # A further tab gets no replay, because the previous tab is still connected.
-            async with phone(replica.url, token="anna") as page:
+            async with connected_client(replica.url, token="anna") as page:
                 replica.sockets.push({"anna": store.append("anna")})
-                await page.has_heard("like")
+                await page.wait_for("like")
                 assert numbers(page) == [4]
 
 
@@ -401,11 +404,14 @@ async def test_legacy_client_resumes_after_replica_crash(
     monkeypatch.setattr(sockets_module, "SWEEP_SECONDS", 0.1)
     store = FakeStore()
     store.append("anna")
-    async with replicas(store, redis_url) as (first, second), phone(first.url, token="anna"):
+    async with (
+        replicas(store, redis_url) as (first, second),
+        connected_client(first.url, token="anna"),
+    ):
         await eventually(lambda: _has_bookmarks(store, 1), every=0.01)
         store.append("anna")  # Stored without a broadcast, as if the replica had crashed.
-        async with phone(second.url, token="anna") as reconnected:
-            await reconnected.has_heard("like")
+        async with connected_client(second.url, token="anna") as reconnected:
+            await reconnected.wait_for("like")
             assert numbers(reconnected) == [2]
 
 
@@ -413,7 +419,7 @@ async def test_token_of_deleted_account_is_rejected(redis_url: str) -> None:
     store = FakeStore()
     store.deleted_users.add("anna")
     async with replicas(store, redis_url, 1) as (replica,):
-        assert await refusal(replica.url, token="anna") == {
+        assert await connect_error(replica.url, token="anna") == {
             "message": "you are not signed in any more"
         }
         assert replica.sockets._connections == {}
@@ -435,12 +441,14 @@ async def test_replica_restart_is_fast_and_loses_no_pushes(
         first = Replica(store, open_redis(redis_url))
         async with first.running():
             phones = [
-                await opened.enter_async_context(phone(first.url, {}, token=user_id, **auth))
+                await opened.enter_async_context(
+                    connected_client(first.url, {}, token=user_id, **auth)
+                )
                 for user_id in user_ids
             ]
             push_to_all(first)
             for client in phones:
-                await client.has_heard("like")
+                await client.wait_for("like")
             stopped = time.monotonic()
         assert time.monotonic() - stopped < MAX_END_SECONDS
         second = Replica(store, open_redis(redis_url), first.port)
@@ -448,7 +456,7 @@ async def test_replica_restart_is_fast_and_loses_no_pushes(
         await opened.enter_async_context(second.running())
         push_to_all(second)
         for client in phones:
-            await client.has_heard("like", 3)
+            await client.wait_for("like", 3)
             assert numbers(client) == [1, 2, 3]
             assert client.connections > 1
 
@@ -457,19 +465,19 @@ async def test_replica_restart_is_fast_and_loses_no_pushes(
 async def test_legacy_client_resumes_after_restart_on_every_transport(
     redis_url: str, monkeypatch: pytest.MonkeyPatch, transports: str
 ) -> None:
-    monkeypatch.setattr("phone.TRANSPORTS", transports.split())
+    monkeypatch.setattr("realtime_client.TRANSPORTS", transports.split())
     store = FakeStore()
     async with AsyncExitStack() as opened:
         async with Replica(store, open_redis(redis_url)).running() as first:
-            client = await opened.enter_async_context(phone(first.url, token="anna"))
+            client = await opened.enter_async_context(connected_client(first.url, token="anna"))
             first.sockets.push({"anna": store.append("anna")})
-            await client.has_heard("like")
+            await client.wait_for("like")
         for _ in range(2 * PAGE):
             store.append("anna")
         await opened.enter_async_context(
             Replica(store, open_redis(redis_url), first.port).running()
         )
-        await client.has_heard("like", 2 * PAGE + 1)
+        await client.wait_for("like", 2 * PAGE + 1)
         assert (numbers(client), client.connections) == (list(range(1, 2 * PAGE + 2)), 2)
 
 
@@ -506,15 +514,18 @@ async def test_draining_replica_keeps_serving_remaining_clients(
     store = FakeStore()
     running = AsyncExitStack()
     replica = await running.enter_async_context(Replica(store, open_redis(redis_url)).running())
-    async with phone(replica.url, token="anna") as first, phone(replica.url, token="bruno") as last:
+    async with (
+        connected_client(replica.url, token="anna") as first,
+        connected_client(replica.url, token="bruno") as last,
+    ):
 
         async def is_disconnected() -> bool:
-            return not first.line.connected
+            return not first.socket.connected
 
         ending = asyncio.create_task(running.aclose())
         await eventually(is_disconnected, every=0.01)
         replica.sockets.push({"bruno": store.append("bruno")})
-        await last.has_heard("like", seconds=5)
+        await last.wait_for("like", seconds=5)
         await ending
         assert first.connections == 1
 
@@ -526,17 +537,17 @@ async def test_every_legacy_tab_resumes_after_replica_is_replaced(
     async with replicas(store, redis_url) as others, AsyncExitStack() as opened:
         async with replicas(store, redis_url, 1) as (first,):
             for _ in range(3):
-                await opened.enter_async_context(phone(first.url, token="anna"))
+                await opened.enter_async_context(connected_client(first.url, token="anna"))
             await eventually(lambda: _has_bookmarks(store, 0, 0, 0), every=0.01)
         store.append("anna")
         # The tabs reconnect sequentially and to different replicas.
         pages = [
-            await opened.enter_async_context(phone(target.url, token="anna"))
+            await opened.enter_async_context(connected_client(target.url, token="anna"))
             for target in (others[0], *others)
         ]
         others[0].sockets.push({"anna": store.append("anna")})
         for page in pages:
-            await page.has_heard("like", 2, seconds=5)
+            await page.wait_for("like", 2, seconds=5)
             assert numbers(page) == [1, 2]
 
 
@@ -557,8 +568,8 @@ async def test_database_failure_during_handshake_preserves_bookmark(
             await first.send_str('40{"token": "anna"}')
             async with asyncio.timeout(5):
                 assert not [frame async for frame in first if "registered" in frame.data]
-        async with phone(replica.url, token="anna") as reconnected:
-            await reconnected.has_heard("like", seconds=5)
+        async with connected_client(replica.url, token="anna") as reconnected:
+            await reconnected.wait_for("like", seconds=5)
 
 
 @pytest.mark.parametrize("retry_seconds", [0.1, 2.0], ids=["overlapping retry", "later retry"])
@@ -575,13 +586,16 @@ async def test_legacy_client_abandoning_slow_reconnect_misses_nothing(
         await asyncio.sleep(1.5)
         return bookmark
 
-    async with replicas(store, "", 1) as (replica,), phone(replica.url, token="anna") as client:
+    async with (
+        replicas(store, "", 1) as (replica,),
+        connected_client(replica.url, token="anna") as client,
+    ):
         monkeypatch.setattr(store, "take_bookmark", take_slowly_once)
-        client.line.reconnection_delay = client.line.reconnection_delay_max = retry_seconds
-        client.line.randomization_factor = 0
-        client.lose_line()
+        client.socket.reconnection_delay = client.socket.reconnection_delay_max = retry_seconds
+        client.socket.randomization_factor = 0
+        client.drop_connection()
         store.append("anna")
-        await client.has_heard("like")
+        await client.wait_for("like")
         assert numbers(client) == [1]
 
 
@@ -598,40 +612,46 @@ async def test_websocket_compression_is_declined(redis_url: str) -> None:
 async def test_presence_changes_reach_partner_on_another_replica(redis_url: str) -> None:
     async with (
         replicas(FakeStore(), redis_url) as (first, second),
-        phone(second.url, token="bruno") as other,
+        connected_client(second.url, token="bruno") as other,
     ):
-        async with phone(first.url, token="anna"), phone(second.url, token="anna"):
-            await other.has_heard("user-online")
+        async with (
+            connected_client(first.url, token="anna"),
+            connected_client(second.url, token="anna"),
+        ):
+            await other.wait_for("user-online")
             assert await second.sockets.is_online("anna")
-        await other.has_heard("user-offline")
+        await other.wait_for("user-offline")
         assert not await second.sockets.is_online("anna")
         offline = [data["userId"] for data in other.events("user-offline")]
         assert (arrivals(other), offline) == (["anna"], ["anna"])
 
 
-def arrivals(client: Phone) -> list[str]:
+def arrivals(client: RealtimeClient) -> list[str]:
     return [data["userId"] for data in client.events("user-online")]
 
 
 async def test_presence_subscription_filters_out_other_users(redis_url: str) -> None:
     async with (
         replicas(FakeStore(), redis_url) as (first, second),
-        phone(second.url, token="bruno", presence=["dora"]) as client,
+        connected_client(second.url, token="bruno", presence=["dora"]) as client,
     ):
-        async with phone(first.url, token="anna"), phone(first.url, token="dora"):
-            await client.has_heard("user-online")
-            assert await client.line.call("subscribe", {"presence": ["anna"]}) == {}
-            refused = await client.line.call("subscribe", {"presence": [""]})
+        async with (
+            connected_client(first.url, token="anna"),
+            connected_client(first.url, token="dora"),
+        ):
+            await client.wait_for("user-online")
+            assert await client.socket.call("subscribe", {"presence": ["anna"]}) == {}
+            refused = await client.socket.call("subscribe", {"presence": [""]})
             assert refused == {"error": "presence: expected a list of at most 100 ids of users"}
-        await client.has_heard("user-offline")  # Anna disconnected last.
+        await client.wait_for("user-offline")  # Anna disconnected last.
         assert arrivals(client) == ["dora"]
         assert [data["userId"] for data in client.events("user-offline")] == ["anna"]
 
 
 async def test_closed_and_rejected_sockets_leave_no_state() -> None:
     async with replicas(FakeStore(), "", 1) as (replica,):
-        async with phone(replica.url, token="anna", presence=["bruno"]):
-            await refusal(replica.url, token="")
+        async with connected_client(replica.url, token="anna", presence=["bruno"]):
+            await connect_error(replica.url, token="")
         rooms = replica.sockets._server.manager
 
         async def is_empty() -> bool:
@@ -654,12 +674,12 @@ async def test_presence_is_hidden_from_blocked_user(
     store.blocks.add(frozenset({"anna", "bruno"}))
     async with (
         replicas(store, redis_url) as (first, second),
-        phone(second.url, token="bruno", presence=presence) as blocked,
-        phone(second.url, token="carla") as other,
+        connected_client(second.url, token="bruno", presence=presence) as blocked,
+        connected_client(second.url, token="carla") as other,
     ):
-        async with phone(first.url, token="anna"):
-            await other.has_heard("user-online")
-        await other.has_heard("user-offline")
+        async with connected_client(first.url, token="anna"):
+            await other.wait_for("user-online")
+        await other.wait_for("user-offline")
         assert blocked.events("user-offline") == []
         assert arrivals(blocked) == ["carla"]
 
@@ -667,14 +687,14 @@ async def test_presence_is_hidden_from_blocked_user(
 async def test_typing_indicator_reaches_only_conversation_partner(redis_url: str) -> None:
     async with (
         replicas(FakeStore(), redis_url) as (first, second),
-        phone(first.url, token="anna") as writing,
-        phone(second.url, token="bruno") as reading,
-        phone(second.url, token="carla") as other,
+        connected_client(first.url, token="anna") as writing,
+        connected_client(second.url, token="bruno") as reading,
+        connected_client(second.url, token="carla") as other,
     ):
-        refused = await writing.line.call("typing", {"recipientId": "carla"})
+        refused = await writing.socket.call("typing", {"recipientId": "carla"})
         assert refused == {"error": "recipientId: is nobody with whom you write"}
-        assert await writing.line.call("typing", {"recipientId": "bruno"}) == {}
-        await reading.has_heard("typing")
+        assert await writing.socket.call("typing", {"recipientId": "bruno"}) == {}
+        await reading.wait_for("typing")
         assert reading.events("typing") == [{"userId": "anna"}]
         assert other.events("typing") == []
 
@@ -685,12 +705,12 @@ async def test_session_audit_closes_socket_after_missed_logout(
     monkeypatch.setattr(sockets_module, "SWEEP_SECONDS", 0.1)
     async with (
         replicas(FakeStore(), "", 1) as (replica,),
-        phone(replica.url, token="bruno") as other,
-        phone(replica.url, token=SIGNED_OUT) as ended,
+        connected_client(replica.url, token="bruno") as other,
+        connected_client(replica.url, token=SIGNED_OUT) as ended,
     ):
 
         async def refused() -> bool:
-            return bool(ended.refusal)
+            return bool(ended.connect_error)
 
         await eventually(refused)
         assert len(other.events("registered")) == 1
@@ -707,11 +727,11 @@ async def test_logout_during_database_outage_is_retried() -> None:
             await super().end_session(session)
 
     async def refused() -> bool:
-        return bool(ended.refusal)
+        return bool(ended.connect_error)
 
     async with (
         Replica(FailingStore(), None).running() as replica,
-        phone(replica.url, token="anna") as ended,
+        connected_client(replica.url, token="anna") as ended,
     ):
         with pytest.raises(AutoReconnect):
             await replica.sockets.end_session("of anna")
@@ -725,29 +745,29 @@ async def test_logged_out_session_receives_no_pushes(
     store = FakeStore()
     async with (
         replicas(store, redis_url, 1) as (replica,),
-        phone(replica.url, token="anna") as ended,
-        phone(replica.url, token="anna", cursor=0) as renewing,
-        phone(replica.url, token="bruno") as other,
+        connected_client(replica.url, token="anna") as ended,
+        connected_client(replica.url, token="anna", cursor=0) as renewing,
+        connected_client(replica.url, token="bruno") as other,
     ):
         store.ended.add("of anna")
 
         async def refused() -> bool:
-            return bool(ended.refusal and renewing.refusal)
+            return bool(ended.connect_error and renewing.connect_error)
 
         await eventually(refused)
         replica.sockets.push({"anna": store.append("anna"), "bruno": store.append("bruno")})
-        await other.has_heard("like")
+        await other.wait_for("like")
         assert ended.events("like") == renewing.events("like") == []
 
 
 async def test_rejected_handshake_reports_reason(redis_url: str) -> None:
     async with replicas(FakeStore(), redis_url, 1) as (replica,), AsyncExitStack() as opened:
-        assert await refusal(replica.url) == {"message": "token: is required"}
+        assert await connect_error(replica.url) == {"message": "token: is required"}
         expected = {"message": "cursor: expected a whole number or nothing"}
-        assert await refusal(replica.url, token="anna", cursor="x") == expected
+        assert await connect_error(replica.url, token="anna", cursor="x") == expected
         for _ in range(MAX_SOCKETS):
-            await opened.enter_async_context(phone(replica.url, token="anna"))
-        assert "20 connections" in str(await refusal(replica.url, token="anna"))
+            await opened.enter_async_context(connected_client(replica.url, token="anna"))
+        assert "20 connections" in str(await connect_error(replica.url, token="anna"))
 
 
 async def test_socket_closes_at_token_expiry_unless_renewed(
@@ -756,19 +776,19 @@ async def test_socket_closes_at_token_expiry_unless_renewed(
     monkeypatch.setattr(sockets_module, "SWEEP_SECONDS", 0.1)
     async with (
         replicas(FakeStore(), redis_url, 1) as (replica,),
-        phone(replica.url, token="anna 3") as legacy,
-        phone(replica.url, token="anna 3", cursor=0) as renewing,
-        phone(replica.url, token="anna 3", cursor=0) as expiring,
+        connected_client(replica.url, token="anna 3") as legacy,
+        connected_client(replica.url, token="anna 3", cursor=0) as renewing,
+        connected_client(replica.url, token="anna 3", cursor=0) as expiring,
     ):
-        response = await renewing.line.call("authenticate", {"token": "bruno"})
+        response = await renewing.socket.call("authenticate", {"token": "bruno"})
         assert response == {"error": "userId: is not yours"}
-        assert "expiresAt" in await renewing.line.call("authenticate", {"token": "anna 60"})
+        assert "expiresAt" in await renewing.socket.call("authenticate", {"token": "anna 60"})
         # The server closes only the transport, so the client reconnects with the same token.
         await eventually(lambda: _has_reconnected(expiring), every=0.05)
         assert (renewing.connections, legacy.connections) == (1, 1)
 
 
-async def _has_reconnected(client: Phone) -> bool:
+async def _has_reconnected(client: RealtimeClient) -> bool:
     return client.connections > 1
 
 
@@ -788,12 +808,12 @@ async def test_unresponsive_client_is_reported_offline(
     monkeypatch.setattr(sockets_module, "PONG_SECONDS", 1)
     async with (
         replicas(FakeStore(), redis_url, 1) as (replica,),
-        phone(replica.url, token="bruno") as other,
+        connected_client(replica.url, token="bruno") as other,
         raw_websocket(replica) as frozen,
     ):
         await frozen.send_str('40{"token": "anna"}')
-        await other.has_heard("user-online")
-        await other.has_heard("user-offline", seconds=1 + 1 + 5)
+        await other.wait_for("user-online")
+        await other.wait_for("user-offline", seconds=1 + 1 + 5)
 
 
 async def test_unauthenticated_connection_is_closed_after_timeout(
@@ -805,7 +825,7 @@ async def test_unauthenticated_connection_is_closed_after_timeout(
     )  # Long enough for Anna's handshake.
     async with (
         replicas(FakeStore(), redis_url, 1) as (replica,),
-        phone(replica.url, token="anna") as known,
+        connected_client(replica.url, token="anna") as known,
         raw_websocket(replica) as stranger,
     ):
         async with asyncio.timeout(2 + 5):
@@ -854,11 +874,11 @@ async def test_repeated_disconnects_during_handshake_leave_no_state(
 async def test_rate_limited_or_deleted_user_is_disconnected(redis_url: str) -> None:
     async with (
         replicas(FakeStore(), redis_url, 1) as (replica,),
-        phone(replica.url, token="anna") as client,
-        phone(replica.url, token="bruno") as other,
+        connected_client(replica.url, token="anna") as client,
+        connected_client(replica.url, token="bruno") as other,
     ):
         for _ in range(sockets_module.MAX_REQUESTS + 1):
-            await client.line.emit("resume", {"cursor": 0})
+            await client.socket.emit("resume", {"cursor": 0})
         await eventually(lambda: _has_reconnected(client), every=0.05)
         replica.sockets.disconnect_user("bruno")
         await eventually(lambda: _has_reconnected(other), every=0.05)
@@ -871,13 +891,18 @@ async def test_cursor_ahead_of_replica_causes_no_duplicates(
         sockets_module, "SWEEP_SECONDS", 60.0
     )  # Keep the sweep from catching up first.
     store = FakeStore()
-    async with replicas(store, "", 1) as (replica,), phone(replica.url, token="anna") as stayed:
+    async with (
+        replicas(store, "", 1) as (replica,),
+        connected_client(replica.url, token="anna") as stayed,
+    ):
         already_received = store.append("anna")
-        async with phone(replica.url, token="anna", cursor=already_received.number) as moved:
-            await moved.has_heard("resumed")
+        async with connected_client(
+            replica.url, token="anna", cursor=already_received.number
+        ) as moved:
+            await moved.wait_for("resumed")
             replica.sockets.push({"anna": store.append("anna")})
-            await stayed.has_heard("like", 2)
-            await moved.has_heard("like")
+            await stayed.wait_for("like", 2)
+            await moved.wait_for("like")
             assert (numbers(stayed), numbers(moved)) == ([1, 2], [2])
 
 
@@ -886,12 +911,15 @@ async def test_replay_page_is_limited_in_bytes() -> None:
     store.pushes["anna"] = [Push(n + 1, "like", {"text": "x" * 10_000}) for n in range(30)]
     async with (
         replicas(store, "", 1) as (replica,),
-        phone(replica.url, token="anna", cursor=0) as client,
+        connected_client(replica.url, token="anna", cursor=0) as client,
     ):
-        await client.has_heard("resumed")
+        await client.wait_for("resumed")
         assert client.events("resumed") == [{"number": 20, "hasMore": True}]
-        assert await client.line.call("resume", {"cursor": 20}) == {"number": 30, "hasMore": False}
-        await client.has_heard("like", 30)
+        assert await client.socket.call("resume", {"cursor": 20}) == {
+            "number": 30,
+            "hasMore": False,
+        }
+        await client.wait_for("like", 30)
 
 
 async def test_client_that_never_polls_has_bounded_backlog_and_is_disconnected() -> None:

@@ -5,10 +5,10 @@ from typing import NamedTuple
 
 import pytest
 
-from client import PASSWORD, Client, Person, eventually, from_elsewhere
+from client import PASSWORD, Client, Person, eventually, random_ip_header
 from hostile.keycloak_admin import Keycloak
 from in_process.backend import Backend
-from phone import Phone, phone
+from realtime_client import RealtimeClient, connected_client
 from services.kit.storage.mongo import Mongo
 
 ORIGIN = "http://app.example:3000"
@@ -19,20 +19,20 @@ class ConnectedUsers(NamedTuple):
 
     organizer: Person
     member: Person
-    organizer_socket: Phone
-    member_socket: Phone
+    organizer_socket: RealtimeClient
+    member_socket: RealtimeClient
 
 
 @pytest.fixture
 async def users(product: Client) -> AsyncIterator[ConnectedUsers]:
     organizer = await product.register("organization")
     member = await product.register()
-    await product.known(organizer, member)
-    await product.reachable(member, organizer)
+    await product.wait_for_users(organizer, member)
+    await product.allow_chat(member, organizer)
     url = product.servers.url("notifications")
     async with (
-        phone(url, token=organizer.access, userId=organizer.id) as organizer_socket,
-        phone(url, token=member.access, userId=member.id) as member_socket,
+        connected_client(url, token=organizer.access, userId=organizer.id) as organizer_socket,
+        connected_client(url, token=member.access, userId=member.id) as member_socket,
     ):
         yield ConnectedUsers(organizer, member, organizer_socket, member_socket)
 
@@ -47,9 +47,9 @@ async def test_user_actions_are_pushed_to_sockets_and_listed(
     body = {"followedId": organizer.id}
     response = await product.interactions("POST", path, json=body, headers=member.auth)
     assert response.status_code == 201, response.text
-    await users.organizer_socket.has_heard("follow")
+    await users.organizer_socket.wait_for("follow")
     event_id = await product.create_event(organizer)
-    await users.member_socket.has_heard("new_event")
+    await users.member_socket.wait_for("new_event")
     assert users.member_socket.events("new_event")[0]["metadata"]["eventId"] == event_id
 
     async def liked() -> bool:
@@ -59,13 +59,13 @@ async def test_user_actions_are_pushed_to_sockets_and_listed(
         return response.is_success
 
     await eventually(liked)
-    await users.organizer_socket.has_heard("like")
+    await users.organizer_socket.wait_for("like")
     body = {"recipientId": organizer.id, "content": "Ci sono tavoli?"}
     path = f"/users/{member.id}/conversations"
     response = await product.chat("POST", path, json=body, headers=member.auth)
     assert response.status_code == 201, response.text
     for client in (users.organizer_socket, users.member_socket):
-        await client.has_heard("message")
+        await client.wait_for("message")
         metadata = client.events("message")[0]["metadata"]
         assert (metadata["message"], metadata["senderId"]) == ("Ci sono tavoli?", member.id)
     options = {"headers": organizer.auth}
@@ -88,7 +88,7 @@ async def test_v2_api_marks_read_explicitly_and_validates_preferences(
     where = f"/users/{organizer.id}/following"
     response = await product.interactions("POST", where, json=body, headers=organizer.auth)
     assert response.status_code == 201, response.text
-    await users.member_socket.has_heard("follow")
+    await users.member_socket.wait_for("follow")
     number = users.member_socket.events("follow")[0]["number"]
     for _ in range(2):  # Listing does not mark notifications as read.
         page = (await product.notifications("GET", path, **options)).json()
@@ -124,9 +124,9 @@ async def test_presence_is_visible_only_to_conversation_partners(
         == users.member_socket.events("user-online")
         == []
     )
-    await product.converse(users.member, users.organizer)
+    await product.start_conversation(users.member, users.organizer)
     await eventually(online)
-    await users.member_socket.line.disconnect()
+    await users.member_socket.socket.disconnect()
 
     async def is_offline() -> bool:
         return users.member.id in [
@@ -144,7 +144,7 @@ async def test_sockets_close_when_their_login_session_ends(
     url = product.servers.url("notifications")
     login = {"username": person.email, "password": PASSWORD}
     other = (await product.users("POST", "/login", json=login)).json()
-    async with phone(url, token=other["accessToken"]) as elsewhere:
+    async with connected_client(url, token=other["accessToken"]) as elsewhere:
         change = {
             "currentPassword": PASSWORD,
             "newPassword": "another-horse-8!",
@@ -154,7 +154,7 @@ async def test_sockets_close_when_their_login_session_ends(
         response = await product.users("PUT", path, json=change, headers=person.auth)
         assert response.is_success, response.text
         await eventually(lambda: _refused(elsewhere))
-        assert users.member_socket.refusal is None
+        assert users.member_socket.connect_error is None
         token = {"refreshToken": person.refresh}
         assert (await product.users("POST", "/logout", json=token)).status_code == 204
         await eventually(lambda: _refused(users.member_socket))
@@ -166,7 +166,7 @@ async def test_password_reset_closes_sockets_of_earlier_sessions(
     person = users.member
     body = {"email": users.member.email}
     response = await product.users(
-        "POST", "/password/forgotten", json=body, headers=from_elsewhere()
+        "POST", "/password/forgotten", json=body, headers=random_ip_header()
     )
     assert response.status_code == 202, response.text
     mongo = Mongo(product.servers.environment("users")["MONGO_URL"], service="test")
@@ -175,7 +175,7 @@ async def test_password_reset_closes_sockets_of_earlier_sessions(
     (account,) = await keycloak.call("GET", f"{path}?exact=true&email={person.email}")
 
     async def is_reset_pending() -> bool:
-        return await mongo["resets"].find_one({"_id": account["id"]}) is not None
+        return await mongo["pending_password_resets"].find_one({"_id": account["id"]}) is not None
 
     await eventually(is_reset_pending)
     await mongo.close()
@@ -183,11 +183,11 @@ async def test_password_reset_closes_sockets_of_earlier_sessions(
     new = {"type": "password", "value": "third-horse-9!", "temporary": False}
     await keycloak.call("PUT", f"{path}/{account['id']}/reset-password", new)
     await eventually(lambda: _refused(users.member_socket))
-    assert users.organizer_socket.refusal is None
+    assert users.organizer_socket.connect_error is None
 
 
-async def _refused(client: Phone) -> bool:
-    return client.refusal == {"message": "you are not signed in any more"}
+async def _refused(client: RealtimeClient) -> bool:
+    return client.connect_error == {"message": "you are not signed in any more"}
 
 
 @pytest.mark.parametrize("query", ["limit=0", "limit=101", "offset=-1", "limit=x", "unreadOnly=no"])
@@ -220,5 +220,5 @@ async def test_gateway_sets_sticky_cookie_and_cors_headers(
     site = product.servers.setup.paths
     url = f"http://127.0.0.1:{site.ports['gateway']}"
     headers = {"Host": f"notifications.{site.host}", "Origin": ORIGIN}
-    async with phone(url, headers, token=users.member.access) as client:
+    async with connected_client(url, headers, token=users.member.access) as client:
         assert client.events("registered") == [{"userId": users.member.id}]

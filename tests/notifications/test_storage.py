@@ -14,7 +14,7 @@ import pytest
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from client import eventually
 from fakes import Clock
-from fault_injection import run_overtaken
+from fault_injection import run_with_concurrent_write
 from notifications.fakes import Sockets
 from services.contracts.messages import LikeCreated, LikeDeleted
 from services.kit import database_context
@@ -378,7 +378,7 @@ async def test_event_deletion_during_final_announcement_batch_leaves_no_interest
     )
     await announcer.event_cancelled("e", 1)
     deletion = database.transaction(partial(announcer.event_deleted, "e"))
-    await run_overtaken(database, announcer.deliver_batch, by=deletion)
+    await run_with_concurrent_write(database, announcer.deliver_batch, by=deletion)
     assert not await announcer.interests.subjects("anna")
 
 

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from joserfc import jwt
 from joserfc.jwk import ECKey
 
-from error_assertions import refusal
+from error_assertions import raised_error
 from fakes import Clock
 from notifications.fakes import Sockets
 from services.contracts.errors import UnauthenticatedError
@@ -76,7 +76,7 @@ def test_encryption_matches_rfc_8291_example() -> None:
 def test_endpoint_outside_allowlist_is_rejected(endpoint: str) -> None:
     service = WebPush(lambda: "key", "a@example.com", httpx.AsyncClient())
     expected = ("endpoint", "endpoint: expected the address of a browser's push service")
-    assert refusal(lambda: service.check(endpoint)) == expected
+    assert raised_error(lambda: service.check(endpoint)) == expected
     service.check("https://web.push.apple.com/QGu")
 
 

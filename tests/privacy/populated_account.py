@@ -63,7 +63,7 @@ async def _add_chat(product: Client, person: Person) -> str:
     """Exchange chat messages with a new member, and return the text that `person` sent."""
     member = await product.register()
     text = f"parole {uuid.uuid4().hex}"
-    await product.reachable(person, member)
+    await product.allow_chat(person, member)
     body = {"recipientId": member.id, "content": text}
     path = f"/users/{person.id}/conversations"
     sent = await product.chat("POST", path, json=body, headers=person.auth)
@@ -80,7 +80,7 @@ async def _add_collaboration(product: Client, person: Person) -> tuple[str, str]
     Return the IDs of the event and of the other organization.
     """
     other = await product.register("organization")
-    await product.known(person, other)
+    await product.wait_for_users(person, other)
     for follower, followed in ((person, other), (other, person)):
         body = {"followedId": followed.id}
         path = f"/users/{follower.id}/following"

@@ -50,7 +50,7 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     places = {place.partition(":")[0] for place in await before.everywhere()}
     assert {"users_db.profiles", "eventonight_events.events", "interactions_db.follows"} <= places
     assert {"chat_db.conversations", "chat_db.messages", "chat_db.users"} <= places
-    assert {"eventonight_events.userRelations", "eventonight_events.feeds"} <= places
+    assert {"eventonight_events.user_relations", "eventonight_events.feeds"} <= places
     assert {"notifications_db.notifications", "notifications_db.interests"} <= places
     assert {"ticketing_db.orders", "ticketing_db.events", "ticketing_db.users"} <= places
     assert {"keycloak", "bucket"} <= places

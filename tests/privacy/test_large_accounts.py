@@ -240,5 +240,5 @@ async def test_rescheduling_updates_attendance_in_several_passes(
         await data.relations.put(Relation(RelationKind.ATTENDANCE, other_id, moved.id, NOW), 1)
     assert not await erasure.transaction(lambda: rescheduling.run_pass(moved.id))
     await Sweeper(database, {rescheduling.kind: rescheduling.recover}, grace=timedelta()).sweep()
-    assert await database["userRelations"].count_documents({"until": moved.ends_at}) == len(MANY)
+    assert await database["user_relations"].count_documents({"until": moved.ends_at}) == len(MANY)
     assert await erasure.transaction(lambda: rescheduling.run_pass(moved.id))

@@ -16,7 +16,7 @@ async def corpus(servers: Servers) -> AsyncIterator[SearchCorpus]:
     name = f"t_{uuid.uuid4().hex[:12]}"
     url = f"{await servers.mongodb()}/{name}?authSource=admin&replicaSet=rs0"
     database = Mongo(url, service="test")
-    samples = [*Corpus(NOW.replace(tzinfo=None)).nights(COUNT), *handwritten_events()]
+    samples = [*Corpus(NOW.replace(tzinfo=None)).events(COUNT), *handwritten_events()]
     events = MongoEvents(database)
     await fill(database, samples)
     yield SearchCorpus(database, events, samples)

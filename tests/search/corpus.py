@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from benchmarks.data.corpus import Night
+from benchmarks.data.corpus import GeneratedEvent
 from services.contracts.folding import fold
 from services.events.domain.event import Event, Location, Status, first_popularity
 from services.events.domain.search import tokenizer
@@ -28,7 +28,7 @@ class SearchCorpus:
 
     database: Mongo
     events: MongoEvents
-    samples: list[Night]
+    samples: list[GeneratedEvent]
 
 
 def table(name: str) -> list[dict[str, str]]:
@@ -36,11 +36,11 @@ def table(name: str) -> list[dict[str, str]]:
         return list(csv.DictReader(text, delimiter="\t", quoting=csv.QUOTE_NONE))
 
 
-def handwritten_events(now: datetime = NOW) -> list[Night]:
+def handwritten_events(now: datetime = NOW) -> list[GeneratedEvent]:
     return [_corpus_event(number, row, now) for number, row in enumerate(table("events.tsv"))]
 
 
-def _corpus_event(number: int, row: dict[str, str], now: datetime) -> Night:
+def _corpus_event(number: int, row: dict[str, str], now: datetime) -> GeneratedEvent:
     created_at = now - timedelta(days=30)
     event = Event(
         id=f"real-{number:03}",
@@ -52,7 +52,7 @@ def _corpus_event(number: int, row: dict[str, str], now: datetime) -> Night:
         location=Location(name=row["place"], city=row["city"]),
         date=(now + timedelta(days=int(row["days"]))).replace(tzinfo=None),
     )
-    return Night(event, first_popularity(created_at), ())
+    return GeneratedEvent(event, first_popularity(created_at), ())
 
 
 async def has_expected_first_hit(events: MongoEvents, row: dict[str, str], now: datetime) -> bool:
@@ -83,7 +83,9 @@ def matches_expectation(event: Event, expected: str) -> bool:
 Coordinates = tuple[float, float]
 
 
-def upcoming_by_position(samples: Sequence[Night], now: datetime) -> dict[Coordinates, list[Event]]:
+def upcoming_by_position(
+    samples: Sequence[GeneratedEvent], now: datetime
+) -> dict[Coordinates, list[Event]]:
     """Group upcoming published events by their coordinates."""
     by_position: defaultdict[Coordinates, list[Event]] = defaultdict(list)
     for sample in samples:

@@ -50,7 +50,7 @@ async def search_ids(repository: MongoEvents, text: str) -> list[str]:
 
 
 async def indexed_words(database: Mongo) -> set[str]:
-    rows = await database["searchWords"].find({}).to_list()
+    rows = await database["search_words"].find({}).to_list()
     return {row["_id"] for row in rows}
 
 
@@ -80,7 +80,7 @@ async def test_unused_word_is_deleted_after_retention(
         await words.recount(100)
         assert ("elettronica" in await indexed_words(database)) is expected
     assert {"notte", "jazz", "cocorico", "riccione", "Club"} <= await indexed_words(database)
-    counted = await database["searchWords"].find_one({"_id": "notte"})
+    counted = await database["search_words"].find_one({"_id": "notte"})
     assert counted is not None
     assert counted["events"] == 1
 
@@ -113,7 +113,7 @@ async def test_unused_place_is_deleted_after_retention(
     for hours, expected in ((1, 2), (5, 2), (17, 1)):
         places = Places(database, database["events"], clock=later(hours=hours))
         await places.recount(100)
-        assert await database["searchPlaces"].count_documents({}) == expected
+        assert await database["search_places"].count_documents({}) == expected
     page = await repository.search(Criteria(near=(44.0, 12.0)), Window(5, 0), NOW)
     assert [event.id for event in page.items] == ["e2"]
 
@@ -130,7 +130,7 @@ async def test_empty_word_index_is_rebuilt_at_startup(
     repository: MongoEvents, database: Mongo
 ) -> None:
     await repository.insert(EVENT, 1.0)
-    await database["searchWords"].delete_many({})
+    await database["search_words"].delete_many({})
     assert await search_ids(repository, "elettronica") == []
     await repository.index_maintenance.prepare()
     assert await search_ids(repository, "eletronica") == ["e1"]
@@ -140,12 +140,12 @@ async def test_interrupted_index_rebuild_is_restarted(
     repository: MongoEvents, database: Mongo
 ) -> None:
     await repository.insert(EVENT, 1.0)
-    await database["searchWords"].delete_many({})
+    await database["search_words"].delete_many({})
     with (
         patch.object(repository.index_maintenance, "index", side_effect=TimeoutError),
         pytest.raises(TimeoutError),
     ):
         await repository.index_maintenance.prepare()
-    await database["searchWords"].insert_one({"_id": "first"})
+    await database["search_words"].insert_one({"_id": "first"})
     await repository.index_maintenance.prepare()
     assert await search_ids(repository, "eletronica") == ["e1"]

@@ -32,10 +32,10 @@ async def test_indexed_word_is_rewritten_only_if_stale_or_in_new_field(database:
         now[0] = NOW + passed
         await words.add(["t:notte"])
         await words.add(["t:notte"])
-        row = await database["searchWords"].find_one({"_id": "notte"})
+        row = await database["search_words"].find_one({"_id": "notte"})
         assert row is not None
         assert row["seenAt"] == (NOW if passed < REFRESH_INTERVAL else now[0])
     await words.add(["c:notte"])
-    row = await database["searchWords"].find_one({"_id": "notte"})
+    row = await database["search_words"].find_one({"_id": "notte"})
     assert row is not None
     assert sorted(row["fields"]) == ["c", "t"]

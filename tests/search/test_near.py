@@ -4,7 +4,7 @@ from datetime import timedelta
 import pytest
 from msgspec.structs import replace
 
-from benchmarks.data.corpus import Night
+from benchmarks.data.corpus import GeneratedEvent
 from search.corpus import (
     NOW,
     Coordinates,
@@ -138,7 +138,7 @@ async def test_distance_order_holds_with_small_batches_and_ties(
             location=Location(name="x", lat=lat, lon=lon),
             date=(NOW + timedelta(hours=RNG.randint(1, 9))).replace(tzinfo=None),
         )
-        samples.append(Night(event, 1.0, ()))
+        samples.append(GeneratedEvent(event, 1.0, ()))
         await events.insert(event, 1.0)
     for limit in (1, 4, 20):
         results: list[str] = []

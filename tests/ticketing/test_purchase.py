@@ -61,9 +61,9 @@ async def test_tickets_paid_after_declined_card_can_be_checked_in_once(
     checkout = (await backend.checkout(buyer, type_id, count=2)).json()
     page = await backend.payment_page("GET", checkout["redirectUrl"])
     assert "30.00 USD" in page.text
-    declined = await backend.choose(checkout["redirectUrl"], "decline")
+    declined = await backend.submit_payment(checkout["redirectUrl"], "decline")
     assert "declined=1" in declined.headers["location"]
-    clicks = [backend.choose(checkout["redirectUrl"], "pay") for _ in range(2)]
+    clicks = [backend.submit_payment(checkout["redirectUrl"], "pay") for _ in range(2)]
     paid = await asyncio.gather(*clicks)
     assert {redirect.headers["location"] for redirect in paid} == {
         f"http://{backend.servers.setup.paths.host}/event"
@@ -96,7 +96,7 @@ async def test_check_in_retry_succeeds_only_with_same_idempotency_key(
     club, _, type_id = sale
     buyer = await backend.register()
     checkout = (await backend.checkout(buyer, type_id)).json()
-    await backend.choose(checkout["redirectUrl"], "pay")
+    await backend.submit_payment(checkout["redirectUrl"], "pay")
     order = await backend.order(buyer, checkout["orderId"], "COMPLETED")
 
     async def check(key: str | None) -> tuple[int, bool | None]:
@@ -120,7 +120,7 @@ async def test_cancelling_order_releases_ticket_unless_already_paid(
     type_id = await backend.sell(club, event_id, type=f"Only one, {status}", quantity=1)
     checkout = (await backend.checkout(buyer, type_id)).json()
     if is_paid:
-        await backend.choose(checkout["redirectUrl"], "pay")
+        await backend.submit_payment(checkout["redirectUrl"], "pay")
     path = f"/orders/{checkout['orderId']}/cancellation"
     for _ in range(2):
         response = await backend.ticketing("POST", path, headers=buyer.auth)
@@ -199,7 +199,7 @@ async def test_success_url_does_not_redirect_to_foreign_host(
     path = "/checkout-sessions"
     checkout = await backend.ticketing("POST", path, json=body, headers=buyer.auth)
     assert checkout.status_code == 201, checkout.text
-    paid = await backend.choose(checkout.json()["redirectUrl"], "pay")
+    paid = await backend.submit_payment(checkout.json()["redirectUrl"], "pay")
     assert "evil.example" not in paid.text
 
 
@@ -225,7 +225,7 @@ async def test_order_status_follows_delayed_payment_and_dashboard_refund(
     buyer = await backend.register()
     checkout = (await backend.checkout(buyer, type_id)).json()
     page = checkout["redirectUrl"]
-    await backend.choose(page, "slow")
+    await backend.submit_payment(page, "slow")
 
     async def is_processing() -> bool:
         path = f"/orders/{checkout['orderId']}"
@@ -234,9 +234,9 @@ async def test_order_status_follows_delayed_payment_and_dashboard_refund(
         )
 
     await eventually(is_processing)
-    await backend.choose(page, "arrive")
+    await backend.submit_payment(page, "arrive")
     order = await backend.order(buyer, checkout["orderId"], "COMPLETED")
-    await backend.choose(page, "refund")
+    await backend.submit_payment(page, "refund")
     order = await backend.order(buyer, checkout["orderId"], "CANCELLED")
     assert order["refunded"] == {"amount": 15.0, "currency": "USD"}
     ticket = await backend.ticketing("GET", f"/tickets/{order['ticketIds'][0]}", headers=buyer.auth)
@@ -298,7 +298,7 @@ async def test_disputed_ticket_is_listed_as_cancelled_with_dispute_flag(
 ) -> None:
     buyer = await backend.register()
     checkout = (await backend.checkout(buyer, sale[2])).json()
-    await backend.choose(checkout["redirectUrl"], "pay")
+    await backend.submit_payment(checkout["redirectUrl"], "pay")
     await backend.order(buyer, checkout["orderId"], "COMPLETED")
 
     async def disputed() -> list[str]:
@@ -310,7 +310,7 @@ async def test_disputed_ticket_is_listed_as_cancelled_with_dispute_flag(
         ]
 
     assert await disputed() == []
-    await backend.choose(checkout["redirectUrl"], "dispute")
+    await backend.submit_payment(checkout["redirectUrl"], "dispute")
     assert await eventually(disputed) == ["CANCELLED"]
 
 

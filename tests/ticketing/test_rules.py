@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 from msgspec.structs import replace
 
-from error_assertions import refusal
+from error_assertions import raised_error
 from services.contracts.errors import ConflictError
 from services.ticketing.domain import money, orders, ticket_types
 from services.ticketing.domain.events import Event
@@ -47,31 +47,36 @@ def test_sale_period_includes_start_and_excludes_end() -> None:
     limited = replace(TYPE, sale_start=NOW, sale_end=LATER)
     limited.check_sale(NOW)
     limited.check_sale(LATER - SECOND)
-    assert refusal(lambda: limited.check_sale(NOW - SECOND))[1] == "VIP: the sale has not begun"
-    assert refusal(lambda: limited.check_sale(LATER))[1] == "VIP: the sale is over"
+    assert (
+        raised_error(lambda: limited.check_sale(NOW - SECOND))[1] == "VIP: the sale has not begun"
+    )
+    assert raised_error(lambda: limited.check_sale(LATER))[1] == "VIP: the sale is over"
 
 
 def test_sale_end_must_be_after_sale_start() -> None:
     for period in ((NOW, NOW + SECOND), (None, NOW), (NOW, None)):
         ticket_types.check_period(*period)
-    assert refusal(lambda: ticket_types.check_period(NOW, NOW))[0] == "saleEnd"
+    assert raised_error(lambda: ticket_types.check_period(NOW, NOW))[0] == "saleEnd"
 
 
 def test_too_many_or_unordered_price_phases_are_rejected() -> None:
     phases = [Phase(until=NOW + SECOND * number, price=1) for number in range(MAX_PHASES + 1)]
     assert ticket_types.phases(phases[1:]) == tuple(phases[1:])
-    assert refusal(lambda: ticket_types.phases(phases)) == ("phases", "phases: expected at most 10")
-    assert refusal(lambda: ticket_types.phases(phases[:1] * 2))[0] == "phases"
+    assert raised_error(lambda: ticket_types.phases(phases)) == (
+        "phases",
+        "phases: expected at most 10",
+    )
+    assert raised_error(lambda: ticket_types.phases(phases[:1] * 2))[0] == "phases"
 
 
 def test_price_is_accepted_up_to_maximum_amount() -> None:
     assert money.minor("price", 999_999.99, "EUR") == money.MAX_AMOUNT
     expected = "price", "price: expected a number from 0 to 999,999.99"
-    assert refusal(lambda: money.minor("price", 1e6, "EUR")) == expected
+    assert raised_error(lambda: money.minor("price", 1e6, "EUR")) == expected
 
 
 def test_currency_must_be_supported_and_ignores_withdrawn_ticket_types() -> None:
-    assert refusal(lambda: money.currency("eur"))[0] == "currency"
+    assert raised_error(lambda: money.currency("eur"))[0] == "currency"
     withdrawn = replace(TYPE, currency="JPY", is_withdrawn=True)
     assert ticket_types.currency_of([withdrawn, TYPE]) == "EUR"
     assert ticket_types.currency_of([withdrawn]) == "USD"
@@ -108,7 +113,7 @@ def test_payment_update_without_ids_preserves_existing_ids() -> None:
 def test_ticket_type_description_is_optional_and_length_limited() -> None:
     longest = "x" * ticket_types.MAX_DESCRIPTION
     assert [ticket_types.description(text) for text in (None, longest)] == [None, longest]
-    assert refusal(lambda: ticket_types.description(longest + "x"))[0] == "description"
+    assert raised_error(lambda: ticket_types.description(longest + "x"))[0] == "description"
 
 
 def test_hold_is_extended_only_while_payment_is_processing() -> None:

@@ -107,11 +107,11 @@ async def test_dashboard_refund_is_excluded_from_revenue(backend: Backend) -> No
     event_id = await backend.create_event(club)
     type_id = await backend.sell(club, event_id)
     checkout = (await backend.checkout(buyer, type_id)).json()
-    await backend.choose(checkout["redirectUrl"], "pay")
+    await backend.submit_payment(checkout["redirectUrl"], "pay")
     ticket = (await backend.order(buyer, checkout["orderId"], "COMPLETED"))["ticketIds"][0]
     verified = await backend.ticketing("PUT", f"/tickets/{ticket}/verify", headers=club.auth)
     assert verified.json() is True
-    await backend.choose(checkout["redirectUrl"], "refund")
+    await backend.submit_payment(checkout["redirectUrl"], "refund")
     await backend.order(buyer, checkout["orderId"], "CANCELLED")
     event_path = f"/events/{event_id}/sales"
     sales = (await backend.ticketing("GET", event_path, headers=club.auth)).json()

@@ -16,7 +16,7 @@ from pymongo.errors import ConnectionFailure, ExecutionTimeout
 
 from client import eventually
 from fakes import Clock
-from fault_injection import run_overtaken
+from fault_injection import run_with_concurrent_write
 from servers import free_port
 from services.contracts.errors import ConflictError, RefusedError, TooManyRequestsError
 from services.kit import database_context
@@ -692,7 +692,7 @@ async def test_refund_sees_buyers_other_order_that_is_paid_concurrently(
     orders = replicas[0].orders
     refunded, other = [await replicas[0].buy(ticket_type.id, "anna", count) for count in (1, 2)]
     payment = replicas[1].payments.settle(other.id, Payment(id="pi", received=other.total))
-    assert await run_overtaken(
+    assert await run_with_concurrent_write(
         replicas[0].database, lambda: orders.has_other_tickets(refunded), by=payment
     )
 

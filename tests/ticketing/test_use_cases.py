@@ -513,10 +513,10 @@ async def test_expired_hold_is_not_released_while_provider_is_unavailable(contex
     ticket_type = await context.sell()
     order = await context.buy(ticket_type.id)
     context.clock.advance(hours=1)
-    context.provider.away = True
+    context.provider.unavailable = True
     await context.process_all_due()
     assert context.orders.rows[order.id].status == "PENDING"
-    context.provider.away = False
+    context.provider.unavailable = False
     context.clock.advance(seconds=31)
     await context.process_all_due()
     assert context.types.rows[ticket_type.id].free == 10
@@ -619,7 +619,7 @@ async def test_overlapping_refunds_do_not_refund_ticket_twice(context: Context) 
         await context.refunds.refund(CLUB, order.id, [order.tickets[number].id])
         await context.process_all_due()
 
-    context.provider.meanwhile = lambda: refund_ticket(1)
+    context.provider.after_next_write = lambda: refund_ticket(1)
     await refund_ticket(0)
     assert sum(context.provider.refunds.values()) == 3_000
     assert context.orders.rows[order.id].owed == 0
@@ -788,10 +788,10 @@ async def test_cancel_link_cancels_only_its_own_order(context: Context) -> None:
 
 async def test_checkout_retry_after_provider_outage_restores_full_hold(context: Context) -> None:
     ticket_type = await context.sell()
-    context.provider.away = True
+    context.provider.unavailable = True
     with pytest.raises(UnavailableError):
         await context.buy(ticket_type.id, key="k")
-    context.provider.away = False
+    context.provider.unavailable = False
     again = await context.buy(ticket_type.id, key="k")
     assert again.checkout.url
     context.clock.now += timedelta(minutes=30)
@@ -801,12 +801,12 @@ async def test_checkout_retry_after_provider_outage_restores_full_hold(context: 
 
 async def test_checkout_retry_is_rejected_while_hold_is_being_released(context: Context) -> None:
     ticket_type = await context.sell()
-    context.provider.away = True
+    context.provider.unavailable = True
     with pytest.raises(UnavailableError):
         await context.buy(ticket_type.id, key="k")
     context.clock.now += timedelta(minutes=1)
     await context.process_all_due()
-    context.provider.away = False
+    context.provider.unavailable = False
     with pytest.raises(ConflictError, match="has ended"):
         await context.buy(ticket_type.id, key="k")
     assert context.types.rows[ticket_type.id].held == 0
@@ -818,10 +818,10 @@ async def test_failed_duplicate_checkout_preserves_original_hold(
 ) -> None:
     ticket_type = await context.sell(quantity=1)
     await context.buy(ticket_type.id, key=key)
-    context.provider.away = True
+    context.provider.unavailable = True
     with pytest.raises(UnavailableError):
         await context.buy(ticket_type.id, key=key)
-    context.provider.away = False
+    context.provider.unavailable = False
     context.clock.now += timedelta(minutes=30)
     await context.process_all_due()
     assert context.types.rows[ticket_type.id].held == 1
@@ -831,7 +831,7 @@ async def test_checkout_without_key_releases_hold_when_provider_is_unavailable(
     context: Context,
 ) -> None:
     ticket_type = await context.sell()
-    context.provider.away = True
+    context.provider.unavailable = True
     with pytest.raises(UnavailableError):
         await context.buy(ticket_type.id)
     assert (context.types.rows[ticket_type.id].held, context.types.rows[ticket_type.id].free) == (
@@ -1155,10 +1155,10 @@ async def test_cancellation_during_provider_outage_completes_after_recovery(
     context: Context,
 ) -> None:
     order = await context.buy((await context.sell()).id)
-    context.provider.away = True
+    context.provider.unavailable = True
     with pytest.raises(UnavailableError):
         await context.payments.cancel_by_link(order.id)
-    context.provider.away = False
+    context.provider.unavailable = False
     await context.process_all_due()
     assert context.orders.rows[order.id].status == "CANCELLED"
 

@@ -3,7 +3,7 @@
 import uuid
 
 from client import PASSWORD, picture
-from scene import Asked, Call, Scene, json_request, request
+from scene import Call, RouteCase, Scene, json_request, request
 
 json_request("users POST /password/forgotten", email="no@example.com")
 json_request(
@@ -20,24 +20,24 @@ json_request(
 
 
 @request("users POST /login")
-async def _login(scene: Scene, _: Asked) -> Call:
+async def _login(scene: Scene, _: RouteCase) -> Call:
     return Call("/login", {"json": {"username": scene.owner.username, "password": PASSWORD}})
 
 
 @request("users POST /register")
-async def _register(_: Scene, __: Asked) -> Call:
+async def _register(_: Scene, __: RouteCase) -> Call:
     name = f"r-{uuid.uuid4().hex[:10]}"
     body = {"username": name, "email": f"{name}@example.com", "password": PASSWORD}
     return Call("/register", {"json": {**body, "role": "member"}})
 
 
 @request("users POST /refresh")
-async def _refresh(scene: Scene, _: Asked) -> Call:
+async def _refresh(scene: Scene, _: RouteCase) -> Call:
     return Call("/refresh", {"json": {"refreshToken": scene.owner.refresh}})
 
 
 @request("users POST /logout")
-async def _logout(scene: Scene, _: Asked) -> Call:
+async def _logout(scene: Scene, _: RouteCase) -> Call:
     """Sign out of a new session, so that the owner's main session stays active."""
     login = {"username": scene.owner.username, "password": PASSWORD}
     session = (await scene.client.users("POST", "/login", json=login)).json()
@@ -52,41 +52,41 @@ def _browser_call(scene: Scene, path: str, token: str = "", **body: str) -> Call
 
 
 @request("users POST /session")
-async def _begin_session(scene: Scene, _: Asked) -> Call:
+async def _begin_session(scene: Scene, _: RouteCase) -> Call:
     return _browser_call(scene, "/session", username=scene.owner.username, password=PASSWORD)
 
 
 @request("users POST /session/registration")
-async def _register_page(scene: Scene, asked: Asked) -> Call:
-    body = (await _register(scene, asked)).options["json"]
+async def _register_page(scene: Scene, route_case: RouteCase) -> Call:
+    body = (await _register(scene, route_case)).options["json"]
     return _browser_call(scene, "/session/registration", **body)
 
 
 @request("users PUT /session")
-async def _renew_session(scene: Scene, _: Asked) -> Call:
+async def _renew_session(scene: Scene, _: RouteCase) -> Call:
     return _browser_call(scene, "/session", scene.owner.refresh)
 
 
 @request("users DELETE /session")
-async def _end_session(scene: Scene, asked: Asked) -> Call:
+async def _end_session(scene: Scene, route_case: RouteCase) -> Call:
     """Delete a new session, so that the owner's main session stays active."""
-    token = (await _logout(scene, asked)).options["json"]["refreshToken"]
+    token = (await _logout(scene, route_case)).options["json"]["refreshToken"]
     return _browser_call(scene, "/session", token)
 
 
 @request("users DELETE /{user_id}")
-async def _delete(scene: Scene, asked: Asked) -> Call:
-    if asked.allowed:
+async def _delete(scene: Scene, route_case: RouteCase) -> Call:
+    if route_case.allowed:
         disposable_user = await scene.client.register("organization")
         return Call(f"/{disposable_user.id}", caller=disposable_user)
     return Call(f"/{scene.owner.id}")
 
 
 @request("users POST /{user_id}/avatar")
-async def _avatar(scene: Scene, _: Asked) -> Call:
+async def _avatar(scene: Scene, _: RouteCase) -> Call:
     return Call(f"/{scene.owner.id}/avatar", {"files": {"avatar": ("a.jpg", picture())}})
 
 
 @request("users GET /receipts/{receipt_id}")
-async def _receipt(_: Scene, __: Asked) -> Call:
+async def _receipt(_: Scene, __: RouteCase) -> Call:
     return Call(f"/receipts/{'x' * 32}")

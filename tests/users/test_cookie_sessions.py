@@ -129,7 +129,7 @@ async def test_sign_out_revokes_keycloak_session(product: Client) -> None:
 
 async def test_sign_out_clears_cookie_during_keycloak_outage() -> None:
     keycloak = Accounts(Database(), Clock())
-    keycloak.away = True
+    keycloak.unavailable = True
     others: dict[str, Any] = dict.fromkeys(SignInUseCases.__dataclass_fields__)
     dependencies = {
         "sign_in": lambda: SignInUseCases(**{**others, "accounts": keycloak}),

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from client import PASSWORD, Client
-from fault_injection import cut_off
+from fault_injection import crash_at
 from services.kit.runtime.settings import load
 from services.kit.service import Service
 from services.kit.storage.intents import Intents
@@ -69,7 +69,7 @@ async def test_sign_in_repairs_interrupted_registration(
     first: bool,
 ) -> None:
     registration = _registration()
-    with cut_off(getattr(users, port), step, before=first):
+    with crash_at(getattr(users, port), step, before=first):
         await users.register(registration, DEVICE)
     body = {"username": registration.username, "password": PASSWORD}
     response = await product.users("POST", "/login", json=body)
@@ -107,7 +107,7 @@ async def test_registering_again_completes_interrupted_registration(
     users: SignInUseCases,
 ) -> None:
     registration = _registration()
-    with cut_off(users.accounts, "create", before=False):
+    with crash_at(users.accounts, "create", before=False):
         await users.register(registration, DEVICE)
     body = {
         "username": registration.username,
@@ -168,7 +168,7 @@ async def test_recovery_completes_abandoned_registration(
     users: SignInUseCases, product: Client
 ) -> None:
     registration = _registration()
-    with cut_off(users.accounts, "create", before=False):
+    with crash_at(users.accounts, "create", before=False):
         await users.register(registration, DEVICE)
     database = Mongo(product.servers.environment("users")["MONGO_URL"], service="test")
     row = await database["intents"].find_one({"username": registration.username})
@@ -189,7 +189,7 @@ async def test_interrupted_deletion_blocks_sign_in_and_is_completed_by_recovery(
     person = await product.register()
     tokens = await users.accounts.sign_in(person.username, PASSWORD)
     caller = await users.verifier.verify(tokens.access)
-    with cut_off(users.accounts, "remove", before=True):
+    with crash_at(users.accounts, "remove", before=True):
         await account_deletion.delete(caller, person.id)
     body = {"username": person.username, "password": PASSWORD}
     assert (await product.users("POST", "/login", json=body)).status_code == 401
@@ -207,7 +207,7 @@ async def test_sign_in_restores_deleted_profile_if_removal_intent_is_missing(
     person = await product.register()
     tokens = await users.accounts.sign_in(person.username, PASSWORD)
     caller = await users.verifier.verify(tokens.access)
-    with cut_off(users.accounts, "remove", before=True):
+    with crash_at(users.accounts, "remove", before=True):
         await account_deletion.delete(caller, person.id)
     await users.intents.close(REMOVAL, person.id)
     user, _ = await users.login(person.username, PASSWORD, DEVICE)

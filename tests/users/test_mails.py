@@ -7,7 +7,7 @@ from typing import Any
 import httpx
 import pytest
 
-from client import PASSWORD, Client, Person, eventually, from_elsewhere
+from client import PASSWORD, Client, Person, eventually, random_ip_header
 from eventonight_operator.systems.keycloak.page_texts import PAGE_TEXTS
 from eventonight_operator.systems.keycloak.texts import HEADING_TEXTS, LOCALES, texts
 from hostile.keycloak_admin import Keycloak
@@ -91,7 +91,7 @@ async def test_first_mail_is_in_the_language_of_the_registration(
     if source == "in the body":
         body["language"] = language
         headers = {"Accept-Language": "fr"}
-    headers |= from_elsewhere()  # Other tests use up the default IP address's email quota.
+    headers |= random_ip_header()  # Other tests use up the default IP address's email quota.
     response = await product.users("POST", "/register", json=body, headers=headers)
     expected = language if source == "in the body" else "en"
     assert response.json()["account"]["language"] == expected

@@ -14,7 +14,7 @@ from typing import Any
 import httpx
 import pytest
 
-from client import PASSWORD, Client, Person, eventually, from_elsewhere
+from client import PASSWORD, Client, Person, eventually, random_ip_header
 from eventonight_operator.runtime import ca_bundles
 from hostile import forgeries
 from hostile.keycloak_admin import Keycloak
@@ -322,7 +322,7 @@ async def test_verification_emails_are_rate_limited(product: Client) -> None:
 async def test_password_reset_link_expires_after_one_hour(product: Client) -> None:
     person = await product.register()
     await product.users(
-        "POST", "/password/forgotten", json={"email": person.email}, headers=from_elsewhere()
+        "POST", "/password/forgotten", json={"email": person.email}, headers=random_ip_header()
     )
 
     async def mailed() -> dict[str, Any] | None:

@@ -10,7 +10,7 @@ import pytest
 from PIL import Image
 
 from client import Person, picture
-from fault_injection import cut_off
+from fault_injection import crash_at
 from in_process.backend import Backend
 from services.contracts.errors import UnavailableError
 from services.kit.identity.verifier import Identity
@@ -82,7 +82,7 @@ async def test_interrupted_avatar_upload_is_atomic_after_recovery(
     caller = caller_of(person)
     untouched = await avatar_state(backend, person)
     for port, step, before, stored in UPLOAD_CRASHES:
-        with cut_off(attrgetter(port)(users), step, before=before):
+        with crash_at(attrgetter(port)(users), step, before=before):
             await users.set_avatar(caller, person.id, NEW)
         await recover(users, person.id)
         assert await avatar_state(backend, person) == ((True, 50) if stored else untouched), step
@@ -97,7 +97,7 @@ async def test_interrupted_avatar_removal_is_atomic_after_recovery(
     person = await register_user(backend, users, owned=True)
     caller = caller_of(person)
     for port, step, before, gone in REMOVAL_CRASHES:
-        with cut_off(attrgetter(port)(users), step, before=before):
+        with crash_at(attrgetter(port)(users), step, before=before):
             await users.remove_avatar(caller, person.id)
         await recover(users, person.id)
         assert await avatar_state(backend, person) == ((False, 512) if gone else (True, 30)), step
@@ -110,7 +110,7 @@ async def test_recovery_links_orphaned_avatar_to_profile(
 ) -> None:
     person = await register_user(backend, users, owned=False)
     caller = caller_of(person)
-    with cut_off(users.avatar.pictures, "put", before=False):
+    with crash_at(users.avatar.pictures, "put", before=False):
         await users.set_avatar(caller, person.id, NEW)
     assert await avatar_state(backend, person) == (False, 50)
     await recover(users, person.id)

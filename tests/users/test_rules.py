@@ -2,7 +2,7 @@
 
 import pytest
 
-from error_assertions import refusal
+from error_assertions import raised_error
 from services.users import domain
 from services.users.domain import Profile
 
@@ -67,7 +67,7 @@ def test_user_change_increments_version_and_preserves_other_fields() -> None:
 def test_invalid_registration_has_specific_error_message(
     values: tuple[str, str, str, str], field: str, message: str
 ) -> None:
-    assert refusal(lambda: domain.registration(*values)) == (field, message)
+    assert raised_error(lambda: domain.registration(*values)) == (field, message)
 
 
 @pytest.mark.parametrize("name", ["a@b.org", "A@B.ORG", "dj@night", "@anna"])
@@ -98,13 +98,13 @@ def test_sign_in_name_distinguishes_accents() -> None:
 def test_line_breaks_are_allowed_in_bio_but_not_in_name() -> None:
     assert domain.bio("a\n\r\tb") == "a\n\r\tb"
     assert domain.bio(None) is domain.bio(" \n") is None
-    assert refusal(lambda: domain.bio("a\x00")) == (
+    assert raised_error(lambda: domain.bio("a\x00")) == (
         "bio",
         "bio: must not contain control characters",
     )
-    assert refusal(lambda: domain.bio("1" * 2_001)) == ("bio", "bio: at most 2000 characters")
+    assert raised_error(lambda: domain.bio("1" * 2_001)) == ("bio", "bio: at most 2000 characters")
     for char in ("\n", "\t", "\u2028", "\u2029", "\ud800"):
-        assert refusal(lambda char=char: domain.line("name", f"a{char}", 5))[0] == "name"  # type: ignore[misc]
+        assert raised_error(lambda char=char: domain.line("name", f"a{char}", 5))[0] == "name"  # type: ignore[misc]
     assert domain.line("name", "12345", 5) == "12345"
     assert domain.line("name", "X", 5) == "X"
 
@@ -116,7 +116,7 @@ def test_gender_must_be_known_value_or_none() -> None:
         "other",
         None,
     ]
-    assert refusal(lambda: domain.gender("x")) == (
+    assert raised_error(lambda: domain.gender("x")) == (
         "gender",
         "gender: expected one of male, female, other",
     )
@@ -127,8 +127,11 @@ def test_interests_are_deduplicated_and_limited() -> None:
     assert domain.interests(["b", "a", "b"]) == ("b", "a")
     assert domain.interests(["a"] * 40) == ("a",)
     assert domain.interests(["a" * 255]) == ("a" * 255,)
-    assert refusal(lambda: domain.interests(["a"] * 41)) == ("interests", "interests: at most 40")
-    assert refusal(lambda: domain.interests(["a" * 256])) == (
+    assert raised_error(lambda: domain.interests(["a"] * 41)) == (
+        "interests",
+        "interests: at most 40",
+    )
+    assert raised_error(lambda: domain.interests(["a" * 256])) == (
         "interests",
         "interests: at most 255 characters",
     )
@@ -138,15 +141,15 @@ def test_contacts_are_limited_to_twenty_http_urls() -> None:
     link = "http://x.org"
     assert domain.contacts([link] * 20, "organization") == (link,) * 20
     assert domain.contacts(None, "organization") is None
-    assert refusal(lambda: domain.contacts([link] * 21, "organization")) == (
+    assert raised_error(lambda: domain.contacts([link] * 21, "organization")) == (
         "contacts",
         "contacts: at most 20",
     )
-    assert refusal(lambda: domain.contacts(["ftp://x.org"], "organization")) == (
+    assert raised_error(lambda: domain.contacts(["ftp://x.org"], "organization")) == (
         "contacts",
         "contacts: expected a web address like https://example.com, without user or password",
     )
-    assert refusal(lambda: domain.contacts([f"{link}/{'a' * 2048}"], "organization")) == (
+    assert raised_error(lambda: domain.contacts([f"{link}/{'a' * 2048}"], "organization")) == (
         "contacts",
         "contacts: at most 2048 characters",
     )
@@ -154,7 +157,7 @@ def test_contacts_are_limited_to_twenty_http_urls() -> None:
 
 def test_password_is_limited_to_255_characters() -> None:
     assert domain.new_password("token", "x" * 255) == "x" * 255
-    assert refusal(lambda: domain.new_password("token", "x" * 256)) == (
+    assert raised_error(lambda: domain.new_password("token", "x" * 256)) == (
         "token",
         "token: at most 255 characters",
     )

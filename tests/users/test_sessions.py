@@ -4,7 +4,7 @@ import uuid
 import httpx
 import pytest
 
-from client import PASSWORD, Client, Person, eventually, from_elsewhere
+from client import PASSWORD, Client, Person, eventually, random_ip_header
 from hostile.keycloak_admin import Keycloak
 from in_process.backend import Backend
 from services.contracts.errors import UnauthenticatedError
@@ -167,7 +167,7 @@ async def test_password_reset_sends_email_and_accepts_unknown_addresses(
     await eventually(lambda: product.mails(person.email))
     for email in (person.email, f"{uuid.uuid4().hex}@example.com"):
         response = await product.users(
-            "POST", "/password/forgotten", json={"email": email}, headers=from_elsewhere()
+            "POST", "/password/forgotten", json={"email": email}, headers=random_ip_header()
         )
         assert response.status_code == 202
 

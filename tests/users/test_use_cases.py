@@ -11,7 +11,7 @@ import pytest
 
 from fakes import (
     ANOTHER_PICTURE,
-    NO_PICTURE,
+    INVALID_PICTURE,
     PICTURE,
     Clock,
     CrashError,
@@ -237,10 +237,10 @@ async def test_register_with_failed_sign_in_reports_that_account_exists(
 async def test_register_during_keycloak_outage_creates_nothing(
     context: Context,
 ) -> None:
-    context.keycloak.away = True
+    context.keycloak.unavailable = True
     with pytest.raises(UnavailableError):
         await context.register()
-    context.keycloak.away = False
+    context.keycloak.unavailable = False
     await context.sweep()
     assert context.outbox.sent == []
     await context.register()
@@ -249,10 +249,10 @@ async def test_register_during_keycloak_outage_creates_nothing(
 async def test_register_with_keycloak_timeout_is_completed_by_recovery(
     context: Context,
 ) -> None:
-    context.keycloak.answers_too_late = True
+    context.keycloak.loses_responses = True
     with pytest.raises(UnavailableError):
         await context.register("anna", ORGANIZATION)
-    context.keycloak.answers_too_late = False
+    context.keycloak.loses_responses = False
     await context.sweep()
     assert context.outbox.types == [("user.created", 1)]
     assert (await context.login()).roles == {ORGANIZATION}
@@ -342,7 +342,7 @@ async def test_login_waits_for_registration_in_progress(context: Context) -> Non
         logins.append(asyncio.create_task(context.login()))
         await idle()
 
-    context.keycloak.meanwhile = sign_in
+    context.keycloak.after_next_write = sign_in
     caller = await context.register()
     assert (await logins[0]).user_id == caller.user_id
     assert context.outbox.types == [("user.created", 1)]
@@ -590,10 +590,10 @@ async def test_repeated_avatar_removal_after_media_outage_publishes_nothing(
 ) -> None:
     caller = await context.register()
     await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
-    context.pictures.away = True
+    context.pictures.unavailable = True
     await context.profiles.remove_avatar(caller, id_of(caller))
     sent_before = len(context.outbox.sent)
-    context.pictures.away = False
+    context.pictures.unavailable = False
     await context.profiles.remove_avatar(caller, id_of(caller))
     assert await context.avatar(id_of(caller)) == (None, None)
     assert len(context.outbox.sent) == sent_before
@@ -604,7 +604,7 @@ async def test_invalid_avatar_leaves_previous_avatar_unchanged(context: Context)
     await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     before = await context.avatar(id_of(caller))
     with pytest.raises(InvalidError):
-        await context.profiles.set_avatar(caller, id_of(caller), NO_PICTURE)
+        await context.profiles.set_avatar(caller, id_of(caller), INVALID_PICTURE)
     await context.sweep()
     assert await context.avatar(id_of(caller)) == before
     assert len(context.outbox.sent) == 2
@@ -633,7 +633,7 @@ async def test_avatar_upload_recovered_concurrently_is_not_applied_twice(
     context: Context,
 ) -> None:
     caller = await context.register()
-    context.pictures.meanwhile = context.sweep
+    context.pictures.after_next_write = context.sweep
     with pytest.raises(UnavailableError, match="took too long"):
         await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     assert context.outbox.types == [("user.created", 1), ("user.updated", 2)]
@@ -642,7 +642,7 @@ async def test_avatar_upload_recovered_concurrently_is_not_applied_twice(
 
 async def test_avatar_upload_during_account_deletion_leaves_no_picture(context: Context) -> None:
     caller = await context.register()
-    context.pictures.meanwhile = lambda: context.deletion.delete(caller, id_of(caller))
+    context.pictures.after_next_write = lambda: context.deletion.delete(caller, id_of(caller))
     with pytest.raises(NotFoundError):
         await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     await context.sweep()
@@ -654,10 +654,10 @@ async def test_avatar_removal_with_media_timeout_is_completed_by_recovery(
 ) -> None:
     caller = await context.register()
     await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
-    context.pictures.answers_too_late = True
+    context.pictures.loses_responses = True
     await context.profiles.remove_avatar(caller, id_of(caller))
     assert context.intents.open_kinds == [AVATAR]
-    context.pictures.answers_too_late = False
+    context.pictures.loses_responses = False
     await context.sweep()
     assert await context.avatar(id_of(caller)) == (None, None)
 
@@ -665,7 +665,7 @@ async def test_avatar_removal_with_media_timeout_is_completed_by_recovery(
 async def test_avatar_removal_succeeds_during_media_outage(context: Context) -> None:
     caller = await context.register()
     await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
-    context.pictures.away = True
+    context.pictures.unavailable = True
     await context.profiles.remove_avatar(caller, id_of(caller))
     assert (await context.avatar(id_of(caller)))[0] is None
 
@@ -685,7 +685,7 @@ async def test_delete_publishes_user_deleted_and_creates_receipt(
 
 async def test_delete_during_keycloak_outage_deletes_nothing(context: Context) -> None:
     caller = await context.register()
-    context.keycloak.away = True
+    context.keycloak.unavailable = True
     with pytest.raises(UnavailableError):
         await context.deletion.delete(caller, id_of(caller))
     assert (await context.profiles.get(id_of(caller))).id == caller.user_id
@@ -815,7 +815,7 @@ async def test_recovery_revokes_sessions_only_if_password_changed(
     caller = await context.register()
     thief = await context.login()
     context.clock.advance(minutes=1)
-    context.keycloak.answers_too_late = True
+    context.keycloak.loses_responses = True
     with pytest.raises((UnavailableError, InvalidError)):
         await context.passwords.change(caller, id_of(caller), [PASSWORD, new, new], ADDRESS)
     await context.sweep()
@@ -852,7 +852,7 @@ async def test_completed_password_reset_revokes_older_sessions(
     context: Context, *, answers_too_late: bool
 ) -> None:
     await context.register()
-    context.keycloak.answers_too_late = answers_too_late
+    context.keycloak.loses_responses = answers_too_late
     (subject,) = context.keycloak.accounts
     account = context.keycloak.accounts[subject]
     await context.passwords.request_reset("anna@example.com", ADDRESS)
@@ -881,9 +881,9 @@ async def test_password_reset_request_fails_when_queue_is_full(context: Context)
 async def test_reset_email_is_sent_after_keycloak_outage(context: Context) -> None:
     await context.register()
     await context.passwords.request_reset("anna@example.com", ADDRESS)
-    context.keycloak.away = True
+    context.keycloak.unavailable = True
     assert await sent_resets(context) == []
-    context.keycloak.away = False
+    context.keycloak.unavailable = False
     assert await sent_resets(context) == [("reset", "anna@example.com")]
 
 
@@ -905,11 +905,11 @@ async def test_export_fails_during_service_outage_and_succeeds_on_retry(
     context: Context,
 ) -> None:
     caller = await context.register()
-    context.peers.away = True
+    context.peers.unavailable = True
     with pytest.raises(UnavailableError):
         await context.exports.create_archive(caller, id_of(caller))
     assert context.archives[0].closed
-    context.peers.away = False
+    context.peers.unavailable = False
     await context.exports.create_archive(caller, id_of(caller))
     assert not context.archives[1].closed
 

@@ -6,7 +6,7 @@ from math import inf
 
 import pytest
 
-from error_assertions import refusal
+from error_assertions import raised_error
 from services.contracts.errors import InvalidError
 from services.events.domain.event import Status
 from services.events.domain.search import criteria, facets, list_parameters
@@ -60,11 +60,11 @@ def test_search_text_is_limited_to_200_characters_and_40_words() -> None:
         (word, fields) for fields in ("t", "tncg", "c") for word in many
     )
     assert criteria.texts({"city": "x" + " " * 199}) == (("x", "c"),)
-    assert refusal(lambda: criteria.texts({"city": "x" * 201})) == (
+    assert raised_error(lambda: criteria.texts({"city": "x" * 201})) == (
         "city",
         "city: at most 200 characters",
     )
-    assert refusal(lambda: criteria.texts({"title": " ".join([*many, "w40"])})) == (
+    assert raised_error(lambda: criteria.texts({"title": " ".join([*many, "w40"])})) == (
         "title",
         "title: at most 40 words",
     )
@@ -109,11 +109,14 @@ def test_cities_are_normalized_deduplicated_and_limited() -> None:
     assert cities("\u200b") == cities(",") == ()
     assert criteria.city_lists(["\u200b"]) != ()
     assert len(cities(",".join(f"c{n}" for n in range(20)))) == 20
-    assert refusal(lambda: cities(",".join(f"c{n}" for n in range(21)))) == (
+    assert raised_error(lambda: cities(",".join(f"c{n}" for n in range(21)))) == (
         "cities",
         "cities: at most 20 values",
     )
-    assert refusal(lambda: cities("a" * 2_001)) == ("cities", "cities: at most 2000 characters")
+    assert raised_error(lambda: cities("a" * 2_001)) == (
+        "cities",
+        "cities: at most 2000 characters",
+    )
 
 
 PARIS = ("paris, tx", "paris", "tx", "paris, tx, usa")
@@ -191,7 +194,7 @@ def test_near_parameter_parses_degrees(
 
 @pytest.mark.parametrize("text", ["90.5,0", "0,180.5", "1;2", "1 2", "1_0,2", "0x1,2", "1,2,3"])
 def test_invalid_near_error_shows_expected_format(text: str) -> None:
-    assert refusal(lambda: criteria.near(text)) == NEAR_ERROR
+    assert raised_error(lambda: criteria.near(text)) == NEAR_ERROR
 
 
 def test_price_parameter_parses_minimum_and_maximum() -> None:
@@ -203,7 +206,7 @@ def test_price_parameter_parses_minimum_and_maximum() -> None:
 
 @pytest.mark.parametrize("text", ["5", "x,y", "2,1", "-1,2", "Infinity,Infinity", "1,infinity"])
 def test_invalid_price_error_shows_expected_format(text: str) -> None:
-    assert refusal(lambda: criteria.price(text)) == PRICE_ERROR
+    assert raised_error(lambda: criteria.price(text)) == PRICE_ERROR
 
 
 NARROW_SEARCH = Criteria(
@@ -261,7 +264,7 @@ def test_facet_names_are_validated_and_ordered() -> None:
     assert facets.names(" date,tags,,tags ") == ("tags", "date")
     assert facets.names("price,cities") == ("cities", "price")
     assert facets.names(None) == ()
-    assert refusal(lambda: facets.names("tags,x")) == (
+    assert raised_error(lambda: facets.names("tags,x")) == (
         "facets",
         "facets: expected some of tags, cities, price, date",
     )
