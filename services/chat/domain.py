@@ -82,7 +82,7 @@ class Conversation(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             ForbiddenError: the user is not a participant.
         """
         if user_id == DELETED_USER_ID or user_id not in self.parties:
-            raise ForbiddenError("conversationId: is not yours")
+            raise ForbiddenError("conversationId: you are not a participant")
         organization_id, member_id = self.parties
         return member_id if user_id == organization_id else organization_id
 
@@ -119,7 +119,7 @@ class Message(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
             ConflictError: the message is older than 15 minutes.
         """
         if self.sender_id != user_id:
-            raise ForbiddenError("messageId: is not yours")
+            raise ForbiddenError("messageId: you are not the sender")
         if now - self.created_at > EDIT_WINDOW:
             minutes = int(EDIT_WINDOW.total_seconds()) // 60
             raise ConflictError(f"a message can be changed for {minutes} minutes only")
@@ -139,7 +139,9 @@ def ordered_party_ids(sender: Party, recipient: Party) -> tuple[str, str]:
     if sender.id == recipient.id:
         raise InvalidError("recipientId: expected somebody else's id", field="recipientId")
     if not organizations:
-        raise InvalidError("recipientId: members write to organizations only", field="recipientId")
+        raise InvalidError(
+            "recipientId: members can only message organizations", field="recipientId"
+        )
     first = organizations[0]
     return first, recipient.id if sender.id == first else sender.id
 

@@ -145,7 +145,7 @@ def without_controls(field: str, value: str, *, allowed: str = "") -> str:
         return value
     for character in value:
         if character in BIDI_CONTROLS:
-            raise InvalidError(f"{field}: must not turn the direction of text", field=field)
+            raise InvalidError(f"{field}: must not contain text direction controls", field=field)
         if unicodedata.category(character) in CONTROL_CATEGORIES and character not in allowed:
             raise InvalidError(f"{field}: must not contain control characters", field=field)
     return value

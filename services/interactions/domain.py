@@ -145,7 +145,7 @@ class Review(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     def check_may_answer(self, user_id: str, event: Event | None) -> None:
         """Raise `ForbiddenError` unless the user is the creator or a current collaborator."""
         if user_id not in (event.organizations if event else (self.creator_id,)):
-            raise ForbiddenError("only who made the event answers its reviews")
+            raise ForbiddenError("only the event's organizers can reply to reviews")
 
 
 def check_visible(event: Event | None) -> Event:
@@ -171,7 +171,7 @@ def check_reviewable(event: Event | None, user_id: str) -> Event:
         visible.cancelled_at
     )
     if visible.status != COMPLETED and not was_cut_short:
-        raise InvalidError("eventId: only completed events are reviewed", field="eventId")
+        raise InvalidError("eventId: only completed events can be reviewed", field="eventId")
     if user_id in visible.organizations:
         raise InvalidError("eventId: one's own event cannot be reviewed", field="eventId")
     return visible

@@ -120,7 +120,7 @@ class MediaClient:
         if response.status_code == httpx.codes.REQUEST_ENTITY_TOO_LARGE:
             raise TooLargeError(message, field=self._name)
         if response.status_code == httpx.codes.NOT_FOUND:
-            raise NotFoundError(f"what the {self._name} belongs to is gone")
+            raise NotFoundError(f"the owner of the {self._name} was deleted")
 
     async def remove(self, owner_id: str) -> None:
         """Delete an owner's picture if it exists.

@@ -145,5 +145,5 @@ async def test_retry_racing_with_deletion_does_not_restore_message(
     overtaken = message_use_cases(
         replace(replicas[0], group_commit=SingleMemberGroups(after_the_withdrawal))
     )
-    with pytest.raises(ConflictError, match="taken back"):
+    with pytest.raises(ConflictError, match="was deleted"):
         await overtaken.send(ANNA, "anna", sent.conversation_id, "Ciao", "key")

@@ -186,7 +186,7 @@ async def test_starting_from_either_side_uses_one_conversation(context: Context)
 
 async def test_member_cannot_start_existing_conversation_again(context: Context) -> None:
     await context.start(ANNA, "club", key="a")
-    with pytest.raises(InvalidError, match="recipientId: you have a conversation"):
+    with pytest.raises(InvalidError, match="recipientId: a conversation with this user"):
         await context.start(ANNA, "club")
     # A retry with the same idempotency key is accepted.
     await context.start(ANNA, "club", key="a")
@@ -196,7 +196,7 @@ async def test_member_cannot_start_existing_conversation_again(context: Context)
 @pytest.mark.parametrize(
     ("caller", "other", "field"),
     [
-        (ANNA, "bruno", "recipientId: members write to organizations"),
+        (ANNA, "bruno", "recipientId: members can only message organizations"),
         (CLUB, "club", "recipientId: expected somebody else"),
         (ANNA, "nobody", "recipientId: no such user"),
         (as_caller("stranger"), "club", "userId: no such user"),
@@ -360,7 +360,7 @@ async def test_blocked_sender_gets_error_that_does_not_reveal_block(context: Con
     await context.consume(BlockDeleted(blocker_id="club", blocked_id="anna"), version=2)
     with pytest.raises(ForbiddenError) as blocked:
         await context.send(ANNA, chat)
-    with pytest.raises(ForbiddenError, match="you block"):
+    with pytest.raises(ForbiddenError, match="you have blocked"):
         await context.send(CLUB, chat)
     with pytest.raises(RefusedError) as deleted:
         await context.send(CLUB, left)

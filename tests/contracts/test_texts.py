@@ -57,7 +57,7 @@ def test_invisible_characters_are_trimmed_from_single_line_text_only() -> None:
 def test_unterminated_bidi_control_is_rejected(sign: str) -> None:
     for check in (texts.line, texts.paragraphs):
         error = raised_error(lambda check=check: check("name", f"a{sign}b", 9))  # type: ignore[misc]
-        assert error == ("name", "name: must not turn the direction of text")
+        assert error == ("name", "name: must not contain text direction controls")
 
 
 @pytest.mark.parametrize("sign", ["\x00", "\x7f", "\x85", "\u2028", "\ud800"])

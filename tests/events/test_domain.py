@@ -66,7 +66,7 @@ def test_published_event_is_completed_after_its_date() -> None:
 SOON = datetime.fromisoformat("2026-07-02T22:00")
 YESTERDAY = datetime.fromisoformat("2026-05-31")
 TRANSITION_ERROR = "status: {} cannot become {}"
-COMPLETED_ERROR = "status: a completed event is not changed any more"
+COMPLETED_ERROR = "status: a completed event cannot be changed"
 
 
 @pytest.mark.parametrize("date", [SOON, YESTERDAY, None])
@@ -115,7 +115,7 @@ def test_update_can_clear_title_and_location_only_on_draft() -> None:
     assert (plain.title, plain.description) == ("Notte", None)
     for name in ("title", "location"):
         bare = EventValues(**public, cleared=frozenset({name}))
-        message = f"{name}: only a draft can do without"
+        message = f"{name}: can only be removed from a draft"
         assert raised_error(partial(bare.applied_to, old, NOW)) == (name, message)
 
 

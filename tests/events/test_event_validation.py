@@ -42,7 +42,7 @@ def test_draft_is_visible_only_to_editors() -> None:
 
 def test_rejected_status_transition_reports_reason() -> None:
     ended = LATER.replace(tzinfo=UTC)
-    completed = ("status", "status: a completed event is not changed any more")
+    completed = ("status", "status: a completed event cannot be changed")
     assert raised_error(lambda: PUBLISHED.with_status(Status.CANCELLED, ended)) == completed
     assert PUBLISHED.with_status(Status.CANCELLED, NOW).status is Status.CANCELLED
     assert raised_error(lambda: DRAFT.with_status(Status.PUBLISHED, ended)) == (

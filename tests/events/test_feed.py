@@ -307,7 +307,7 @@ async def test_feed_pagination_is_stable_and_skips_cancelled_events(context: Con
     with pytest.raises(InvalidError, match="cursor"):
         await context.feed.page(BAND, 2, origin=None, cursor=first.cursor)
     await context.feed.feeds.erase("anna")
-    with pytest.raises(InvalidError, match="no longer kept"):
+    with pytest.raises(InvalidError, match="cursor: expired"):
         await context.feed.page(ANNA, 2, origin=None, cursor=first.cursor)
 
 

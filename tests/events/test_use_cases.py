@@ -244,8 +244,8 @@ async def test_create_draft_emits_only_created_message(context: Context) -> None
 @pytest.mark.parametrize(
     ("caller", "creator_id", "draft", "poster", "error_message"),
     [
-        (BAND, "club", PUBLISHED, PICTURE, "creatorId: is not yours"),
-        (MEDIA, "club", PUBLISHED, PICTURE, "creatorId: is not yours"),
+        (BAND, "club", PUBLISHED, PICTURE, "creatorId: must be your own user ID"),
+        (MEDIA, "club", PUBLISHED, PICTURE, "creatorId: must be your own user ID"),
         (as_caller("anna"), "anna", PUBLISHED, PICTURE, "creatorId: only organizations"),
         (CLUB, "club", PUBLISHED, None, "poster: is needed"),
         (CLUB, "club", PUBLISHED, INVALID_PICTURE, "file: expected a picture"),
@@ -279,7 +279,7 @@ async def test_create_by_deleted_account_is_forbidden(
 ) -> None:
     await context.handle(UserDeleted(id="club"))
     messages_before = context.outbox.types
-    with pytest.raises(ForbiddenError, match="this account is gone"):
+    with pytest.raises(ForbiddenError, match="this account was deleted"):
         await context.use_cases.create(CLUB, "club", draft, poster)
     assert (context.posters.stored, context.outbox.types) == ({}, messages_before)
 
@@ -421,7 +421,7 @@ async def test_update_and_delete_of_unknown_event_are_forbidden(
     context: Context,
 ) -> None:
     for name in ("edit", "delete"):
-        with pytest.raises(ForbiddenError, match="not yours"):
+        with pytest.raises(ForbiddenError, match="not an organizer"):
             await ACTIONS[name][0](context, CLUB, "x")
 
 
@@ -463,7 +463,7 @@ async def test_invalid_update_of_published_event_reports_field(
 async def test_completed_event_rejects_update_and_new_poster(context: Context) -> None:
     event_id = await context.create()
     context.clock.advance(days=9)
-    with pytest.raises(InvalidError, match="not changed any more"):
+    with pytest.raises(InvalidError, match="completed event cannot be changed"):
         await context.use_cases.update(CLUB, event_id, PUBLISHED)
     with pytest.raises(InvalidError, match="keeps its poster"):
         await context.use_cases.set_poster(CLUB, event_id, ANOTHER_PICTURE)

@@ -54,7 +54,7 @@ class Relation(Generic[Name]):
         revision = await self._count(target, 1, create_target=create_target)
         if revision is not None:
             if f"{target}:{user_id}" in self._rows:
-                raise ConflictError("this is so already", code="no-change")
+                raise ConflictError("this relation already exists", code="no-change")
             self._rows[f"{target}:{user_id}"] = target, user_id, at, hidden
             self._opted_in[user_id] = opted_in
         return revision

@@ -67,11 +67,11 @@ def test_sale_health_page_shows_alerts_and_graphs() -> None:
     text = sale_health.sale_page(
         {
             "state": "amber",
-            "message": "Tickets are sold, but slowly.",
+            "message": "Ticket sales are responding slowly.",
             "graphs": {"sales": [None, 4.0]},
             "alerts": [alert],
             "consoles": {"Prometheus": "http://localhost:9090/"},
         }
     )
-    for fragment in ("amber", "but slowly", "a &lt; b", "now 4, max 4", "/dev/x", ":9090/"):
+    for fragment in ("amber", "responding slowly", "a &lt; b", "now 4, max 4", "/dev/x", ":9090/"):
         assert fragment in text

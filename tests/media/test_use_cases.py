@@ -109,7 +109,7 @@ async def test_replacing_picture_deletes_its_variants(context: Context) -> None:
 async def test_upload_during_or_after_erasure_is_discarded(context: Context) -> None:
     context.store.after_next_write = lambda: context.handle(UserDeleted(id="anna"))
     for _ in range(2):
-        with pytest.raises(NotFoundError, match="gone"):
+        with pytest.raises(NotFoundError, match="was deleted"):
             await context.write()
         assert context.keys("users/") == []
 

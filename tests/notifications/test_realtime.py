@@ -692,7 +692,7 @@ async def test_typing_indicator_reaches_only_conversation_partner(redis_url: str
         connected_client(second.url, token="carla") as other,
     ):
         refused = await writing.socket.call("typing", {"recipientId": "carla"})
-        assert refused == {"error": "recipientId: is nobody with whom you write"}
+        assert refused == {"error": "recipientId: you have no conversation with this user"}
         assert await writing.socket.call("typing", {"recipientId": "bruno"}) == {}
         await reading.wait_for("typing")
         assert reading.events("typing") == [{"userId": "anna"}]
@@ -781,7 +781,7 @@ async def test_socket_closes_at_token_expiry_unless_renewed(
         connected_client(replica.url, token="anna 3", cursor=0) as expiring,
     ):
         response = await renewing.socket.call("authenticate", {"token": "bruno"})
-        assert response == {"error": "userId: is not yours"}
+        assert response == {"error": "userId: must be your own user ID"}
         assert "expiresAt" in await renewing.socket.call("authenticate", {"token": "anna 60"})
         # The server closes only the transport, so the client reconnects with the same token.
         await eventually(lambda: _has_reconnected(expiring), every=0.05)

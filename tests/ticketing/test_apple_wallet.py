@@ -134,5 +134,5 @@ def test_wallet_with_invalid_certificate_or_key_fails_at_startup(
 async def test_wallet_with_expired_certificate_raises_unavailable(ca: Signer) -> None:
     old = signer(PASS_TYPE, ca, -1)
     wallet = AppleWallet(old.pem + ca.pem, old.key_pem, simulated=False)
-    with pytest.raises(UnavailableError, match="has ended"):
+    with pytest.raises(UnavailableError, match="has expired"):
         await wallet.package(tickets(["Ada"])[0], "en")

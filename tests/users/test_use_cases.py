@@ -228,7 +228,7 @@ async def test_register_with_failed_sign_in_reports_that_account_exists(
     context: Context,
 ) -> None:
     context.keycloak.locked = True
-    with pytest.raises(UnavailableError, match="the account is made"):
+    with pytest.raises(UnavailableError, match="the account was created"):
         await context.register()
     context.keycloak.locked = False
     assert (await context.login()).roles == {MEMBER}
@@ -445,7 +445,7 @@ async def test_resume_rejects_revoked_session_and_deleted_account(
     caller = await context.register()
     _, tokens = await context.sign_in.login("anna", PASSWORD, DEVICE)
     await context.users.remove(id_of(caller))
-    with pytest.raises(UnauthenticatedError, match="the account is gone"):
+    with pytest.raises(UnauthenticatedError, match="the account was deleted"):
         await context.sign_in.resume(tokens.refresh)
     await context.sign_in.logout(tokens.refresh)
     with pytest.raises(UnauthenticatedError, match="the session has ended"):
@@ -943,7 +943,7 @@ async def test_export_queue_timeout_error_mentions_other_exports(
         for caller in callers[1:]
     ]
     await idle()
-    with pytest.raises(UnavailableError, match="others' exports"):
+    with pytest.raises(UnavailableError, match="too many exports"):
         await context.exports.create_archive(callers[0], id_of(callers[0]))
     await cancel_and_wait(*slow)
 

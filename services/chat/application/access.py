@@ -55,7 +55,7 @@ class ConversationAccess:
         # The cached conversation may name a deleted user, so check the profiles as well.
         sender, recipient = await self.sender_and_recipient(user_id, conversation.partner(user_id))
         if not recipient.user.role:
-            raise ForbiddenError("nobody reads this conversation any more")
+            raise ForbiddenError("the recipient is no longer available")
         return sender
 
     async def sender_and_recipient(self, user_id: str, other_id: str) -> tuple[Party, Party]:
@@ -77,7 +77,7 @@ class ConversationAccess:
             if await self._except_buyers(block.blocker_id, {block.blocked_id})
         ]
         if any(block.blocker_id == user_id for block in blocks):
-            raise ForbiddenError("you block this user")
+            raise ForbiddenError("you have blocked this user")
         return sender, Party(other_id) if blocks else recipient
 
     async def hidden_partners(self, user_id: str) -> Collection[str]:

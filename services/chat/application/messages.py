@@ -86,7 +86,7 @@ class MessageUseCases:
         pair = domain.ordered_party_ids(sender, recipient)
         existing = await self.conversations.between(user_id, recipient_id)
         if existing and recipient_id == pair[0] and await self.messages.get(draft.id) is None:
-            error_message = "you have a conversation with them already: write there"
+            error_message = "a conversation with this user already exists"
             raise InvalidError(f"recipientId: {error_message}", field="recipientId")
         await self.rate_limits.count_message(user_id)
         if existing is None:
@@ -101,7 +101,7 @@ class MessageUseCases:
     async def _check_may_write_first(self, user_id: str, recipient: Party) -> None:
         is_open_to_all = recipient.user.role == domain.ORGANIZATION
         if not is_open_to_all and not await self.contacts.of_organization(user_id, [recipient.id]):
-            message = "recipientId: organizations can write first only to followers and buyers"
+            message = "recipientId: organizations can start chats only with followers and buyers"
             raise ForbiddenError(message, code="not-a-contact", field="recipientId")
         await self.rate_limits.count_conversation(user_id)
 
@@ -139,7 +139,7 @@ class MessageUseCases:
     async def _check_not_deleted(self, draft: _Draft) -> None:
         """Raise `ConflictError` if the draft is a late retry of a message that was deleted."""
         if draft.has_key and await self.messages.is_removed(draft.id):
-            raise ConflictError("this message was taken back")
+            raise ConflictError("this message was deleted")
 
     async def _append(self, conversation: Conversation, sender: Party, draft: _Draft) -> Message:
         """Store a message and publish `MessageCreated`. A retry returns the stored message."""
@@ -147,7 +147,7 @@ class MessageUseCases:
         if stored is not None:
             same = stored.edited_at is not None or stored.content == draft.content
             if stored.conversation_id != conversation.id or not same:
-                error_message = "Idempotency-Key: expected a new one for another message"
+                error_message = "Idempotency-Key: already used for another message"
                 raise KeyReusedError(error_message, field="Idempotency-Key")
             return stored
         await self._check_not_deleted(draft)

@@ -99,12 +99,13 @@ class EventUseCases:
         """Create an event with its poster and publish `event.created`.
 
         A retry with the same idempotency `key` returns the same event. The poster is uploaded
-        first, after recording an intent. If the process crashes before the event is committed, the
-        intent sweeper deletes the poster.
+        first. If the process crashes before the event is committed, a background job deletes the
+        orphaned poster. If the media service is down, the event is created without a poster.
 
         Raises:
             ForbiddenError: `creator_id` is not the caller's ID, or the account was deleted.
-            InvalidError: the caller is not an organization, or the event or poster is invalid.
+            InvalidError: the caller is not an organization, the event or poster is invalid, or a
+                collaborator cannot be invited.
             KeyReusedError: the idempotency key was used with a different request body.
         """
         _check_creation(caller, creator_id, values, poster)
@@ -133,13 +134,13 @@ class EventUseCases:
             return None
         event, fingerprint = stored
         if fingerprint != request.fingerprint:
-            message = f"{idempotency.HEADER}: expected a new one for another event"
+            message = f"{idempotency.HEADER}: already used for another event"
             raise KeyReusedError(message, field=idempotency.HEADER)
         return event
 
     async def _check_account(self, creator_id: str) -> None:
         if await self.profiles.is_deleted(creator_id):
-            raise ForbiddenError("creatorId: this account is gone")
+            raise ForbiddenError("creatorId: this account was deleted")
 
     def _build_event(self, creator_id: str, values: EventValues) -> Event:
         now = self.clock()
@@ -253,7 +254,7 @@ class EventUseCases:
             TooManyRequestsError: too many requests are listing events concurrently.
         """
         async with self.listing.slot():
-            page = await self.events.newest(MAX_LISTED)
+            page = await self.events.list_published(MAX_LISTED)
             now = self.clock()
         return Page(
             [event.with_current_status(now) for event in page.items], page.window, page.has_more
@@ -310,7 +311,7 @@ class EventUseCases:
     async def _get_editable(self, caller: Identity, event_id: str) -> Event:
         event = await self.events.get(event_id)
         if event is None or not event.may_edit(caller.user_id):
-            raise ForbiddenError("this event is not yours")
+            raise ForbiddenError("you are not an organizer of this event")
         return event
 
     async def delete(self, caller: Identity, event_id: str, expected: Status | None = None) -> str:
@@ -353,14 +354,14 @@ class EventUseCases:
         """Replace an event's poster, or restore the default poster if `poster` is None.
 
         Raises:
-            NotFoundError: the event does not exist.
+            NotFoundError: the event does not exist, or is a draft that the caller cannot see.
             ForbiddenError: the caller may not edit the event.
             InvalidError: the event is completed or archived, or the file is not an image.
             UnavailableError: the poster could not be stored. The event is unchanged.
         """
         event = await self.get(caller, event_id)
         if not event.may_edit(caller.user_id):
-            raise ForbiddenError("this event is not yours")
+            raise ForbiddenError("you are not an organizer of this event")
         if event.status is Status.COMPLETED or event.is_archived:
             raise InvalidError(
                 "status: a completed or archived event keeps its poster", field="status"
@@ -377,7 +378,7 @@ def _check_creation(
     caller: Identity, creator_id: str, values: EventValues, poster: bytes | None
 ) -> None:
     if caller.user_id != creator_id:
-        raise ForbiddenError("creatorId: is not yours")
+        raise ForbiddenError("creatorId: must be your own user ID")
     if ORGANIZATION not in caller.roles:
         raise InvalidError("creatorId: only organizations create events", field="creatorId")
     if values.status is not Status.DRAFT and not poster:

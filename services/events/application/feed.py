@@ -33,7 +33,8 @@ from services.events.domain.search.criteria import Criteria
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Change, Replica
+from services.kit.storage.models import Change
+from services.kit.storage.ports import Replica
 
 MAX_ENTRIES: Final = 300
 MAX_MUTED: Final = 500
@@ -93,7 +94,7 @@ class FeedUseCases:
             start = 0
         if entries is None:
             await self._check_not_deleted(user_id)
-            message = "cursor: its feed is no longer kept; leave it out to start anew"
+            message = "cursor: expired; omit it to start from the first page"
             raise InvalidError(message, field="cursor")
         items, next_offset = await self._read(feed_id, entries, start, limit, muted)
         profiles, items = await self._resolve_users(items, muted)
@@ -242,7 +243,15 @@ class FeedUseCases:
     async def record_likes(
         self, likes: Sequence[tuple[Relation, int]]
     ) -> Sequence[Change[Relation]]:
-        """Store (like, version) pairs with their events' tags and return the changes."""
+        """Store added and removed likes, and invalidate the feeds of the affected users.
+
+        Args:
+            likes: (like, message version) pairs. Outdated versions, deleted users and unknown
+                events are skipped.
+
+        Returns:
+            The (before, after) state of each changed like.
+        """
         deleted_ids = await self.profiles.deleted(*{like.user_id for like, _ in likes})
         events = await self.events.get_many(list({like.target for like, _ in likes}))
         changes = await self.relations.replace_many(
@@ -256,7 +265,10 @@ class FeedUseCases:
         return changes
 
     async def update_attendance_end(self, event_id: str) -> None:
-        """Set the expiry of an event's attendance records to the event's current end time."""
+        """Set the expiry of an event's attendance records to the event's current end time.
+
+        One call updates only as many records as the transaction's write budget allows.
+        """
         event = await self.events.get(event_id)
         if event is not None:
             await self.relations.set_attendance_end(event_id, event.ends_at)
@@ -266,7 +278,7 @@ class FeedUseCases:
         await self.feeds.invalidate_all(self.clock())
 
     async def erase_event(self, event_id: str) -> None:
-        """Delete the likes and attendance records of a deleted event."""
+        """Delete a deleted event's likes and attendance records, up to the write budget."""
         await self.relations.erase(event_id)
 
     async def muted(self, caller: Identity) -> Muted:

@@ -67,7 +67,7 @@ class SearchEvents:
         Raises:
             UnauthenticatedError: an anonymous visitor requested drafts.
             ForbiddenError: the visitor requested another organization's drafts.
-            InvalidError: the cursor belongs to a different search.
+            InvalidError: the cursor belongs to a different search, or can no longer be continued.
         """
         effective = _authorize(visitor, criteria)
         scope = effective.scope()
@@ -123,7 +123,10 @@ class SearchEvents:
         return await self.events.facets(criteria, names, self.clock(), zone)
 
     async def _suggestion(self, criteria: Criteria) -> Mapping[str, str] | None:
-        """Return the smallest parameter change that gives an empty search results."""
+        """Suggest a filter or word to drop from a search that has no results.
+
+        Return the first parameter change that yields results, or None if none of those tried does.
+        """
         for change, relaxed in islice(relaxations(criteria), MAX_RELAXATIONS):
             if await self.events.has_results(relaxed, self.clock()):
                 return change
@@ -155,9 +158,9 @@ def _authorize(visitor: Identity | None, criteria: Criteria) -> Criteria:
     is_owner = visitor is not None and visitor.user_id == criteria.organization_id
     requested = criteria.statuses or frozenset()
     if Status.DRAFT in requested and visitor is None:
-        raise UnauthenticatedError("drafts are seen by their organization only")
+        raise UnauthenticatedError("drafts are visible only to their organization")
     if Status.DRAFT in requested and not is_owner:
-        raise ForbiddenError("drafts are seen by their organization only")
+        raise ForbiddenError("drafts are visible only to their organization")
     if visitor is not None and may_have_written(visitor):
         criteria = replace(criteria, is_fresh=True)
     if criteria.when is not None:
@@ -168,7 +171,11 @@ def _authorize(visitor: Identity | None, criteria: Criteria) -> Criteria:
 
 
 def _with_when_statuses(criteria: Criteria, requested: frozenset[Status]) -> Criteria:
-    """Set the statuses for a `when` search. An ongoing event may already have status COMPLETED."""
+    """Set the statuses to match in a search for "now", "tonight" or "weekend".
+
+    The default includes COMPLETED, because an event without an end date has that status from its
+    start, while it is still in progress.
+    """
     statuses = requested or PUBLISHED_OR_COMPLETED
     if criteria.when != "now":
         return replace(criteria, statuses=statuses)

@@ -193,7 +193,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             raise InvalidError("status: an archived event cannot be changed", field="status")
         current = self.status_at(now)
         if current is Status.COMPLETED:
-            raise InvalidError("status: a completed event is not changed any more", field="status")
+            raise InvalidError("status: a completed event cannot be changed", field="status")
         if status not in TRANSITIONS[current]:
             raise InvalidError(f"status: {current} cannot become {status}", field="status")
 
@@ -212,25 +212,25 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             ForbiddenError: the user may not make this change.
         """
         if not self.may_edit(user_id):
-            raise ForbiddenError("this event is not yours")
+            raise ForbiddenError("you are not an organizer of this event")
         if user_id == self.creator_id:
             return
         if changed is None:
-            raise ForbiddenError("only the creator deletes an event")
+            raise ForbiddenError("only the creator can delete an event")
         if changed.status is not self.status:
-            raise ForbiddenError("only the creator publishes or cancels an event")
+            raise ForbiddenError("only the creator can publish or cancel an event")
         if (changed.date, changed.end_date) != (self.date, self.end_date):
-            raise ForbiddenError("only the creator chooses an event's date")
+            raise ForbiddenError("only the creator can change an event's date")
         # The time zone is restricted because it determines the end of an event without an end date.
         if changed.time_zone != self.time_zone:
-            raise ForbiddenError("only the creator chooses an event's time zone")
+            raise ForbiddenError("only the creator can change an event's time zone")
         if changed.location != self.location:
-            raise ForbiddenError("only the creator chooses an event's place")
+            raise ForbiddenError("only the creator can change an event's place")
         if (changed.collaborator_ids, changed.invited_ids) != (
             self.collaborator_ids,
             self.invited_ids,
         ):
-            raise ForbiddenError("only the creator chooses an event's collaborators")
+            raise ForbiddenError("only the creator can change an event's collaborators")
 
     def check_publishable(self, now: datetime) -> None:
         """Check that the event has a title, a location and a start date in the future.
@@ -283,11 +283,12 @@ class EventValues:
         """
         event.check_transition(self.status, now)
         if self.status is Status.CANCELLED and event.has_orders:
-            # Buyers must recognize the event that they booked. The description can give a reason.
+            # Cancelling ignores other edits, so that buyers still recognize the event they booked.
+            # Only the description may change, to explain the cancellation.
             return event.next(status=self.status, description=self.description or event.description)
         for name in ("title", "location"):
             if name in self.cleared and self.status is not Status.DRAFT:
-                raise InvalidError(f"{name}: only a draft can do without", field=name)
+                raise InvalidError(f"{name}: can only be removed from a draft", field=name)
         changed = event.next(
             **{
                 name: None if name in self.cleared else getattr(self, name) or getattr(event, name)

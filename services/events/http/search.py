@@ -137,7 +137,7 @@ class SearchController(Controller):
 def _window(limit: str | None, offset: str | None, cursor: str | None) -> Window:
     window = paging.window(limit, offset, default=DEFAULT_LIMIT, maximum=MAX_PAGE_SIZE)
     if cursor and window.offset:
-        raise InvalidError("offset: expected none beside a cursor", field="offset")
+        raise InvalidError("offset: cannot be combined with a cursor", field="offset")
     return window
 
 

@@ -56,7 +56,7 @@ class PageData(Protocol):
         ...
 
     async def search(self, searches: Sequence[str]) -> Head:
-        """Run event searches in order until one has results, and return them as page data."""
+        """Run event searches until one has results. Return the responses to embed in the HTML."""
         ...
 
     async def upcoming_event_ids(self) -> Sequence[str]:
@@ -96,7 +96,7 @@ class Pages:
     async def page(self, route: Route, theme: str) -> tuple[str, bool]:
         """Return a page's HTML, and whether the page exists.
 
-        A missing page gets the same shell. The app then shows a localized "not found" message.
+        A missing page gets the app's usual HTML. The app then shows a localized "not found" message.
         """
         site_head = Head(summary=self.summaries.get(route.language, ""))
         head = await self._head(route, site_head) if route.is_known else None
@@ -104,7 +104,11 @@ class Pages:
         return text, head is not None
 
     async def sitemap(self) -> Sequence[str]:
-        """Return the URLs to list in the sitemap."""
+        """Return the sitemap URLs: the main pages and upcoming events, in every language.
+
+        Raises:
+            UnavailableError: the upcoming events could not be loaded.
+        """
         cache = self._sitemap_cache
         async with cache.lock:
             if cache.expires_at <= time.monotonic():
@@ -112,7 +116,7 @@ class Pages:
                 cache.expires_at = time.monotonic() + SITEMAP_SECONDS
                 cache.ids = await self.page_data.upcoming_event_ids()
         if cache.ids is None:
-            raise UnavailableError("the events to come are not known yet")
+            raise UnavailableError("upcoming events are not loaded yet")
         paths = [
             "",
             "/explore",
@@ -123,7 +127,10 @@ class Pages:
         return [f"{self.origin}/{language}{path}" for path in paths for language in self.summaries]
 
     async def _head(self, route: Route, site_head: Head) -> Head | None:
-        """Return a page's metadata, or ``None`` if its event or user does not exist."""
+        """Return a page's metadata, or ``None`` if its event or user does not exist.
+
+        Results are cached briefly. If loading fails or times out, the default `site_head` is used.
+        """
         load = self._loader(route)
         path = route.path
         if load is None:

@@ -25,36 +25,37 @@ Reason = Literal[
 ]
 Values = Sequence[float | None]
 
-# The state and English message of each reason. If several reasons apply, the first listed wins.
+# Maps each reason code of the sale health report to its traffic light state and English message. If
+# several reasons apply, the first listed wins.
 VERDICTS: Final[Mapping[Reason, tuple[State, str]]] = {
-    "miscounted": ("red", "Places or money do not add up."),
-    "failing": ("red", "Tickets cannot be bought, or not by everybody."),
-    "beginning": ("amber", "Something that the sale needs has just begun to fail."),
-    "slow": ("amber", "Tickets are sold, but slowly."),
-    "troubled": ("amber", "The sale goes on. Something else needs a look."),
-    "recovered": ("amber", "All works again. The alerts end within half an hour."),
-    "notWatched": ("unknown", "Not watched: no Prometheus is named."),
-    "silent": ("unknown", "Not watched: Prometheus does not answer."),
-    "unseen": ("unknown", "Not watched: Prometheus does not see the sale, or has no alerts."),
-    "selling": ("green", "All is well, and tickets are sold."),
-    "quiet": ("green", "All is well. Nobody buys at the moment."),
+    "miscounted": ("red", "Ticket stock or the ledger is inconsistent."),
+    "failing": ("red", "Some or all buyers cannot buy tickets."),
+    "beginning": ("amber", "A dependency of ticket sales has started to fail."),
+    "slow": ("amber", "Ticket sales are responding slowly."),
+    "troubled": ("amber", "Sales are working, but an alert needs attention."),
+    "recovered": ("amber", "Recovered. The alerts will clear within 30 minutes."),
+    "notWatched": ("unknown", "Not monitored: Prometheus is not configured."),
+    "silent": ("unknown", "Not monitored: Prometheus is not responding."),
+    "unseen": ("unknown", "Not monitored: Prometheus lacks sales metrics or alert rules."),
+    "selling": ("green", "Healthy. Tickets are selling."),
+    "quiet": ("green", "Healthy. No recent purchases."),
 }
 
 # The services and dependencies that a purchase needs. RabbitMQ is not listed, because messages wait
 # in the outbox while it is down.
 SALE_SERVICES: Final = ("frontend", "users", "events", "ticketing")
 SALE_DEPENDENCIES: Final = ("mongodb", "keycloak", "payments")
-# Maps alert names to reasons. Other alerts map to "troubled", and so do alerts about a service or
-# dependency that a purchase does not need.
+# Maps Prometheus alert names to reason codes of the sale health report. Unlisted alerts, and alerts
+# about components that a purchase does not need, get the amber code "troubled".
 ALERT_REASONS: Final[Mapping[str, Reason]] = {
-    "EvenToNightPlacesDoNotAddUp": "miscounted",
-    "EvenToNightMoneyDoesNotAddUp": "miscounted",
+    "EvenToNightStockMismatch": "miscounted",
+    "EvenToNightLedgerMismatch": "miscounted",
     "EvenToNightSaleFailing": "failing",
     "EvenToNightSignInFailing": "failing",
     "EvenToNightGatewayFailing": "failing",
-    "EvenToNightGatewayGone": "failing",
+    "EvenToNightGatewayDown": "failing",
     "EvenToNightServiceFailing": "failing",
-    "EvenToNightServiceGone": "failing",
+    "EvenToNightServiceDown": "failing",
     "EvenToNightDependencyDown": "failing",
     "EvenToNightServiceSlow": "slow",
 }

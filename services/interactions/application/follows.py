@@ -43,7 +43,7 @@ class FollowUseCases:
         """
         caller.check_self(user_id)
         if user_id == followed_id:
-            raise ConflictError("nobody follows themselves")
+            raise ConflictError("you cannot follow yourself")
         user = await require_user(self.users, user_id)
         followed = FollowCreated(
             followed_id=followed_id,
@@ -54,7 +54,7 @@ class FollowUseCases:
 
         async def work() -> None:
             if await self.blocks.exists(followed_id, user_id):
-                raise ConflictError("you block this user")
+                raise ConflictError("you have blocked this user")
             revision = await self.follows.add(followed_id, user_id, self.clock())
             if revision is None or await self.blocks.exists(user_id, followed_id):
                 raise NotFoundError("no such user")
@@ -146,7 +146,7 @@ class FollowUseCases:
         """
         caller.check_self(user_id)
         if user_id == blocked_id:
-            raise ConflictError("nobody blocks themselves")
+            raise ConflictError("you cannot block yourself")
 
         async def work() -> None:
             if await self.blocks.exists(blocked_id, user_id):
@@ -181,7 +181,7 @@ class FollowUseCases:
 
         # Raise only after the commit, which waits until an earlier unblock is replicated.
         if not await self.transactions.single(work):
-            raise NotFoundError("you do not block this user", code="no-change")
+            raise NotFoundError("you have not blocked this user", code="no-change")
 
     async def blocked(self, caller: Identity, user_id: str, window: Window) -> UserPage:
         """Return a page of the accounts that a user blocks.

@@ -85,7 +85,7 @@ class LikeUseCases:
             return True
 
         if not await self.transactions.grouped(work):
-            raise NotFoundError("you do not like this event", code="no-change")
+            raise NotFoundError("you have not liked this event", code="no-change")
 
     async def of_event(self, event_id: str, window: Window) -> UserPage:
         """Return a page of the users who like an event.

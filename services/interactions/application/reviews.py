@@ -74,7 +74,7 @@ class ReviewUseCases:
         user = await require_user(self.users, user_id)
         creator_id = event.organizations[0]
         if not await self.attendance.exists(event_id, user_id):
-            raise NotFoundError("only who was at an event reviews it")
+            raise NotFoundError("only attendees can review an event")
         if await self.reviews.get(event_id, user_id) is not None:
             raise ConflictError("you reviewed this event already")
         review = self._new(event, event_id, user_id, content)

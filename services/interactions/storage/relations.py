@@ -85,7 +85,7 @@ class MongoRelation(Generic[Name]):
             try:
                 await mongo.insert(self._rows, [{"_id": _id(target, user_id), **row}])
             except DuplicateKeyError as error:
-                raise ConflictError("this is so already", code="no-change") from error
+                raise ConflictError("this relation already exists", code="no-change") from error
         return revision
 
     async def remove(self, target: str, user_id: str) -> int | None:

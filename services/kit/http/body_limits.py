@@ -112,10 +112,10 @@ class LimitedBody:
                 message = await self._next()
         except TimeoutError as error:
             self.pending = False
-            raise TooSlowError("body: comes too slowly") from error
+            raise TooSlowError("body: upload is too slow") from error
         if message["type"] == "http.disconnect":
             self.pending = False
-            raise InvalidError("body: ends before it is whole", code="incomplete")
+            raise InvalidError("body: is incomplete", code="incomplete")
         size = len(message["body"])
         self._budget.take(_charged(self._size + size) - _charged(self._size))
         self._size += size

@@ -40,9 +40,7 @@ class Cursors:
         """
         position = _decoded(cursor)[SIGNATURE_BYTES:]
         if not hmac.compare_digest(cursor.encode(), self.encode(scope, position).encode()):
-            message = (
-                "cursor: expected the nextCursor of the same search; leave it out to start anew"
-            )
+            message = "cursor: expected the nextCursor of the same search; omit it to start over"
             raise InvalidError(message, field="cursor")
         return position
 

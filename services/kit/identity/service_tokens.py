@@ -83,7 +83,7 @@ class ServiceTokens(httpx.Auth):
             response.raise_for_status()
             fields: dict[str, Any] = response.json()
         except (httpx.HTTPError, TimeoutError, ValueError) as error:
-            raise UnavailableError("Keycloak issues no service token") from error
+            raise UnavailableError("Keycloak did not issue a service token") from error
         self._token = str(fields["access_token"])
         self._fetched_at = time.monotonic()
         self._renew_at = self._fetched_at + max(float(fields["expires_in"]) - 30.0, 1.0)

@@ -60,7 +60,7 @@ class Identity(msgspec.Struct, frozen=True):
     def check_self(self, user_id: str) -> None:
         """Raise `ForbiddenError` unless the caller is the given user."""
         if self.user_id != user_id:
-            raise ForbiddenError("userId: is not yours")
+            raise ForbiddenError("userId: must be your own user ID")
 
     def check_service(self) -> None:
         """Raise `ForbiddenError` unless the caller is a service account."""
@@ -70,7 +70,7 @@ class Identity(msgspec.Struct, frozen=True):
     def check_platform(self) -> None:
         """Raise `ForbiddenError` unless the caller is a platform administrator."""
         if PLATFORM not in self.roles:
-            raise ForbiddenError("for those who run the product")
+            raise ForbiddenError("platform administrators only")
 
     def as_user(self) -> str:
         """Return the caller's user ID.
@@ -174,7 +174,7 @@ class TokenVerifier:
             UnavailableError: No signing keys are cached and Keycloak is unreachable.
         """
         invalid_token = InvalidError(
-            "logout_token: expected one of this realm", field="logout_token"
+            "logout_token: expected a logout token from this realm", field="logout_token"
         )
         try:
             claims = _logout.decode(await self._signed_payload(logout_token[:TOKEN_BYTES]))
@@ -206,7 +206,7 @@ class TokenVerifier:
         now = self._clock()
         audience = (claims.aud,) if isinstance(claims.aud, str) else claims.aud
         if claims.iss != self._issuer:
-            raise UnauthenticatedError("token: of another issuer")
+            raise UnauthenticatedError("token: wrong issuer")
         if self._audience not in audience:
             raise UnauthenticatedError("token: for another audience")
         if claims.typ != "Bearer":

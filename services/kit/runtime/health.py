@@ -12,7 +12,7 @@ Check = Callable[[], Awaitable[object]]
 CHECK_SECONDS = 2.0
 REFRESH_INTERVAL_SECONDS = 0.5
 # Health endpoints are public, so they return this generic message. Driver errors are only logged.
-GENERIC_ERROR = "does not answer as it should"
+GENERIC_ERROR = "unexpected response"
 
 log = logs.get(__name__)
 

@@ -74,7 +74,7 @@ class Intents:
             session=mongo.session(),
         )
         if row is not None and row.get("recovering"):
-            raise UnavailableError(f"an earlier {kind} is being settled, try again in a moment")
+            raise UnavailableError(f"an earlier {kind} is still in progress, try again in a moment")
 
     async def close(self, kind: str, subject: str) -> bool:
         """Delete an intent, preferably in the transaction that completes the work.

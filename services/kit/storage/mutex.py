@@ -56,7 +56,7 @@ class Mutex:
         deadline = asyncio.get_running_loop().time() + self._max_wait
         while not await lease.claim():
             if asyncio.get_running_loop().time() > deadline:
-                raise UnavailableError("too many changes of this at once, try again in a moment")
+                raise UnavailableError("too many concurrent changes, try again in a moment")
             await asyncio.sleep(POLL_SECONDS)
 
 

@@ -59,6 +59,7 @@ class PictureUseCases:
         """Return a stored picture, without falling back to the default picture.
 
         Raises:
+            InvalidError: the file name is empty once sanitized.
             NotFoundError: the picture does not exist.
         """
         picture = await self.store.get(domain.object_key(owner, file_name))
@@ -78,6 +79,7 @@ class PictureUseCases:
         Raises:
             InvalidError: the file is not an image, exceeds a limit, or has a disallowed name.
             NotFoundError: there is no picture to replace, or the owner was deleted.
+            UnavailableError: the object store is down, or image processing is busy or aborted.
         """
         key = domain.writable_key(owner, file_name)
         existing = await self.store.head(key)
@@ -87,16 +89,18 @@ class PictureUseCases:
         image = await self.processor.sanitize(content)
         await self.store.put(key, image.content, image.media_type)
         await self._delete_variants(key)
-        # Check for a tombstone after writing, since a concurrent erasure may have missed the file.
+        # Check whether the owner was deleted only after writing, since a concurrent erasure of the
+        # owner's pictures may have missed the new file.
         if await self.store.head(owner.tombstone_key) is not None:
             await self.store.delete_all(owner.prefix)
-            raise NotFoundError("whom the picture belongs to is gone")
+            raise NotFoundError("the owner of the picture was deleted")
         return key
 
     async def delete(self, owner: Owner, file_name: str) -> None:
-        """Delete one picture.
+        """Delete a picture and its resized copies.
 
         Raises:
+            InvalidError: the file name is empty once sanitized.
             NotFoundError: the picture does not exist.
         """
         key = domain.object_key(owner, file_name)

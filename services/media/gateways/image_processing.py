@@ -8,8 +8,17 @@ import io
 import re
 import struct
 from collections.abc import Mapping
+from itertools import pairwise
 
-from PIL import ExifTags, Image, ImageCms, ImageSequence, JpegImagePlugin, PngImagePlugin
+from PIL import (
+    ExifTags,
+    Image,
+    ImageChops,
+    ImageCms,
+    ImageSequence,
+    JpegImagePlugin,
+    PngImagePlugin,
+)
 
 from services.contracts.errors import InvalidError
 from services.media import domain
@@ -24,7 +33,8 @@ MAX_ASPECT_RATIO = 4
 LARGE_PIXELS = 4_000_000
 # GIF animations with more pixels than this use a faster but approximate colour quantizer.
 LARGE_GIF_PIXELS = 25_000_000
-# Encoders write about ten scans. A 60-byte scan makes libjpeg pass over all pixels once more.
+# Limit the scans (passes) of a progressive JPEG to prevent CPU exhaustion. Normal files have about
+# ten. Each scan can be as small as 60 bytes, yet makes libjpeg process every pixel again.
 MAX_JPEG_SCANS = 64
 JPEG_SCAN_HEADER = re.compile(rb"\xff\xda\x00[\x08\x0a\x0c\x0e][\x01-\x04]")
 MAX_8_BIT = 255
@@ -108,7 +118,7 @@ def _open(content: bytes) -> Image.Image:
     source = Image.open(io.BytesIO(content), formats=list(domain.FORMATS))
     image_format = _format(source)
     if image_format == "AVIF" and _is_animated(source):
-        raise InvalidError("file: moving pictures are taken as WebP or GIF only", field="file")
+        raise InvalidError("file: animated pictures must be WebP or GIF", field="file")
     # A GIF header has no frame count, so GIF frames are counted while they are decoded.
     frame_count = getattr(source, "n_frames", 1) if image_format in {"PNG", "WEBP"} else 1
     domain.check_dimensions(source.width, source.height, frame_count)
@@ -166,8 +176,9 @@ def _decode_animation(source: Image.Image) -> tuple[list[Image.Image], Options]:
         frames.append(_without_unused_alpha(_to_rgb(_copy_pixels(frame))))
         durations.append(frame.info.get("duration", 0))
     options["duration"] = durations
-    if source.format == "GIF" and any(frame.mode == "RGBA" for frame in frames):
+    if source.format == "GIF" and any(_clears_pixels(*pair) for pair in pairwise(frames)):
         # Otherwise each frame would show through the transparent pixels of the next frame.
+        # This mode stores whole frames instead of differences, so it is used only when needed.
         options["disposal"] = GIF_RESTORE_BACKGROUND
     if source.format == "GIF" and source.width * source.height * len(frames) > LARGE_GIF_PIXELS:
         # Pillow already uses this quantizer for RGBA frames.
@@ -176,6 +187,14 @@ def _decode_animation(source: Image.Image) -> tuple[list[Image.Image], Options]:
             for frame in frames
         ]
     return frames, options
+
+
+def _clears_pixels(previous: Image.Image, frame: Image.Image) -> bool:
+    """Return whether a frame is transparent at a pixel where the previous frame was opaque."""
+    if frame.mode != "RGBA":
+        return False
+    previous_alpha = previous.convert("RGBA").getchannel("A")
+    return ImageChops.subtract(previous_alpha, frame.getchannel("A")).getbbox() is not None
 
 
 def _copy_pixels(source: Image.Image) -> Image.Image:

@@ -92,7 +92,7 @@ class NotificationController(Controller):
     async def read_all(self, caller: Caller, notifications: Notifications) -> Done:
         """Mark all v1 notifications as read. Types that only `/v2` lists stay unread."""
         await notifications.read_all(caller)
-        return Done(message="everything is read", success=True)
+        return Done(message="all notifications marked as read", success=True)
 
     @post(
         "/{notification_id:str}",
@@ -106,7 +106,7 @@ class NotificationController(Controller):
     ) -> Done:
         """Mark one of the caller's notifications as read."""
         await notifications.read(caller, notification_id)
-        return Done(message="it is read", success=True)
+        return Done(message="notification marked as read", success=True)
 
     @get(
         "/users/{user_id:str}/is-online",

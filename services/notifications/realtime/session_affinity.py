@@ -65,7 +65,7 @@ class SessionAffinity:
         try:
             signed = jws.deserialize_compact(session, self._key(), [ALGORITHM])
         except (JoseError, TypeError, ValueError) as error:
-            raise InvalidError("sid: expected one of ours") from error
+            raise InvalidError("sid: invalid session ID") from error
         return signed.payload.decode().partition(" ")[0]
 
     def wrap(self, engine: App) -> App:

@@ -430,7 +430,7 @@ class Sockets:
         except RefusedError as error:
             return {"error": error.message}
         except TimeoutError:
-            return {"error": "no answer in time: read what was sent, and ask again"}
+            return {"error": "timed out: read the pending messages, then retry"}
         except mongo.FAILURES:
             return {"error": "the database does not answer"}
 
@@ -459,7 +459,7 @@ class Sockets:
         """Send a typing indicator, if the recipient is a conversation partner of the user."""
         if recipient_id not in connection.verified_partners:
             if not await self._store.are_partners(connection.user_id, recipient_id):
-                raise ForbiddenError("recipientId: is nobody with whom you write")
+                raise ForbiddenError("recipientId: you have no conversation with this user")
             connection.verified_partners.add(recipient_id)
         signal = TransientEvent(recipient_id, "typing", {"userId": connection.user_id})
         self._broadcasts.publish(signal)

@@ -46,7 +46,7 @@ class OrderSearch(Protocol):
 def check_buyer_or_seller(caller: Identity, order: Order, event: Event | None) -> None:
     """Raise `ForbiddenError` unless the caller placed the order or created its event."""
     if caller.as_user() not in {order.user_id, event and event.creator_id}:
-        raise ForbiddenError("orderId: is not yours")
+        raise ForbiddenError("orderId: belongs to another user")
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -59,7 +59,7 @@ class RefundUseCases:
             event = await get_event(self.events, order.event_id, caller.user_id)
             event.check_seller(caller.user_id)
             if order.payment.disputed:
-                raise ConflictError("its payment is disputed: the buyer's bank decides about it")
+                raise ConflictError("the order's payment is disputed at the buyer's bank")
             return await self._revoke(order, ticket_ids, "REFUNDED")
 
         return await self.transaction(work)

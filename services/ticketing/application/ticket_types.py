@@ -239,7 +239,7 @@ class TicketTypeUseCases:
             and requested != event_currency
         ):
             raise InvalidError(
-                f"currency: expected {event_currency}, as the event has it", field="currency"
+                f"currency: expected {event_currency}, the event's currency", field="currency"
             )
         return event_currency or requested
 
@@ -277,7 +277,7 @@ class TicketTypeUseCases:
         for ticket_type in types:
             if ticket_type.held or await self.orders.has_used(ticket_type):
                 raise ConflictError(
-                    f"{ticket_type.name}: tickets of it were used, or are being paid"
+                    f"{ticket_type.name}: has tickets that are used or awaiting payment"
                 )
         for ticket_type in types:
             await self.ticket_type_writer.withdraw(ticket_type)
@@ -364,7 +364,7 @@ class TicketTypeUseCases:
         """Lock an event for the current transaction, and check that the caller created it."""
         event = await self.events.lock(event_id)
         if event is None:
-            raise ForbiddenError("eventId: is not yours")
+            raise ForbiddenError("eventId: you do not have permission for this event")
         event.check_seller(caller.user_id)
         return event
 
@@ -375,7 +375,7 @@ def _phase(terms: PhaseTerms, currency: str, limits: Mapping[str, int]) -> Phase
 
 
 def _event_over_message(event: Event) -> str:
-    return f"the event is {event.status.lower()}: nothing more is sold for it"
+    return f"the event is {event.status.lower()}: ticket sales are closed"
 
 
 def _user_id(visitor: Identity | None) -> str | None:

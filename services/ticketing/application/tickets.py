@@ -307,10 +307,10 @@ class TicketUseCases:
         """
         order, ticket = await self.get(caller, ticket_id)
         if self.wallet is None:
-            raise NotFoundError("there are no passes here: take the PDF")
+            raise NotFoundError("Wallet passes are not enabled: download the PDF")
         (printable,), language = await self._print_data([(order, ticket)])
         if ticket.status != "ACTIVE" or printable.event.status == "CANCELLED":
-            raise ConflictError("ticketId: expected a ticket that is good")
+            raise ConflictError("ticketId: expected a valid ticket")
         return await self.wallet.package(printable, language)
 
     async def order_pdf(self, caller: Identity, order_id: str) -> bytes:
@@ -343,7 +343,7 @@ class TicketUseCases:
         active = [(order, ticket) for order, ticket in tickets if ticket.status == "ACTIVE"]
         # Rendering needs up to 1 MB of memory per page.
         if total > EVENT_PDF_WINDOW.limit or len(active) > MAX_TICKETS:
-            raise ConflictError(f"more than {MAX_TICKETS} tickets: take them order by order")
+            raise ConflictError(f"more than {MAX_TICKETS} tickets: download each order separately")
         if not active:
             raise NotFoundError("no ticket of this event")
         return await self._pdf(active)

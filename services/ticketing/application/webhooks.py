@@ -43,7 +43,7 @@ class WebhookUseCases:
             InvalidError: the signature is invalid or too old, or no provider is configured.
         """
         if self.provider is None:
-            raise InvalidError("no payment provider is used here")
+            raise InvalidError("no payment provider is configured")
         webhook_event = self.provider.parse_webhook(body, signature)
         if webhook_event is None:
             return False

@@ -122,7 +122,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
             ForbiddenError: the user did not create the event.
         """
         if not user_id or user_id != self.creator_id:
-            raise ForbiddenError("eventId: is not yours")
+            raise ForbiddenError("eventId: you do not have permission for this event")
 
     def check_organizer(self, user_id: str | None) -> None:
         """Check that a user may check attendees in and see the attendee list.
@@ -131,7 +131,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
             ForbiddenError: the user is neither the creator nor a collaborator.
         """
         if not self.is_organizer(user_id):
-            raise ForbiddenError("eventId: is not yours")
+            raise ForbiddenError("eventId: you do not have permission for this event")
 
     def is_organizer(self, user_id: str | None) -> bool:
         """Return whether a user is the event's creator or a collaborator."""

@@ -406,7 +406,7 @@ def refunded(order: Order, ids: Collection[str] | None, status: TicketStatus) ->
     refundable_statuses = SOLD - {"USED"} if ids is None else SOLD
     refundable = [ticket for ticket in chosen if ticket.status in refundable_statuses]
     if not refundable or (ids is not None and len(refundable) != len(chosen)):
-        raise ConflictError("only tickets that are good can be refunded; used ones by their ids")
+        raise ConflictError("only valid tickets can be refunded; select used tickets by ID")
     due = order.refund_due + sum(ticket.price for ticket in refundable)
     changed = order.with_ticket_status(SOLD, status, [ticket.id for ticket in refundable])
     is_empty = not changed.has_tickets(*SOLD)

@@ -155,10 +155,10 @@ def sold_out_error() -> ConflictError:
 
 def purchase_ended_error() -> ConflictError:
     """Return the error for a repeated purchase whose order has been cancelled."""
-    return ConflictError("this purchase has ended: begin another one, with a new key")
+    return ConflictError("this purchase has ended: retry with a new Idempotency-Key")
 
 
 def too_many_unpaid_error() -> ConflictError:
     """Return the error for a buyer who would hold more than `MAX_TICKETS` unpaid tickets."""
-    message = f"at most {MAX_TICKETS} unpaid tickets at a time: pay or give up others first"
+    message = f"at most {MAX_TICKETS} unpaid tickets at a time: pay or cancel an order first"
     return ConflictError(message, code="too-many-unpaid")

@@ -87,7 +87,7 @@ class AppleWallet:
             UnavailableError: the certificate has expired.
         """
         if datetime.now(UTC) > self._certificate.not_valid_after_utc:
-            raise UnavailableError("passes cannot be signed: the certificate has ended")
+            raise UnavailableError("passes cannot be signed: the certificate has expired")
         return await asyncio.to_thread(self._package, ticket, supported_language(language))
 
     def _package(self, ticket: PrintableTicket, language: str) -> bytes:

@@ -42,4 +42,4 @@ class HttpEventsClient:
             content = response.raise_for_status().content
             return events.from_message(msgspec.json.decode(content, type=EventCreated))
         except (httpx.HTTPError, msgspec.DecodeError) as error:
-            raise UnavailableError("events did not tell of a new event") from error
+            raise UnavailableError("event lookup in the events service failed") from error

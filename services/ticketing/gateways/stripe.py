@@ -138,14 +138,12 @@ class StripePayments:
         try:
             session = await sessions.create_async(_session_params(order, cancel_url), options)
         except stripe.InvalidRequestError as error:
-            message = f"the payment provider refuses: {error.user_message or 'no such payment'}"
+            message = f"payment provider error: {error.user_message or 'no such payment'}"
             raise ConflictError(message, code="payment-refused") from error
         except stripe.StripeError as error:
             unavailable = self._unavailable(error)
             if _is_stored_failure(error):
-                message = (
-                    "the payment provider made no page: begin another purchase, with a new key"
-                )
+                message = "no Checkout Session was created: retry with a new Idempotency-Key"
                 raise ConflictError(message) from error
             raise unavailable from error
         return replace(order.checkout, id=session.id, url=session.url or "")
@@ -227,7 +225,7 @@ class StripePayments:
         except stripe.IdempotencyError as error:
             # The idempotency key was used with another amount, but the charge shows no such refund.
             _report_failed_refund(order.id, "an earlier refund had no effect")
-            raise UnavailableError("an earlier refund of this order is not booked yet") from error
+            raise UnavailableError("an earlier refund of this order is not recorded yet") from error
         except stripe.StripeError as error:
             if error.code == "charge_already_refunded":
                 return replace(update, refunded=payment.received)
@@ -248,7 +246,7 @@ class StripePayments:
             )
             event = msgspec.json.decode(body)
         except (ValueError, TypeError, stripe.SignatureVerificationError) as error:
-            message = "stripe-signature: expected the provider's, not older than five minutes"
+            message = "stripe-signature: invalid, or older than five minutes"
             raise InvalidError(message, field="stripe-signature") from error
         try:
             return _webhook_event(event)
@@ -261,7 +259,7 @@ class StripePayments:
             log.error("payment provider rejected the request", error=str(error))
         else:
             log.warning("payment provider unavailable", error=str(error))
-        message = "the payment provider does not take this now: try again in a moment"
+        message = "the payment provider is unavailable: try again in a moment"
         return UnavailableError(message)
 
 

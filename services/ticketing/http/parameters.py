@@ -39,7 +39,7 @@ def price(name: str, text: str | None) -> float | None:
     except ValueError:
         value = -1.0
     if not 0 <= value <= money.MAX_AMOUNT:
-        raise InvalidError(f"{name}: expected a number from 0 on", field=name)
+        raise InvalidError(f"{name}: expected a non-negative number", field=name)
     return value
 
 

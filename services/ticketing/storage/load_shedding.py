@@ -37,7 +37,7 @@ class LoadSheddingCommit(GroupCommit):
             # An outage also causes timeouts. Ping first, because a 429 would not trigger an alert.
             with pymongo.timeout(PING_SECONDS):
                 await self._database.ping()
-            message = "many buy at this moment: try again"
+            message = "too many purchases in progress: try again"
             raise TooManyRequestsError(message, retry_after=RETRY_SECONDS) from error
 
 

@@ -100,7 +100,7 @@ class MongoOrders:
             await mongo.insert(self._rows, [_document(order)])
         except DuplicateKeyError as error:
             await mongo.wait_until_replicated(self._rows, order.id)
-            raise ConflictError("this purchase is being made already") from error
+            raise ConflictError("this purchase is already in progress") from error
 
     async def set_payment_url(self, order_id: str, url: str) -> None:
         """Store the URL at which the buyer can pay an order."""

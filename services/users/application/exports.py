@@ -119,7 +119,7 @@ class Exports:
     async def _slot(self, user_id: str) -> AsyncIterator[None]:
         if user_id in self._running:
             raise TooManyRequestsError(
-                "your export is being made already", retry_after=int(BUILD_SECONDS)
+                "your export is already in progress", retry_after=int(BUILD_SECONDS)
             )
         self._running.add(user_id)
         try:
@@ -136,7 +136,7 @@ class Exports:
             async with asyncio.timeout(WAIT_SECONDS):
                 await self._slots.acquire()
         except TimeoutError as error:
-            message = "others' exports are being made right now; try again in a moment"
+            message = "too many exports are in progress; try again in a moment"
             raise UnavailableError(message) from error
 
     async def _fill(self, archive: Archive, user_id: str) -> None:
@@ -144,7 +144,7 @@ class Exports:
         for name in self._peers.names:
             files += await archive.document(name, self._peers.lines(name, user_id))
             if len(files) > MAX_FILES:
-                raise UnavailableError("more pictures than fit", code="export-too-large")
+                raise UnavailableError("too many pictures to export", code="export-too-large")
         for file in {file.key: file for file in files}.values():
             async with self._peers.picture(file.key) as content:
                 await archive.picture(file, content)

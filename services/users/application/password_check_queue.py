@@ -53,7 +53,7 @@ class PasswordCheckQueue:
                     await waiter.admitted.wait()
             if not waiter.admitted.is_set():
                 raise TooManyRequestsError(
-                    f"too many people sign in right now; try again in {RETRY_SECONDS} seconds",
+                    f"too many concurrent sign-ins; try again in {RETRY_SECONDS} seconds",
                     retry_after=RETRY_SECONDS,
                 )
             yield

@@ -108,5 +108,5 @@ class Receipts:
         """
         receipt = await self.store.get(receipt_id)
         if receipt is None or receipt.expires_at <= self.clock():
-            raise NotFoundError("no such receipt, or no longer")
+            raise NotFoundError("no such receipt, or it has expired")
         return receipt

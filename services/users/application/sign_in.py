@@ -131,7 +131,7 @@ class SignInUseCases:
         try:
             return await self.accounts.sign_in(username, password, device=device)
         except UnauthenticatedError as error:
-            raise UnavailableError("the account is made; sign in to it") from error
+            raise UnavailableError("the account was created; please sign in") from error
 
     async def _resume_registration(
         self, registration: Registration, device: Device, cause: Exception
@@ -258,7 +258,7 @@ class SignInUseCases:
         except InvalidError as error:
             raise UnauthenticatedError("the session has ended") from error
         if user is None:
-            raise UnauthenticatedError("the account is gone")
+            raise UnauthenticatedError("the account was deleted")
         return user, tokens
 
     async def _renew(self, token: str) -> tuple[User | None, Tokens]:

@@ -87,7 +87,7 @@ class ZipArchive:
 
     def _item(self, line: Item, sections: list[dict[str, Any]]) -> bytes:
         if not sections:
-            raise UnavailableError("a service tells of something without saying what it is")
+            raise UnavailableError("a service exported data without a description")
         first = sections[-1]["items"] == 0
         sections[-1]["items"] += 1
         return (b"\n" if first else b",\n") + _json(line.value)
@@ -95,7 +95,7 @@ class ZipArchive:
     async def picture(self, file: File, content: AsyncIterator[bytes] | None) -> None:
         """Add a picture to the archive, or record it as missing if `content` is ``None``."""
         if not _KEY.fullmatch(file.key):
-            raise UnavailableError("a service names a picture that cannot be one")
+            raise UnavailableError("a service exported an invalid picture reference")
         name = f"pictures/{file.key}"
         size = 0
         if content is not None:
@@ -112,7 +112,7 @@ class ZipArchive:
         self.written += len(data)
         if self.written > MAX_BYTES:
             raise UnavailableError(
-                f"more than {MAX_BYTES} bytes; ask those who run this service",
+                f"more than {MAX_BYTES} bytes; contact an administrator",
                 code="export-too-large",
             )
         if self.written > MAX_BYTES_IN_MEMORY and self._is_disk_full():

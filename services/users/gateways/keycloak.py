@@ -228,7 +228,7 @@ class Keycloak:
                 return _tokens(await _call(self._token(name, form, otp, headers), 400, 401))
             except KeycloakError as error:
                 if _error_message(error) == REQUIRED_ACTION:
-                    message = f"this account has a step to finish first, at {self._account_page}"
+                    message = f"complete the account setup first, at {self._account_page}"
                     raise ForbiddenError(message, code="required-action") from error
         raise await self._sign_in_error(name, otp)
 
@@ -241,7 +241,7 @@ class Keycloak:
                 return UnauthenticatedError(wrong)
         except UnavailableError:  # Report a failed sign-in, so that the throttle counts it.
             return UnauthenticatedError(f"{wrong}, or a one-time code is missing")
-        message = "this account signs in with a one-time code as well"
+        message = "this account also requires a one-time code"
         return UnauthenticatedError(message, code="otp-required", field="otp")
 
     def _headers(self, device: Device) -> dict[str, str]:

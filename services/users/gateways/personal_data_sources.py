@@ -50,7 +50,7 @@ class HttpPeers:
                 async for line in _decode_lines(response.raise_for_status().aiter_bytes()):
                     yield line
         except (httpx.HTTPError, msgspec.DecodeError, EOFError) as error:
-            raise UnavailableError(f"{name} did not tell everything; try again later") from error
+            raise UnavailableError(f"{name} returned incomplete data; try again later") from error
 
     @asynccontextmanager
     async def picture(self, key: str) -> AsyncIterator[AsyncIterator[bytes] | None]:

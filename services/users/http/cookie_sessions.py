@@ -47,7 +47,7 @@ def check_same_origin(connection: AnyConnection, _: BaseRouteHandler) -> None:
     """
     origin = urlsplit(connection.headers.get("origin", ""))
     if not origin.netloc or origin.netloc != connection.headers.get("host"):
-        raise ForbiddenError("Origin: expected a page of this host")
+        raise ForbiddenError("Origin: must match this host")
 
 
 def _cookie(request: AnyRequest, token: str, *, seconds: int) -> Cookie:
@@ -133,7 +133,7 @@ class BrowserSessionController(Controller):
         """Return a new access token for the cookie's session."""
         token = cookie(request, COOKIE)
         if not token:
-            raise UnauthenticatedError("this page is not signed in")
+            raise UnauthenticatedError("this browser is not signed in")
         return _with_cookie(request, profiles, *await sign_in.resume(token))
 
     @delete(

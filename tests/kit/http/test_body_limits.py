@@ -93,7 +93,7 @@ async def test_stalled_body_without_deadline_blocks(short_timeouts: None) -> Non
 
 
 async def test_client_disconnect_during_body_raises_invalid_error() -> None:
-    with pytest.raises(InvalidError, match="before it is whole"):
+    with pytest.raises(InvalidError, match="is incomplete"):
         await read(Client(chunk(3), DISCONNECT).body())
 
 

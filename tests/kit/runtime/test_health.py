@@ -57,6 +57,6 @@ async def test_health_reports_status_of_each_dependency() -> None:
     statuses = await Health("t", {"good": good, "bad": bad, "told": unavailable}).dependencies()
     assert statuses == {
         "good": None,
-        "bad": "does not answer as it should",
+        "bad": "unexpected response",
         "told": "pictures are away",
     }

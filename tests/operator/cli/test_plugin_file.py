@@ -123,7 +123,7 @@ def test_commands_report_missing_operator_without_hanging(
 
 SALE = {
     "state": "red",
-    "message": "Tickets cannot be bought, or not by everybody.",
+    "message": "Some or all buyers cannot buy tickets.",
     "graphs": {"sales": [None, 0, 7.0, 14], "door": [None] * 73},
     "alerts": [
         {
@@ -145,7 +145,7 @@ def test_status_tonight_prints_sale_state_graphs_and_alerts(file: Path, tmp_path
     assert result.returncode == 1, result.stderr
     lines = result.stdout.splitlines()
     assert max(map(len, lines)) <= 80
-    assert lines[0] == "● red: Tickets cannot be bought, or not by everybody."
+    assert lines[0] == "● red: Some or all buyers cannot buy tickets."
     assert "sales     ·▁▅█  now 14, max 14" in lines[1]
     assert "no data" in lines[2]
     assert "critical: people cannot buy tickets" in result.stdout

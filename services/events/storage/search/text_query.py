@@ -32,13 +32,16 @@ BUCKETS = 1
 UPCOMING = 0
 PAST = 1
 UNDATED = 2
+# Typo matches are included only if fewer events than this match without typos.
 TYPOS_BELOW: Final = 20
 # If a query word occurs in at most this many events, try scoring the matches individually.
 MAX_SELECTIVE_EVENTS = 300
 # With more matches than this, use relevance buckets instead of scoring each event.
 MAX_SCORED = 200
-# Later pages have a higher scoring limit, because they must keep the order of the first page.
+# Later result pages may score more matches than the first page. Otherwise a few new events could
+# force a switch to relevance buckets, which would change the order between pages.
 MAX_SCORED_LATER = 2_000
+# The assumed fraction of events that pass each non-text filter, for estimating result sizes.
 FILTERED_SHARE = 0.2
 # Up to this many matches, loading full documents is cheaper than a second query for the page.
 MAX_READ_WHOLE = 150
@@ -75,7 +78,17 @@ class TextQuery:
         as_of: datetime,
         idf_weights: Sequence[int] = (),
     ) -> Self:
-        """Build a text query from the word index. Later pages pass the cursor's `idf_weights`."""
+        """Build a text query by looking up the search's words in the word index.
+
+        Args:
+            rows: the events collection.
+            term_index: the index of the distinct words in public events.
+            criteria: the parsed search parameters.
+            now: the current time.
+            as_of: the boundary between upcoming and past events, fixed for all result pages.
+            idf_weights: the words' rarity multipliers from the cursor, so that scores are stable
+                across pages. Empty on the first page.
+        """
         required_words = synonyms.required_words(criteria.texts)
         required_texts = [text for text in criteria.texts if text in required_words]
         terms = term_index.reader(fresh=criteria.is_fresh)
@@ -91,9 +104,10 @@ class TextQuery:
         return cls(rows, terms, await term_index.statistics(), query, criteria, now, as_of)
 
     async def allows_typos(self) -> bool:
-        """Return whether to include typo matches, which applies if under 20 events match exactly.
+        """Return whether the search includes typo matches, and load those matches if it does.
 
-        The count ignores filters, so that adding a filter does not change which words match.
+        Typos are tolerated if fewer than 20 events match without typos. The count ignores filters,
+        so that adding a filter does not change which words match.
         """
         if self.with_typos is None:
             self.with_typos = await self._few_match()
@@ -144,7 +158,19 @@ class TextQuery:
     async def streams(
         self, stage: int, mode: int | None
     ) -> AsyncIterator[tuple[StreamKey, ResultStream]]:
-        """Yield the result streams of the exact or typo stage, reusing the cursor's `mode`."""
+        """Yield the text matches as consecutive result streams, most relevant stream first.
+
+        Args:
+            stage: `EXACT` for events that match without typos, `TYPOS` for those that need typos.
+            mode: how the previous page ranked the matches: `SCORED` (each event individually) or
+                `BUCKETS` (in tiers of match quality). None chooses by the number of matches.
+
+        Yields:
+            (key, stream) pairs. A pagination cursor stores the key to resume in that stream.
+
+        Raises:
+            InvalidError: `mode` is `SCORED`, but there are now too many matches to score.
+        """
         required = self.query.required
         if stage == TYPOS and not any(word.typo_matches for word in required):
             return
@@ -156,7 +182,9 @@ class TextQuery:
                 yield (stage, SCORED, 0, 0, 0), scored
                 return
             if mode == SCORED:
-                raise InvalidError("cursor: too much has changed; leave it out", field="cursor")
+                raise InvalidError(
+                    "cursor: the results have changed; omit it to start over", field="cursor"
+                )
         ranked_buckets = list(buckets.relevance_buckets(self.query, stage, self.statistics))
         for undated in (False, True):
             for floor, condition in ranked_buckets:
@@ -180,11 +208,18 @@ class TextQuery:
         return expected < MAX_SCORED
 
     def matching(self, min_weight: int) -> Document:
-        """Select events that match every required word with at least `min_weight`."""
+        """Build a filter for events that match all required query words with `min_weight` or more.
+
+        A weight measures match quality, from 1 (two typos) to 20 (exact word in the title).
+        """
         return buckets.matching(self.query.required, min_weight, self.statistics)
 
     def _scans(self, condition: Document, *, undated: bool) -> Iterator[tuple[int, ResultStream]]:
-        """Yield scans of upcoming events, soonest first, then of past events, latest first."""
+        """Yield numbered index scans over the events that match `condition`, one per time period.
+
+        Upcoming events come first (soonest first), then past events (latest first). With `undated`,
+        only events without a date are scanned.
+        """
         periods: list[tuple[Document, SortKey]] = [
             ({"date": {"$gte": self.as_of}}, BY_DATE),
             ({"date": {"$gte": EARLIEST, "$lt": self.as_of}}, LATEST_FIRST),
@@ -265,6 +300,7 @@ class ScoredScan:
         return self._hits
 
     def _closeness(self, row: Document) -> list[float]:
+        """Return a sort key for equal scores: upcoming, past, then undated, nearest date first."""
         if row["date"] is None:
             return [UNDATED, 0]
         ahead = (row["date"] - self.text.as_of).total_seconds()
