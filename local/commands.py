@@ -23,7 +23,15 @@ from local.components import prometheus
 from local.configuration import ROOT, STATE, StackConfig
 from local.lifecycle import CLEAR_SECONDS, DOWN_SECONDS
 from local.portal import sale_health
-from local.stack import ENDED, Stack, infrastructure, provision, read_at_start, services, state_file
+from local.stack import (
+    ENDED,
+    Stack,
+    infrastructure,
+    provision,
+    services,
+    startup_only_sections,
+    state_file,
+)
 
 UP_SECONDS = 1800.0
 RESTART_SECONDS = 180.0
@@ -41,7 +49,7 @@ console = Console(highlight=False, markup=False, soft_wrap=True)
 
 
 def up(args: argparse.Namespace) -> int:
-    """Start the stack, unless it is already running."""
+    """Start the local stack if it is not running, load the demo data once, and print its URLs."""
     started = time.monotonic()
     with lifecycle.startup_lock(STATE, seconds=UP_SECONDS, report=console.print):
         _wait_until_stopped(lifecycle.current_config())
@@ -141,6 +149,7 @@ def restart(args: argparse.Namespace) -> int:
     """Terminate a component and wait until the supervisor has restarted it.
 
     Raises:
+        StackNotRunningError: The stack is not running or is still starting.
         ValueError: The component is unknown, is already restarting, or does not become ready.
     """
     config = _provisioned()
@@ -206,8 +215,8 @@ def status(_: argparse.Namespace) -> int:
 
 def show_sale(_: argparse.Namespace) -> int:
     """Print the health of ticket sales. Return 0 only if the state is green."""
-    report = sale_health.fetch_report(environment.of_service(_provisioned(), "frontend"))
-    console.print(render.of_tonight(report, width=console.width))
+    report = sale_health.fetch_report(environment.service_variables(_provisioned(), "frontend"))
+    console.print(render.format_sales_health(report, width=console.width))
     return 0 if report["state"] == "green" else 1
 
 
@@ -276,7 +285,7 @@ def _outdated(config: StackConfig) -> list[str]:
     before = _state(config).get("startedWith", {})
     return [
         f"{name}: changed since the start, takes effect after: make down, make up"
-        for name, section in read_at_start(config).items()
+        for name, section in startup_only_sections(config).items()
         if before.get(name) != section
     ]
 
@@ -301,7 +310,7 @@ def statement(args: argparse.Namespace) -> int:
     config = _provisioned()
     variables = {
         **os.environ,
-        "MONGO_URL": environment.of_service(config, "ticketing")["MONGO_URL"],
+        "MONGO_URL": environment.service_variables(config, "ticketing")["MONGO_URL"],
     }
     command = [sys.executable, "-m", "services", "statement", args.event]
     return subprocess.run(
@@ -353,8 +362,8 @@ def supervise(_: argparse.Namespace) -> int:
 
     async def main() -> None:
         stop = asyncio.Event()
-        for number in (signal.SIGTERM, signal.SIGINT):
-            asyncio.get_running_loop().add_signal_handler(number, stop.set)
+        for signal_number in (signal.SIGTERM, signal.SIGINT):
+            asyncio.get_running_loop().add_signal_handler(signal_number, stop.set)
         await Stack(config).run(stop)
 
     with lifecycle.register_supervisor(config):
@@ -390,7 +399,7 @@ def _print_progress(config: StackConfig, alive: Callable[[], bool], started: flo
     """Print startup progress. Return whether the stack reached the `running` phase."""
     console.print("Starting (a first start takes about 2 minutes, mostly Keycloak's tables).")
     seen: set[str] = set()
-    # The previous `up` has reported this stall, and the user has chosen to wait for the recovery.
+    # If startup was already stalled, an earlier `make up` reported that, so wait for recovery.
     was_stalled = _state(config).get("phase") == "stalled"
     deadline = time.monotonic() + UP_SECONDS
     while time.monotonic() < deadline:
@@ -444,7 +453,7 @@ def _seed_and_print_urls(config: StackConfig, args: argparse.Namespace) -> int:
     base = f"http://{config.paths.host}"
     if not args.no_seed and not marker.exists():
         console.print("Loading demo users and events ...")
-        variables = {**os.environ, **environment.of_service(config, "users")}
+        variables = {**os.environ, **environment.service_variables(config, "users")}
         for arguments in (
             ["services", "seed", "--gateway", base, "--source", SEED_SOURCE],
             sale_health.GRANT_PLATFORM_ROLE,

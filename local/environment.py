@@ -8,7 +8,7 @@ from local.components.managed_process import LOOPBACK
 from local.configuration import StackConfig
 
 
-def of_service(config: StackConfig, name: str) -> dict[str, str]:
+def service_variables(config: StackConfig, name: str) -> dict[str, str]:
     """Return a service's environment variables, including this process's `OTEL_*` variables."""
     # Local metrics have no namespace label, so Prometheus queries must use an empty one.
     spec = config.resource.spec

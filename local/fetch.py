@@ -145,7 +145,7 @@ def _missing_wheels() -> list[Wheel]:
     return [wheel for wheel in WHEELS if not program(wheel.program).exists()]
 
 
-def _wants_conda() -> bool:
+def _should_use_conda() -> bool:
     """Return whether to install from conda-forge.
 
     Cached programs are never replaced, because existing data may depend on their version.
@@ -164,7 +164,7 @@ def missing() -> list[str]:
     packages = [package.name for package in PACKAGES if not package.is_installed()]
     descriptions = [f"packages {', '.join(packages)} (apt, up to 150 MB)"] if packages else []
     wheels = _missing_wheels()
-    if _wants_conda():
+    if _should_use_conda():
         descriptions.append(f"{' and '.join(CONDA_PROGRAMS)} (conda-forge, 175 MB)")
         wheels = [wheel for wheel in wheels if wheel.program not in CONDA_PROGRAMS]
     descriptions += [f"{wheel.program} (wheel, {wheel.megabytes} MB)" for wheel in wheels]
@@ -185,7 +185,7 @@ def fetch_all(report: Report) -> None:
         ):  # Left by an interrupted download.
             shutil.rmtree(leftover, ignore_errors=True)
         install_packages(PACKAGES, report)
-        if _wants_conda():
+        if _should_use_conda():
             _timed(report, " and ".join(CONDA_PROGRAMS), _fetch_from_conda_forge)
         for wheel in _missing_wheels():
             _timed(report, wheel.program, partial(_fetch_wheel, wheel))

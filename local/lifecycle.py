@@ -177,9 +177,9 @@ def stopped(
 
 def stop(paths: StackPaths) -> None:
     """Terminate the supervisor, with SIGKILL if it hangs, and kill any orphaned processes."""
-    for number, seconds in ((signal.SIGTERM, DOWN_SECONDS), (signal.SIGKILL, CLEAR_SECONDS)):
+    for signal_number, seconds in ((signal.SIGTERM, DOWN_SECONDS), (signal.SIGKILL, CLEAR_SECONDS)):
         if pid := supervisor(paths.state):
-            processes.send(pid, number)
+            processes.send(pid, signal_number)
             deadline = time.monotonic() + seconds
             while supervisor(paths.state) == pid and time.monotonic() < deadline:
                 time.sleep(POLL_SECONDS)

@@ -163,13 +163,16 @@ def free_offset() -> int:
 
 
 def release_offset(offset: int) -> None:
-    """Release an offset reserved by `free_offset`. Only about a dozen can be held at a time."""
+    """Release a test port offset reserved by `free_offset`. Only about a dozen fit at a time."""
     for block in _blocks_of(port + offset for port in DEFAULTS.values()):
         _locks.pop(block).close()
 
 
 def _blocks_of(ports: Iterable[int]) -> set[int]:
-    """Return the first port of each block that overlaps these ports, including gRPC ports."""
+    """Return the first port of each lockable 40-port range that contains one of `ports`.
+
+    A SeaweedFS gRPC port belongs to the range of its HTTP port.
+    """
     own = (port - WEED_GRPC_OFFSET if port >= HIGHEST_BLOCK else port for port in ports)
     return {port - port % BLOCK for port in own if port >= LOWEST_BLOCK}
 

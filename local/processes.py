@@ -41,7 +41,7 @@ def terminate(pid: int) -> None:
         send(member, signal.SIGKILL)
 
 
-def send(pid: int, number: signal.Signals) -> None:
+def send(pid: int, signal_number: signal.Signals) -> None:
     """Send a signal to a process, ignoring one that has already exited."""
     with contextlib.suppress(ProcessLookupError):
-        os.kill(pid, number)
+        os.kill(pid, signal_number)

@@ -50,7 +50,7 @@ class Stack:
         )
         self.phase = "starting"
         self.notes: list[str] = []
-        self._started_with = read_at_start(config)
+        self._started_with = startup_only_sections(config)
         self._rewrite: asyncio.TimerHandle | None = None
 
     async def run(self, stop: asyncio.Event) -> None:
@@ -138,7 +138,7 @@ class Stack:
             self._rewrite = loop.call_later(REWRITE_SECONDS, self._write_state)
 
 
-def read_at_start(config: StackConfig) -> dict[str, Any]:
+def startup_only_sections(config: StackConfig) -> dict[str, Any]:
     """Return the spec sections that processes read only at startup."""
     spec: dict[str, Any] = msgspec.to_builtins(config.resource.spec)
     return {name: section for name, section in spec.items() if name not in PROVISIONED}
@@ -196,7 +196,7 @@ def portal(config: StackConfig) -> ManagedProcess:
             ),
         ),
         # The portal builds the sale health report with the frontend service's settings.
-        environment=environment.of_service(config, "frontend"),
+        environment=environment.service_variables(config, "frontend"),
         ready=probes.http(f"http://{LOOPBACK}:{ports['portal']}/health"),
         port=ports["portal"],
         cwd=ROOT,
@@ -232,7 +232,7 @@ def services(config: StackConfig) -> list[ManagedProcess]:
         ManagedProcess(
             name=service.name,
             command=(sys.executable, "-m", "services", "run", service.name),
-            environment=environment.of_service(config, service.name),
+            environment=environment.service_variables(config, service.name),
             ready=probes.http(f"http://{LOOPBACK}:{service.port}/health/ready"),
             port=service.port,
             cwd=ROOT,

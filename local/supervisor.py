@@ -234,7 +234,10 @@ class Supervisor:
 
 
 def orphans(mark: str) -> list[int]:
-    """Return the PIDs of all other processes that have the stack's mark in their environment."""
+    """Return the PIDs of all other processes whose `EVENTONIGHT_STATE` variable equals `mark`.
+
+    The supervisor sets this variable in every process that it starts.
+    """
     pids = []
     needle = f"{STATE_VARIABLE}={mark}".encode()
     for entry in Path("/proc").iterdir():
@@ -275,9 +278,9 @@ def _shutdown_layers(
     return layers
 
 
-def _signal_group(pid: int, number: signal.Signals) -> None:
+def _signal_group(pid: int, signal_number: signal.Signals) -> None:
     with contextlib.suppress(ProcessLookupError, PermissionError):
-        os.killpg(pid, number)
+        os.killpg(pid, signal_number)
 
 
 def _restarts(count: int) -> str:

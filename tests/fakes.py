@@ -21,7 +21,8 @@ from services.contracts.errors import InvalidError, UnavailableError
 from services.contracts.messages import Message, decode, encode
 from services.kit.pictures import Picture
 from services.kit.storage.intents import RecoveryHandler
-from services.kit.storage.ports import Block, Change, Transaction
+from services.kit.storage.models import Block, Change
+from services.kit.storage.ports import Transaction
 
 T = TypeVar("T", bound=msgspec.Struct)
 R = TypeVar("R")
@@ -182,11 +183,11 @@ class Blocks(Replica[Block]):
         )
         return [block for block in blocks.values() if block.active]
 
-    async def of(self, user_id: str) -> Sequence[Block]:
+    async def list_for_user(self, user_id: str) -> Sequence[Block]:
         active_blocks = [block for _, block in self.items() if block.active]
         return [block for block in active_blocks if user_id in {block.blocker_id, block.blocked_id}]
 
-    async def forget_user(self, user_id: str) -> int:
+    async def delete_for_user(self, user_id: str) -> int:
         keys = [key for key, _ in self.items() if user_id in key.split(":")]
         return len([await self.delete(key) for key in keys])
 

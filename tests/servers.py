@@ -131,7 +131,7 @@ class Servers:
 
     def environment(self, service: str) -> dict[str, str]:
         """Return a service's environment."""
-        return environment.of_service(self.setup, service)
+        return environment.service_variables(self.setup, service)
 
     async def stop(self) -> None:
         """Stop all processes and delete their data."""

@@ -8,7 +8,7 @@ from local.state.atomic_write import write_atomically
 
 
 class FileInventory:
-    """The operator's inventory, stored in JSON files.
+    """Records in JSON files which MongoDB, RabbitMQ and Keycloak objects the operator manages.
 
     Args:
         path: Inventory file, created on the first write.
@@ -18,15 +18,21 @@ class FileInventory:
         self._path = path
 
     async def entries(self) -> frozenset[str]:
-        """Return all managed objects, whether created or adopted."""
+        """Return the IDs of all objects that the operator created or took over."""
         return self._read(self._path)
 
     async def adopted(self) -> frozenset[str]:
-        """Return the managed objects that already existed and were adopted."""
+        """Return the IDs of the objects that existed before the operator began to manage them."""
         return self._read(self._adopted_path)
 
     async def replace(self, system: str, own: frozenset[str], adopted: frozenset[str]) -> None:
-        """Replace one system's inventory entries, leaving other systems unchanged."""
+        """Replace the recorded list of managed objects for one system, such as RabbitMQ.
+
+        Args:
+            system: The system whose entries are replaced. Other systems are unchanged.
+            own: All objects that the operator manages in that system.
+            adopted: The managed objects that the operator did not create itself.
+        """
         # Write adoptions first, so a crash cannot record an adopted object as created.
         self._write(self._adopted_path, replaced(await self.adopted(), system, adopted))
         self._write(self._path, replaced(await self.entries(), system, own))

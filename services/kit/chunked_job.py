@@ -1,7 +1,8 @@
 """Jobs that write too many documents for one transaction, and so run in several passes.
 
 Each pass is one transaction limited by a `write_budget`. The first pass runs in a message handler.
-If work remains, an open intent makes the sweeper run the other passes.
+If work remains, the job stores an intent (a record of unfinished work). A background task,
+`intents.Sweeper`, finds the intent and runs the other passes.
 """
 
 from collections.abc import Awaitable, Callable, Mapping
@@ -32,7 +33,11 @@ class ChunkedJob:
     transaction: Transaction
 
     async def run_pass(self, subject: str) -> bool:
-        """Run one pass in the caller's transaction, and return whether the job is complete."""
+        """Process one chunk in the caller's transaction, and return whether the job is complete.
+
+        Remaining chunks are scheduled to run in the background. `subject` is the ID of the record
+        that the job concerns, such as a deleted event.
+        """
         with write_budget.limited() as budget:
             await self.work(subject)
         await self.intents.close(self.kind, subject)
@@ -41,6 +46,6 @@ class ChunkedJob:
         return not budget.is_exceeded
 
     async def recover(self, subject: str, _intent: Mapping[str, Any]) -> None:
-        """Run the remaining passes, each in its own transaction."""
+        """Process the remaining chunks of an unfinished job, each in its own transaction."""
         while not await self.transaction(partial(self.run_pass, subject)):
             pass

@@ -25,7 +25,7 @@ from services.kit.service import Job, Service
 U = TypeVar("U")
 
 EMPTY: Mapping[str, Never] = {}
-# Dependencies that most requests do not need. A new replica can take traffic without them.
+# Dependencies that most requests do not need. A new pod can take traffic without them.
 OPTIONAL_DEPENDENCIES = ("redis", "payments")
 
 
@@ -48,7 +48,7 @@ class Context:
         self.sessions = SessionCheck(settings.realm_url, self.client)
 
     def consumers(self, subscriptions: Subscriptions[U], use_cases: U) -> list[Consumer]:
-        """Create the service's queue consumers. Without an inbox, handlers must be idempotent."""
+        """Create the service's queue consumers, which do not deduplicate redelivered messages."""
         return subscriptions.consumers(use_cases, self.broker)
 
     def service(

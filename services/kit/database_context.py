@@ -1,4 +1,4 @@
-"""Wiring helpers for services with a database: outbox, inbox, intents, cache and pictures."""
+"""Builds the shared infrastructure of services that have a MongoDB database."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

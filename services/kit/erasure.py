@@ -1,8 +1,8 @@
 """Erases a deleted user's data from one service and publishes a `UserErased` report.
 
 Each service implements `PersonalData`. The first pass runs in the transaction of the
-``user.deleted`` message and opens an intent. After a grace period the intent sweeper erases again,
-to remove data written by requests that were still in flight.
+``user.deleted`` message and stores an intent (a record of unfinished work). After a grace period,
+the background `Sweeper` erases again, to remove data written by requests that were in flight.
 
 If the data exceeds the `write_budget` of one transaction, the sweeper continues in further passes.
 The last pass publishes the report (ADR 45).
@@ -32,7 +32,7 @@ class Erased(msgspec.Struct, frozen=True):
     kept: Sequence[RetainedData] = ()
 
     def plus(self, other: "Erased") -> "Erased":
-        """Return the combined result of two erasure passes."""
+        """Return the sum of this and another result's counts of deleted and retained records."""
         removed = Counter(self.removed)
         counts = Counter[tuple[str, str]]()
         removed.update(other.removed)
@@ -46,7 +46,11 @@ class Erased(msgspec.Struct, frozen=True):
 
 
 class _Progress(msgspec.Struct, frozen=True):
-    """The state of an erasure. ``unreported`` is ``None`` once the report is in the outbox."""
+    """The progress of erasing one user's data.
+
+    ``unreported`` holds the record counts so far. It is ``None`` once the `UserErased` message with
+    these counts is in the outbox.
+    """
 
     unreported: Erased | None
     is_done: bool = False
@@ -96,7 +100,10 @@ class Erasure:
     transaction: Transaction
 
     async def user_deleted(self, user_id: str) -> None:
-        """Run the first erasure pass in the caller's transaction, and schedule a follow-up."""
+        """Mark a user as deleted and erase as much of their data as fits in this transaction.
+
+        A background job later erases any remaining data.
+        """
         await self.tombstones.add(user_id)
         progress = await self._run_pass(user_id, _Progress(unreported=Erased({})))
         await self._save_progress(user_id, progress)
@@ -109,7 +116,7 @@ class Erasure:
                 return _Progress(None, is_done=True)
             after = await self._run_pass(user_id, before)
             await self.intents.close(ERASURE, user_id)
-            if not after.is_done:  # Reopen the intent so that it does not look abandoned.
+            if not after.is_done:  # Save a new timestamp, so the job does not look abandoned.
                 await self._save_progress(user_id, after)
             return after
 
@@ -122,7 +129,7 @@ class Erasure:
         await self.intents.open(ERASURE, user_id, unreported=unreported)
 
     async def _run_pass(self, user_id: str, before: _Progress) -> _Progress:
-        """Erase as much as fits in one transaction. The final pass also publishes the report."""
+        """Erase one transaction's worth of user data, and publish `UserErased` when done."""
         with write_budget.limited() as budget:
             erased = await self.data.erase(user_id)
         total = None if before.unreported is None else before.unreported.plus(erased)

@@ -166,7 +166,7 @@ class MediaClient:
 class OwnedPicture(Generic[T]):
     """A saga that keeps a picture in the media service consistent with its URL in the database.
 
-    An intent is opened before the first write and closed with the last. `recover` completes a
+    A recovery record (intent) exists from the first write to the last. `recover` completes a
     change that a crash interrupted. Changes to one picture are serialized, so the same change wins
     in both systems.
 
@@ -189,7 +189,7 @@ class OwnedPicture(Generic[T]):
     address_of: Callable[[T], str | None]
     save: Callable[[T, str | None], Awaitable[None]]
 
-    async def store_first(self, owner_id: str, content: bytes) -> str:
+    async def upload_for_new_owner(self, owner_id: str, content: bytes) -> str:
         """Upload the picture of an owner that is not saved yet, and return the picture's URL.
 
         The transaction that saves the owner must call `finish`. Otherwise recovery later attaches
@@ -197,6 +197,7 @@ class OwnedPicture(Generic[T]):
 
         Raises:
             InvalidError, TooLargeError: The picture was rejected. No cleanup is needed.
+            NotFoundError: The media service has recorded the owner as deleted.
             UnavailableError: The upload failed or timed out, but may still complete.
         """
         await self.intents.open(self.kind, owner_id, before=None)
@@ -208,10 +209,10 @@ class OwnedPicture(Generic[T]):
         return self.pictures.address(owner_id)
 
     async def finish(self, owner_id: str) -> None:
-        """Close a picture change's intent. Call this in the transaction that saves the URL.
+        """Mark a picture change as complete. Call this in the transaction that saves the URL.
 
         Raises:
-            UnavailableError: The change took so long that the sweeper started to recover it.
+            UnavailableError: The change took so long that crash recovery has taken it over.
         """
         if not await self.intents.close(self.kind, owner_id):
             raise UnavailableError(f"storing the {self.kind} took too long")
@@ -228,7 +229,8 @@ class OwnedPicture(Generic[T]):
 
         Raises:
             InvalidError, TooLargeError: The picture was rejected.
-            UnavailableError: The picture could not be stored.
+            NotFoundError: The owner was deleted.
+            UnavailableError: The picture could not be stored, or another change is blocking it.
         """
         url = self.pictures.address(owner_id)
 
@@ -255,14 +257,14 @@ class OwnedPicture(Generic[T]):
         """
         async with self.intents.hold(self.kind, owner_id):
             url = self.address_of(await get(owner_id))
-            # An open intent can mean that a picture was uploaded but its URL was not saved.
+            # An unfinished earlier change may have uploaded a picture without saving its URL.
             if url is not None or await self.intents.exists(self.kind, owner_id):
                 await self._drop(owner_id, get)
 
     async def _drop(self, owner_id: str, get: Callable[[str], Awaitable[T]]) -> None:
         async def work() -> None:
             await self.intents.open(self.kind, owner_id)  # Raises while recovery is running.
-            # Recreate the intent without its data, or recovery would attach a failed upload.
+            # Reset the recovery record, or recovery would restore an earlier, failed upload.
             await self.intents.close(self.kind, owner_id)
             await self.intents.open(self.kind, owner_id)
             owner = await get(owner_id)
@@ -275,7 +277,11 @@ class OwnedPicture(Generic[T]):
             await self.intents.close(self.kind, owner_id)
 
     async def recover(self, owner_id: str, intent_data: Mapping[str, Any]) -> None:
-        """Recover an interrupted change: attach a completed upload, or delete an orphan."""
+        """Repair a picture change that a crash interrupted.
+
+        If the upload completed, save its URL on the user, event or message that owns the picture.
+        Otherwise delete the stored picture if nothing refers to it.
+        """
         owner = await self.find(owner_id)
         version = await self.pictures.version(owner_id)
         was_uploaded = "before" in intent_data and version not in {None, intent_data["before"]}

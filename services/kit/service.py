@@ -65,11 +65,11 @@ class RealtimeServer(Protocol):
         ...
 
     async def check(self) -> None:
-        """Raise an exception unless this replica receives messages from the other replicas."""
+        """Raise an exception unless messages from other service instances arrive through Redis."""
         ...
 
     async def close(self) -> None:
-        """Close the Redis connections used to communicate with other replicas."""
+        """Close the Redis connections used to communicate with other service instances."""
         ...
 
 

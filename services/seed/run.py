@@ -339,7 +339,7 @@ class Seed:
     async def _post_when_replicated(
         self, path: str, member: Session, *, retry_on: Collection[int] = (404,), **options: Any
     ) -> httpx.Response:
-        """POST, retrying while the service has not yet replicated the user or event.
+        """POST, retrying while the service has not yet learned of the new user or event.
 
         A 409 counts as success, since an earlier run has already created the resource.
         """

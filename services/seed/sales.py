@@ -24,17 +24,19 @@ class DemoTicketType(NamedTuple):
     currency: str
 
 
-def ticket_types(event: DemoEvent, number: int) -> tuple[DemoTicketType, ...]:
-    """Return the ticket types of the demo event with index `number`."""
-    price = 0 if FREE in event.tags else PRICES[number % len(PRICES)]
+def ticket_types(event: DemoEvent, event_index: int) -> tuple[DemoTicketType, ...]:
+    """Return the ticket types of a demo event. Its index determines prices and quantities."""
+    price = 0 if FREE in event.tags else PRICES[event_index % len(PRICES)]
     currency = CURRENCIES.get(event.place.code, "EUR")
-    standard = DemoTicketType("STANDARD", price, 100 + 50 * (number % 4), "Entrance", currency)
-    if price == 0 or number % VIP_EVERY:
+    standard = DemoTicketType("STANDARD", price, 100 + 50 * (event_index % 4), "Entrance", currency)
+    if price == 0 or event_index % VIP_EVERY:
         return (standard,)
     table = "Entrance, a table and a drink"
     return standard, DemoTicketType("VIP", price * VIP_FACTOR, 20, table, currency)
 
 
-def buyers(number: int) -> tuple[str, ...]:
-    """Return the usernames of the ticket buyers of the demo event with index `number`."""
-    return tuple(MEMBERS[(number + 3 * step) % len(MEMBERS)].username for step in range(BUYERS))
+def buyers(event_index: int) -> tuple[str, ...]:
+    """Return the usernames of the ticket buyers of the demo event at this index."""
+    return tuple(
+        MEMBERS[(event_index + 3 * step) % len(MEMBERS)].username for step in range(BUYERS)
+    )

@@ -411,7 +411,7 @@ def test_up_waits_for_port_held_by_crashed_stack(command: Command) -> None:
 
 
 def test_changed_startup_settings_are_reported_as_needing_restart(command: Command) -> None:
-    started = stack.read_at_start(command.config)
+    started = stack.startup_only_sections(command.config)
     state = command.config.paths.folder() / "state.json"
     state.write_text(json.dumps({"startedWith": started}))
     assert commands._outdated(command.config) == []
@@ -476,7 +476,7 @@ def test_idle_stack_has_no_alerts_and_hung_service_raises_one(command: Command) 
         assert response.status_code == 200, (expression, response.text)
     pid = command.component("events")["pid"]
     os.kill(pid, signal.SIGSTOP)
-    wait_until(lambda: alerts().get("EvenToNightServiceGone") == "firing", seconds=300)
+    wait_until(lambda: alerts().get("EvenToNightServiceDown") == "firing", seconds=300)
     assert {item["labels"].get("service") for item in prometheus_list("alerts", "alerts")} <= {
         "events",
         None,

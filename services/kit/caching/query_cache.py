@@ -45,7 +45,7 @@ class QueryCache:
             query: MongoDB filter.
             limit: Maximum number of documents.
             fresh: Bypass the cache, so that the caller sees a write it made through another
-                replica.
+                service instance.
         """
         key = hashlib.blake2b(bson.encode({"query": query, "limit": limit})).digest()
         results = self._results

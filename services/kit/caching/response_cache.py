@@ -130,8 +130,8 @@ cacheable_for_guests = cacheable_unless(lambda _: True)
 def invalidating(app: ASGIApp) -> ASGIApp:
     """Wrap a route so that successful writes invalidate the response cache (RFC 9111, 4.4).
 
-    Before responding, this replica drops all cached lists and the entries that depend on the IDs in
-    the request path. Change streams invalidate other entries and other replicas.
+    Before responding, this process drops all cached lists and the entries that depend on the IDs in
+    the request path. Change streams invalidate other entries and the caches of other processes.
     """
 
     async def serve(scope: Scope, receive: Receive, send: Send) -> None:
@@ -192,7 +192,10 @@ class ResponseCache:
         return bool(self._streams) and all(stream.is_up_to_date for stream in self._streams)
 
     def changed(self, ids: Iterable[Hashable]) -> None:
-        """Invalidate the responses that depend on these documents or on any document."""
+        """Evict the cached responses built from the documents with these IDs.
+
+        Responses that declare no source documents, such as lists, are evicted on every change.
+        """
         now = asyncio.get_running_loop().time()
         for source_id in (*ids, None):
             self._changed_at[source_id] = now

@@ -48,7 +48,7 @@ MAX_BRACKETS = 20_000
 MAX_ERROR_LENGTH = 1_000
 SAFE_METHODS = frozenset({"GET", "HEAD", "OPTIONS"})
 BEARER: list[dict[str, list[str]]] = [{"bearer": []}]
-# Route option: check the session even on GET, because the response has a long-lived credential.
+# Route option: check the login session even on GET, as the response has a long-lived credential.
 REVEALS_CREDENTIAL = MappingProxyType({"reveals_credential": True})
 # Route option: the handler calls `check_session` itself, just before its first side effect.
 DEFERS_SESSION_CHECK = MappingProxyType({"defers_session_check": True})
@@ -67,6 +67,7 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
 
     Raises:
         UnauthenticatedError: The token is missing or invalid, or the session has ended.
+        UnavailableError: The token signing keys cannot be fetched from Keycloak.
     """
     if isinstance(handler, HTTPRouteHandler) and handler.resolve_security():
         connection.scope["auth"] = await _identity(connection)
@@ -209,6 +210,7 @@ async def provide_caller(request: AnyRequest) -> Identity:
 
     Raises:
         UnauthenticatedError: The token is missing or invalid.
+        UnavailableError: The token signing keys cannot be fetched from Keycloak.
     """
     identity: Identity | None = request.scope.get("auth")
     return identity or await _identity(request)
@@ -266,7 +268,7 @@ async def ready(request: AnyRequest) -> Response[dict[str, object]]:
 
 @get("/health/serving", include_in_schema=False)
 async def serving(request: AnyRequest) -> Response[dict[str, str]]:
-    """Report whether this replica should receive traffic. See `Health.serving`."""
+    """Report whether this service instance should receive traffic. See `Health.serving`."""
     up = await request.app.state.health.serving()
     status = HTTPStatus.OK if up else HTTPStatus.SERVICE_UNAVAILABLE
     return Response({"status": "OK" if up else "unavailable"}, status_code=status)

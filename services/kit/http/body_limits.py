@@ -15,7 +15,7 @@ GRACE_SECONDS = 10.0
 MIN_BYTES_PER_SECOND = 16_384
 MAX_SECONDS = 45.0
 BUDGET_BYTES = 64_000_000
-# Bytes of each body that are exempt from the budget, so stalled uploads cannot block sign-ins.
+# Bytes of each body exempt from the total memory limit, so stalled uploads cannot block sign-ins.
 FREE_BYTES = 16_384
 DRAIN_BYTES = 32_000_000
 DRAIN_BYTES_PER_SECOND = 256_000
@@ -38,7 +38,7 @@ class BodyBudget:
         self._reserved = 0
 
     def take(self, size: int) -> None:
-        """Reserve bytes of the budget.
+        """Reserve `size` bytes of the memory budget that all request bodies share.
 
         Raises:
             UnavailableError: The budget would be exceeded. Nothing is reserved.
@@ -48,7 +48,7 @@ class BodyBudget:
         self._reserved += size
 
     def release(self, size: int) -> None:
-        """Return reserved bytes to the budget."""
+        """Return `size` bytes to the memory budget that all request bodies share."""
         self._reserved -= size
 
 

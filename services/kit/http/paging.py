@@ -33,7 +33,7 @@ def window(limit: str | None, offset: str | None, *, default: int, maximum: int)
     """Parse the limit and offset query parameters, clamping the limit to the maximum.
 
     Raises:
-        InvalidError: A value is not an integer, the limit is below 1, or the offset is negative.
+        InvalidError: A value is not an integer or is out of range.
     """
     return Window(
         limit=min(parse_integer("limit", limit, default, 1), maximum),

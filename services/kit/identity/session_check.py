@@ -1,7 +1,7 @@
-"""Checks with Keycloak whether the session behind an access token is still active.
+"""Checks with Keycloak whether the login session behind an access token is still active.
 
 A token stays valid after a sign-out or password change until it expires. That is accepted for
-reads. For writes, the session is checked about once a minute (docs/adr/0010-keys.md).
+reads. For writes, the session is checked about once a minute (docs/adr/0010-signing-keys.md).
 """
 
 import asyncio
@@ -64,7 +64,7 @@ class SessionCheck:
         self._backoff_until = 0.0
 
     async def check(self, caller: Identity, token: str) -> None:
-        """Check that the caller's session was active within the last minute.
+        """Check that the caller's login session was active within the last minute.
 
         Service account tokens and tokens issued within the last minute need no Keycloak request.
 
@@ -96,7 +96,10 @@ class SessionCheck:
         return status.is_alive is True
 
     async def _status(self, session: str, token: str) -> _SessionStatus:
-        """Return a session's cached or fetched status. Concurrent callers share one request."""
+        """Return a login session's status from the cache or from Keycloak.
+
+        Concurrent callers share one request.
+        """
         task = self._statuses.get(session)
         if task is None or (task.done() and task.result().until <= self._clock()):
             task = self._statuses[session] = asyncio.create_task(self._fetch_limited(token))

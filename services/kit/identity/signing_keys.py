@@ -1,7 +1,7 @@
 """A cache of Keycloak's signing keys (JWKS), so that tokens can be verified during an outage.
 
 Requests trigger at most one fetch every 30 seconds, and wait for it for less than a second. Until
-the first fetch succeeds, a background job retries every few seconds (docs/adr/0010-keys.md).
+the first fetch succeeds, a background job retries every few seconds (docs/adr/0010-signing-keys.md).
 """
 
 import asyncio
@@ -61,7 +61,11 @@ class SigningKeys:
         raise UnauthenticatedError("token: signed with an unknown key")
 
     async def all(self) -> Mapping[str, str]:
-        """Return all RSA public keys by key ID, as base64-encoded DER (SPKI)."""
+        """Return all RSA public keys by key ID, as base64-encoded DER (SPKI).
+
+        Raises:
+            UnavailableError: No keys are cached and Keycloak is unreachable.
+        """
         if not self._keys:
             await self._refresh()
         self._require_keys()

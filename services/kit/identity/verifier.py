@@ -51,7 +51,7 @@ class Identity(msgspec.Struct, frozen=True):
         """Check that the caller's email address was verified when the token was issued.
 
         Raises:
-            ForbiddenError: with the code ``email-not-verified``.
+            ForbiddenError: The address was not verified (code ``email-not-verified``).
         """
         if not self.has_verified_email:
             message = "email: verify your address, then refresh your token or sign in again"

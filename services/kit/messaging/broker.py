@@ -13,8 +13,8 @@ from services.kit import tracing
 from services.kit.messaging.publisher import ConfirmedPublisher
 
 CONNECT_SECONDS = 5.0
-# A hung replica blocks its queues until it has missed two or three heartbeats. RabbitMQ advises
-# against intervals below five seconds, which can disconnect a replica that is merely busy.
+# A hung consumer blocks its queues until it has missed two or three heartbeats. RabbitMQ advises
+# against intervals below five seconds, which can disconnect a consumer that is merely busy.
 HEARTBEAT_SECONDS = 5
 
 

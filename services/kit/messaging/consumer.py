@@ -103,9 +103,10 @@ class Consumer:
         self.name = f"consumer {queue}"
 
     async def run(self) -> None:
-        """Consume until cancelled or until the connection is lost.
+        """Consume the queue until cancelled or until the connection is lost.
 
-        After handing a partition to another replica, the consumer reconnects as a standby.
+        After handing a queue partition to another service instance, the consumer reconnects as a
+        standby.
         """
         while True:
             connection = await self._broker.connect()
@@ -134,7 +135,7 @@ class Consumer:
                 raise outcome
 
     async def _work(self, inbound: asyncio.Queue[AbstractIncomingMessage]) -> None:
-        """Handle messages until the partition must be handed to another replica.
+        """Handle messages until the queue partition must move to another service instance.
 
         The handover closes the connection, which requeues the current message at the front. Only
         cancelling the consumer would let the other replica receive the next message first.
@@ -159,7 +160,7 @@ class Consumer:
                 state = await channel.declare_queue(self._queue, passive=True)
             depth = state.declaration_result.message_count or 0
             metrics.QUEUE_MESSAGES_READY.labels(*self._labels).set(depth)
-            logical_queue, dead_letters = await dlq.depth_of(connection, self._queue)
+            logical_queue, dead_letters = await dlq.count_for_partition(connection, self._queue)
             metrics.DEAD_LETTERS.labels(self._service, logical_queue).set(dead_letters)
             with suppress(TimeoutError):
                 async with asyncio.timeout(PROBE_SECONDS):

@@ -44,7 +44,7 @@ async def depth(broker: Broker, queue: str) -> int:
         return (await _dead_letter_queue(channel, queue)).declaration_result.message_count or 0
 
 
-async def depth_of(connection: AbstractConnection, partition: str) -> tuple[str, int]:
+async def count_for_partition(connection: AbstractConnection, partition: str) -> tuple[str, int]:
     """Return a partition's logical queue name and that queue's number of dead letters.
 
     A missing dead-letter queue counts as empty. RabbitMQ closes the channel in that case, so each
@@ -77,7 +77,9 @@ async def replay(broker: Broker, queue: str, *, limit: int) -> int:
     has confirmed its copy.
 
     Raises:
-        UnavailableError: The target queue is missing or full. The remaining dead letters are kept.
+        NotFoundError: The dead-letter queue does not exist.
+        UnavailableError: The broker is unreachable, or the target queue is missing or full. The
+            remaining dead letters are kept.
     """
     async with _channel(broker) as channel:
         messages = await _receive(channel, queue, limit)

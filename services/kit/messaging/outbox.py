@@ -178,7 +178,8 @@ class Relay:
         if not self._lease_deadline:
             await asyncio.sleep(POLL_SECONDS)
             return
-        # A change stream makes MongoDB scan every write, so open one only with several replicas.
+        # A change stream makes MongoDB scan every write, so open one only if other instances of the
+        # service may be writing to the outbox.
         if self._lease.is_contested:
             self._listening.set()
         await _within(POLL_SECONDS, self._wake.wait)
@@ -187,7 +188,7 @@ class Relay:
     async def _drain_under_lease(self) -> int:
         """Publish one batch if this relay holds the lease, and abort before the lease expires."""
         if not await self._holds_lease():
-            # Standby replicas also report the backlog, in case the lease holder hangs.
+            # Standby instances also report the outbox backlog, in case the publishing one hangs.
             await self._update_metrics()
             return 0
         # The lease is not renewed in the background, so that a stuck relay loses it.
@@ -203,7 +204,7 @@ class Relay:
         return self._lease_deadline > now
 
     async def drain(self) -> int:
-        """Publish one batch and return the number of messages.
+        """Publish one batch of pending outbox messages and return how many were published.
 
         Confirmed messages are marked as published even if the rest of the batch fails.
         """
@@ -231,7 +232,10 @@ class Relay:
                 raise outcome
 
     async def _pending(self) -> list[Document]:
-        """Return pending rows in publishing order, never skipping an earlier row of a key."""
+        """Return a batch of unpublished outbox messages, sorted by aggregate ID and version.
+
+        A message is never returned without the earlier unpublished messages of its aggregate.
+        """
         oldest = self._rows.find({"pending": True}, batch_size=BATCH).sort("_id").limit(BATCH)
         rows = await oldest.to_list()
         if len(rows) < BATCH:

@@ -16,12 +16,12 @@ from services.kit.storage.leases import Lease
 from services.kit.storage.mongo import Mongo
 
 REBALANCE_SECONDS = 5.0
-# A replica that has not renewed its lease for this long is no longer counted.
+# A service instance that has not renewed its lease for this long counts as stopped.
 TERM = timedelta(seconds=15)
 
 
 class ReplicaCounter:
-    """Counts the replicas that consume a queue, using one lease per replica.
+    """Counts the service instances that consume a queue, using one lease per instance.
 
     Args:
         database: The service's database.
@@ -34,13 +34,13 @@ class ReplicaCounter:
         self._lease = Lease(database, f"{self._prefix}{uuid.uuid4()}", term=TERM)
 
     async def count(self) -> int:
-        """Renew this replica's lease and return the number of live replicas."""
+        """Renew this process's lease and return how many service instances consume the queue."""
         await self._lease.claim()
         return await leases.count(self._database, self._prefix)
 
 
 class PartitionBalancer:
-    """Tracks the partitions that this replica consumes, and decides which to release.
+    """Tracks the queue partitions that this process consumes, and decides which to release.
 
     Args:
         partitions: Total number of partitions.
@@ -54,19 +54,25 @@ class PartitionBalancer:
         self._surplus: frozenset[str] = frozenset()
 
     def should_consume(self, partition: str) -> bool:
-        """Record a partition as active on this replica. Return False if it must be released."""
+        """Record that this process consumes a queue partition, and return whether it may go on.
+
+        False means that the partition must be handed to another service instance.
+        """
         if partition not in self._active:
             self._active.append(partition)
         return partition not in self._surplus
 
     def release(self, partition: str) -> None:
-        """Record that this replica no longer consumes a partition."""
+        """Record that this process no longer consumes a queue partition."""
         self._surplus -= {partition}
         if partition in self._active:
             self._active.remove(partition)
 
     async def rebalance(self) -> None:
-        """Mark the most recently acquired partitions above this replica's share for release."""
+        """Mark queue partitions for handover if this process has more than an even share.
+
+        The most recently acquired partitions are handed over first.
+        """
         share = math.ceil(self._partitions / max(await self._count(), 1))
         self._surplus = frozenset(self._active[share:])
 

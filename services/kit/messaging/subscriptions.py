@@ -146,7 +146,8 @@ class Subscriptions(Generic[U]):
         def consumer(queue: Queue, name: str) -> Consumer:
             handler = self._batch_handlers.get(name)
             if handler is not None and inbox is not None and transaction is not None:
-                # Outside the group commit, a batch would conflict with grouped messages' writes.
+                # Share a transaction with the other consumers if possible, because separate
+                # transactions on the same documents would cause write conflicts.
                 commit = group_commit or transaction
                 handle = functools.partial(handler, use_cases)
                 config = BatchConfig(queue.messages, handle, inbox, commit)

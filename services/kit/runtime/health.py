@@ -47,11 +47,11 @@ class Health:
         return "OK" if self.prepared else "starting"
 
     async def serving(self) -> bool:
-        """Return whether this replica should receive traffic.
+        """Return whether this service instance should receive traffic.
 
         All required dependencies must have been reachable once, so that a wrong setting stops a
-        rollout. A later outage does not remove the replica. All replicas share the dependency, and
-        removing them all would leave none to return errors. The checks still run, for the metrics.
+        rollout. A later outage does not change the result: all instances share the dependency, and
+        removing them all would leave none to return errors. The result is false during shutdown.
         """
         errors = await self.dependencies()
         has_outage = any(error for name, error in errors.items() if name not in self._optional)

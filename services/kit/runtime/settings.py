@@ -81,7 +81,7 @@ class Settings(CallerSettings, frozen=True, kw_only=True):
 
     @property
     def intent_grace(self) -> timedelta:
-        """How long an intent may stay open before the sweeper treats it as abandoned."""
+        """How long an operation may stay unfinished before crash recovery takes it over."""
         return timedelta(seconds=self.intent_grace_seconds)
 
 

@@ -22,7 +22,7 @@ T = TypeVar("T")
 
 @dataclass
 class Budget:
-    """The remaining write budget of a pass. ``is_exceeded`` means another pass is needed."""
+    """How many more rows a transaction may write. ``is_exceeded`` means work was left over."""
 
     left: int
     is_exceeded: bool = False
@@ -44,7 +44,7 @@ def shortened() -> Iterator[None]:
 
 @contextmanager
 def limited() -> Iterator[Budget]:
-    """Apply a new write budget to the block, and yield the budget."""
+    """Limit how many rows bulk operations may write in the block, and yield the `Budget`."""
     budget = Budget(ROWS_PER_SHORT_PASS if _is_short.get() else ROWS_PER_PASS)
     token = _current.set(budget)
     try:
@@ -54,7 +54,10 @@ def limited() -> Iterator[Budget]:
 
 
 def affordable(cost: int) -> int | None:
-    """Return how many rows of the given cost fit in the budget, or ``None`` if unlimited."""
+    """Return how many more rows the transaction may write, or ``None`` if there is no limit.
+
+    `cost` is the weight of each row, where a small row in a bulk write weighs 1.
+    """
     budget = _current.get()
     return None if budget is None else budget.left // cost
 

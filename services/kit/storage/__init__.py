@@ -1,1 +1,1 @@
-"""MongoDB infrastructure: connections, transactions, and coordination between replicas."""
+"""MongoDB infrastructure: connections, transactions, and coordination between service instances."""

@@ -17,7 +17,7 @@ from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo, WriteBuffer
 
 MAX_GROUP_SIZE = 32
-# A group waits this long for the previous one, because concurrent groups cause write conflicts.
+# How long a group commit waits for the previous one, as concurrent commits cause write conflicts.
 PREVIOUS_GROUP_TIMEOUT_SECONDS = 1.0
 T = TypeVar("T")
 Work = Callable[[], Awaitable[T]]
@@ -62,7 +62,7 @@ class GroupCommit:
         try:
             return await self._transaction(group.run)
         except Exception as error:  # noqa: BLE001 - passed to the members, or retried below
-            # If no member failed, the commit may have been applied, so a retry is not safe.
+            # If no caller's function failed, the commit may have succeeded, so a retry is unsafe.
             if not group.failed or mongo.is_outage(error):
                 return [_failed(error)] * len(members)
         middle = len(members) // 2
@@ -82,7 +82,7 @@ def _failed(error: Exception) -> Outcome:
 
 
 class _Group:
-    """The members that share one transaction and its deadline."""
+    """The functions of concurrent callers that run in one shared MongoDB transaction."""
 
     def __init__(self, members: Sequence[_Member]) -> None:
         self._members = members
@@ -90,10 +90,12 @@ class _Group:
         self.failed = False
 
     async def run(self) -> Sequence[Outcome]:
-        """Run the members sequentially, because a MongoDB session is not concurrency-safe.
+        """Run each caller's function in the shared transaction, then flush the buffered writes.
+
+        The functions run sequentially, because a MongoDB session is not concurrency-safe.
 
         Raises:
-            Exception: The error of the first failed member, or of writing the buffer.
+            Exception: The error of the first function that failed, or of the flush.
         """
         self.failed = True
         buffer = WriteBuffer()
@@ -103,9 +105,9 @@ class _Group:
         return outcomes
 
     async def _run_members(self, buffer: WriteBuffer) -> Sequence[Outcome]:
-        """Run all members in one task, each with only its own caller's context variables.
+        """Run the callers' functions in one task, each with its own caller's context variables.
 
-        A task per member would add three event loop iterations each. Under load, the transaction
+        A task per function would add three event loop iterations each. Under load, the transaction
         would then hold its write locks much longer.
         """
         loop = asyncio.get_running_loop()

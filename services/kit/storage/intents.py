@@ -30,7 +30,7 @@ GRACE = timedelta(seconds=60)
 SWEEP_SECONDS = 15.0
 LEASE_TERM = timedelta(seconds=30)
 BATCH = 100
-# Time limit per intent kind in one sweep, so that one hung dependency cannot starve other kinds.
+# Time limit per operation type in one recovery run, so a hung dependency cannot block other types.
 SECONDS_PER_KIND = 15.0
 
 INDEXES: mongo.Indexes = {COLLECTION: [IndexModel("openedAt", name="openedAt")], **leases.INDEXES}
@@ -48,7 +48,11 @@ class Intents:
         self._mutex = Mutex(database)
 
     def hold(self, kind: str, subject: str) -> AbstractAsyncContextManager[None]:
-        """Return a context manager that locks this kind and subject across all replicas.
+        """Return a context manager that locks one operation across all service instances.
+
+        Args:
+            kind: The type of operation, such as an avatar change.
+            subject: The ID of the record that the operation changes.
 
         Raises:
             UnavailableError: The lock could not be acquired in time.
@@ -56,12 +60,13 @@ class Intents:
         return self._mutex.hold(f"{kind}:{subject}")
 
     async def open(self, kind: str, subject: str, **data: object) -> None:
-        """Store an intent with its recovery data. Call this before the first external write.
+        """Record that an operation has started, with the data needed to recover it after a crash.
 
-        An intent that is already open keeps its data, which describes the state before any write.
+        Call this before the first write to an external system. An existing record (intent) keeps
+        its data, which describes the state before any write.
 
         Raises:
-            UnavailableError: The sweeper is currently recovering this intent.
+            UnavailableError: An earlier attempt is currently being recovered.
         """
         initial = {"$literal": {"kind": kind, "subject": subject, **data}}
         reset = {"openedAt": "$$NOW", "recovered": False, "fenced": False}
@@ -77,11 +82,11 @@ class Intents:
             raise UnavailableError(f"an earlier {kind} is still in progress, try again in a moment")
 
     async def close(self, kind: str, subject: str) -> bool:
-        """Delete an intent, preferably in the transaction that completes the work.
+        """Delete an operation's crash recovery record, preferably in its final transaction.
 
         Returns:
-            ``False`` if the intent is gone or its recovery has started. The caller's external
-                writes may then have been undone.
+            ``False`` if the record is gone or recovery has started. The caller's external writes
+                may then have been undone.
         """
         row = await self._rows.find_one_and_delete(
             {"_id": f"{kind}:{subject}"}, session=mongo.session()
@@ -89,12 +94,12 @@ class Intents:
         return row is not None and not row.get("fenced")
 
     async def exists(self, kind: str, subject: str) -> bool:
-        """Return whether an intent is open for this kind and subject."""
+        """Return whether an operation of type `kind` is unfinished for the record ID `subject`."""
         row = await self._rows.find_one({"_id": f"{kind}:{subject}"}, session=mongo.session())
         return row is not None
 
     async def stale(self, grace: timedelta) -> list[Document]:
-        """Return intents older than the grace period, oldest first, up to ``BATCH`` per kind."""
+        """Return unfinished operations older than `grace`, oldest first, up to 100 per kind."""
         grace_ms = int(grace.total_seconds() * 1000)
         is_stale = {"$expr": {"$lt": ["$openedAt", {"$subtract": ["$$NOW", grace_ms]}]}}
         rows = [
@@ -107,16 +112,17 @@ class Intents:
         return sorted(rows, key=lambda row: row["openedAt"])
 
     async def lock(self, row: Document) -> bool:
-        """Lock a stale intent for recovery. Return ``False`` if it was just reopened or closed."""
+        """Lock an abandoned operation for recovery. Return ``False`` if it resumed or finished."""
         locked = await self._rows.update_one(
             {"_id": row["_id"], "openedAt": row["openedAt"]},
-            # The owner may only be slow. `fenced` outlasts the lock, so its `close` returns False.
+            # The original request may still be running. `fenced` stays set after recovery, so that
+            # the request learns from `close` that its writes may have been undone.
             [{"$set": {"recovering": True, "fenced": True, "openedAt": "$$NOW"}}],
         )
         return locked.modified_count == 1
 
     async def release(self, row: Document, *, recovered: bool) -> None:
-        """Unlock an intent after a recovery attempt. It is swept again after the grace period."""
+        """Unlock an operation after a recovery attempt. Another follows after the grace period."""
         await self._rows.update_one(
             {"_id": row["_id"], "recovering": True},
             {"$set": {"recovered": recovered}, "$unset": {"recovering": True}},
@@ -124,7 +130,7 @@ class Intents:
 
 
 class Sweeper:
-    """Periodically recovers abandoned intents. A lease limits sweeping to one replica.
+    """Completes or undoes interrupted operations (intents), on one service instance at a time.
 
     Args:
         database: The service's database.
@@ -148,7 +154,7 @@ class Sweeper:
         self._lease = Lease(database, "intent-sweeper", term=LEASE_TERM)
 
     async def run(self) -> None:
-        """Recover abandoned intents periodically until cancelled."""
+        """Periodically complete or undo operations that a crash interrupted, until cancelled."""
         try:
             while True:
                 await self.sweep()
@@ -157,7 +163,10 @@ class Sweeper:
             await self._lease.release()
 
     async def sweep(self) -> int:
-        """Recover stale intents if this replica gets the lease, and return their number."""
+        """Complete or undo abandoned operations, and return how many were recovered.
+
+        Does nothing while another service instance holds the recovery lease.
+        """
         count = 0
         spent: defaultdict[str, float] = defaultdict(float)
         if await self._lease.claim():

@@ -14,7 +14,8 @@ from services.kit.storage.mongo import Mongo
 COLLECTION = "leases"
 TERM = timedelta(seconds=6)
 RETENTION_SECONDS = 3_600
-# How long a lease counts as contested. This exceeds the gap between two replicas in a rollout.
+# How long after a competing claim a lease holder assumes that other service instances exist. This
+# exceeds the time between two pod starts in a rolling update.
 CONTESTED = timedelta(minutes=2)
 
 INDEXES: mongo.Indexes = {

@@ -76,7 +76,7 @@ _after_commit: WeakKeyDictionary[AsyncClientSession, list[Callable[[], object]]]
 
 
 def session() -> AsyncClientSession | None:
-    """Return the current transaction's session, or ``None`` outside a transaction."""
+    """Return the current transaction's MongoDB session, or ``None`` outside a transaction."""
     return _session.get()
 
 
@@ -203,9 +203,10 @@ async def claim_due(
 
 
 def group_state() -> Document | None:
-    """Return a dictionary shared by the members of the current group commit, or ``None``.
+    """Return a dictionary shared by all callers in the current `GroupCommit` transaction.
 
-    Members use the dictionary to track buffered writes, which database reads cannot see.
+    Callers use it to track buffered writes, which database reads cannot see. Returns ``None`` if
+    the transaction is not shared.
     """
     buffer = _write_buffer.get()
     return None if buffer is None else buffer.group_state
@@ -229,7 +230,7 @@ class WriteBuffer:
 
     @contextmanager
     def active(self) -> Iterator[None]:
-        """Join the group's transaction and direct writes to this buffer during the block."""
+        """Join the shared transaction, and buffer inserts and increments, during the block."""
         session_token = _session.set(self._session)
         buffer_token = _write_buffer.set(self)
         try:

@@ -23,7 +23,7 @@ MAX_WAIT_SECONDS = 25.0
 
 
 class Mutex:
-    """Named locks shared by all replicas of a service.
+    """Named locks shared by all instances of a service.
 
     Args:
         database: The service's database.

@@ -5,11 +5,10 @@ The protocols do not depend on a driver, so use cases can run against MongoDB or
 
 from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
-from typing import Generic, NamedTuple, Protocol, TypeVar
-
-import msgspec
+from typing import Protocol, TypeVar
 
 from services.contracts.messages import Message
+from services.kit.storage.models import Block, Change
 
 T = TypeVar("T")
 
@@ -55,31 +54,31 @@ class Intents(Protocol):
     """Durable records of operations that span several systems, used for crash recovery."""
 
     def hold(self, kind: str, subject: str) -> AbstractAsyncContextManager[None]:
-        """Return a context manager that locks this kind and subject across all replicas."""
+        """Return a context manager that locks one operation across all service instances.
+
+        Args:
+            kind: The type of operation, such as an avatar change.
+            subject: The ID of the record that the operation changes.
+        """
         ...
 
     async def open(self, kind: str, subject: str, **data: object) -> None:
-        """Store an intent with its recovery data. An already open intent keeps its data.
+        """Record that an operation has started, with the data needed to recover it after a crash.
+
+        An existing record (intent) for the same kind and subject keeps its data.
 
         Raises:
-            UnavailableError: The intent is currently being recovered.
+            UnavailableError: An earlier attempt is currently being recovered.
         """
         ...
 
     async def close(self, kind: str, subject: str) -> bool:
-        """Delete an intent. Return ``False`` if its recovery has started since it was opened."""
+        """Delete an operation's recovery record. Return ``False`` if it is gone or in recovery."""
         ...
 
     async def exists(self, kind: str, subject: str) -> bool:
-        """Return whether an intent is open for this kind and subject."""
+        """Return whether an operation of type `kind` is unfinished for the record ID `subject`."""
         ...
-
-
-class Change(NamedTuple, Generic[T]):
-    """A replicated record before and after an update. ``before`` is ``None`` for a new record."""
-
-    before: T | None
-    after: T
 
 
 class Replica(Protocol[T]):
@@ -102,7 +101,10 @@ class Replica(Protocol[T]):
         ...
 
     async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
-        """Store the newest of the (ID, record, version) tuples, without checking tombstones."""
+        """Store the highest version of each record, and return the resulting changes.
+
+        `copies` holds (ID, record, version) tuples. The caller must exclude deleted records.
+        """
         ...
 
     async def delete(self, key: str) -> int:
@@ -118,25 +120,13 @@ class Replica(Protocol[T]):
         ...
 
 
-class Block(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """One user's block of another user. ``active`` is false after unblocking."""
-
-    blocker_id: str
-    blocked_id: str
-    active: bool
-
-    def other(self, user_id: str) -> str:
-        """Given one of the two users in this block, return the other user's ID."""
-        return self.blocked_id if user_id == self.blocker_id else self.blocker_id
-
-
 class Blocks(Protocol):
     """A local copy of the user blocks that the interactions service owns."""
 
     async def set_block(
         self, blocker_id: str, blocked_id: str, version: int, *, active: bool
     ) -> None:
-        """Store a block or unblock, unless either user was deleted."""
+        """Record that one user blocked or unblocked another, unless either user was deleted."""
         ...
 
     async def between(self, user_id: str, other_id: str, /) -> Sequence[Block]:
@@ -147,10 +137,14 @@ class Blocks(Protocol):
         """Return the active blocks within each pair of users, in one query."""
         ...
 
-    async def of(self, user_id: str) -> Sequence[Block]:
-        """Return the active blocks in which the user is the blocker or is blocked."""
+    async def list_for_user(self, user_id: str) -> Sequence[Block]:
+        """Return up to 5,000 active blocks in which the user is the blocker or is blocked."""
         ...
 
-    async def forget_user(self, user_id: str) -> int:
-        """Delete the blocks that involve a user, and return the number deleted."""
+    async def delete_for_user(self, user_id: str) -> int:
+        """Delete blocks by or against a user, up to the transaction's write limit.
+
+        Returns:
+            The number of blocks deleted.
+        """
         ...

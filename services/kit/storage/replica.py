@@ -14,8 +14,8 @@ from pymongo import IndexModel, ReplaceOne, ReturnDocument
 
 from services.contracts.pictures import current_picture_url
 from services.kit.storage import mongo
+from services.kit.storage.models import Block, Change
 from services.kit.storage.mongo import Document, Indexes, Mongo
-from services.kit.storage.ports import Block, Change
 from services.kit.storage.tombstones import Tombstones
 
 USERS_COLLECTION = "users"
@@ -172,7 +172,7 @@ class MongoBlocks(MongoReplica[Block]):
     async def set_block(
         self, blocker_id: str, blocked_id: str, version: int, *, active: bool
     ) -> None:
-        """Store a block or unblock, unless either user was deleted."""
+        """Record that one user blocked or unblocked another, unless either user was deleted."""
         if not await self.deleted(blocker_id, blocked_id):
             block = Block(blocker_id=blocker_id, blocked_id=blocked_id, active=active)
             await self.put(f"{blocker_id}:{blocked_id}", block, version)
@@ -188,12 +188,12 @@ class MongoBlocks(MongoReplica[Block]):
         )
         return [block for block in records.values() if block.active]
 
-    async def of(self, user_id: str) -> Sequence[Block]:
-        """Return the active blocks in which the user is the blocker or is blocked."""
+    async def list_for_user(self, user_id: str) -> Sequence[Block]:
+        """Return up to 5,000 active blocks in which the user is the blocker or is blocked."""
         rows = self._rows.find({**_involving(user_id), "active": True}).limit(MAX_BLOCKS)
         return [msgspec.convert(row, Block) async for row in rows]
 
-    async def forget_user(self, user_id: str) -> int:
+    async def delete_for_user(self, user_id: str) -> int:
         """Delete the blocks that involve a user, within the write budget, and return the count."""
         return await mongo.delete_within_budget(self._rows, _involving(user_id))
 
@@ -203,7 +203,14 @@ def _involving(user_id: str) -> Document:
 
 
 def _merged(name: str, path: str, value: object, version: int) -> Document:
-    """Return an expression that yields `value`, or keeps `path` if a newer version set `name`."""
+    """Return a MongoDB expression that updates a field without overwriting newer data.
+
+    Args:
+        name: The record field whose stored version is compared with `version`.
+        path: The document path whose value is preserved if the stored version is newer.
+        value: The incoming value.
+        version: The version of the incoming record.
+    """
     is_newest = {"$gte": [version, {"$ifNull": ["$version", 0]}]}
     is_newer = {"$gt": [version, {"$ifNull": [f"$versions.{name}", "$version"]}]}
     is_unknown = {"$eq": [{"$ifNull": [f"${name}", None]}, None]}

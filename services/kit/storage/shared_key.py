@@ -1,4 +1,4 @@
-"""A random key that is generated once, stored in MongoDB and shared by a service's replicas.
+"""A random key that is generated once, stored in MongoDB and shared by a service's instances.
 
 The key is independent of all credentials, so signatures stay valid when passwords are rotated.
 """
@@ -13,7 +13,7 @@ KEY_BYTES = 32
 
 
 class SharedKey:
-    """A named random key shared by all replicas of a service.
+    """A named random key shared by all instances of a service.
 
     Args:
         database: The service's database.
@@ -26,7 +26,7 @@ class SharedKey:
         self._value = ""
 
     async def prepare(self) -> None:
-        """Load the key, generating it first if no replica has done so yet."""
+        """Load the shared key from MongoDB, generating it first if it does not exist."""
         change = {"$setOnInsert": {"value": secrets.token_hex(KEY_BYTES)}}
         await self._keys.update_one({"_id": self._name}, change, upsert=True)
         self._value = await self.stored()

@@ -140,8 +140,8 @@ async def test_undecodable_message_is_dead_lettered_and_can_be_shown(broker: Bro
 
 async def test_missing_dead_letter_queue_has_depth_zero(broker: Broker) -> None:
     async with await broker.connect() as connection:
-        assert await dlq.depth_of(connection, "other") == ("other", 0)
-        assert await dlq.depth_of(connection, f"{QUEUE}.3") == (QUEUE, 0)
+        assert await dlq.count_for_partition(connection, "other") == ("other", 0)
+        assert await dlq.count_for_partition(connection, f"{QUEUE}.3") == (QUEUE, 0)
 
 
 @pytest.mark.parametrize("queue", [QUEUE, "other"])
@@ -155,7 +155,7 @@ async def test_counting_dead_letters_does_not_leak_memory(broker: Broker, queue:
     async with await broker.connect() as connection:
         before = futures()
         for _ in range(100):
-            await dlq.depth_of(connection, queue)
+            await dlq.count_for_partition(connection, queue)
         assert futures() - before < 50
 
 
