@@ -13,7 +13,7 @@ from services.ticketing.storage.ticket_types import MongoTicketTypes
 
 
 async def statement(mongo_url: str, event_id: str) -> Statement:
-    """Return an event's statement from ticketing's database."""
+    """Build an event's sales statement (stock and money totals) from the ticketing database."""
     database = Mongo(mongo_url, service="statement")
     try:
         statements = StatementUseCases(
@@ -22,7 +22,7 @@ async def statement(mongo_url: str, event_id: str) -> Statement:
             ledger=MongoLedger(database),
             snapshot=database.snapshot,
         )
-        return await statements.of_event(event_id)
+        return await statements.build(event_id)
     finally:
         await database.close()
 

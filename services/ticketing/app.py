@@ -59,7 +59,8 @@ def build(settings: Settings) -> Service:
     cancel_links = SignedCancelLinks(settings.public_url(context.name), Cursors(link_key))
     return_urls = SameSiteReturnUrls(app_url)
     provider = build_provider(settings)
-    # An error rolls back a whole group commit, so organizers' edits do not share one with sales.
+    # A group commit runs concurrent requests in one transaction, and an error rolls them all back.
+    # Sales and organizers' edits therefore use separate group commits.
     sales_commit = LoadSheddingCommit(database)
     management_commit = LoadSheddingCommit(database)
 

@@ -50,25 +50,31 @@ async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) 
 
 @subscriptions.on(EventCreated, EventUpdated)
 async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: Delivery) -> None:
-    await use_cases.events.changed(message.event_id, events.from_message(message), delivery.version)
+    await use_cases.events.apply_change(
+        message.event_id, events.from_message(message), delivery.version
+    )
 
 
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
     event = Event(creator_id=message.creator_id, status="PUBLISHED", title=message.name)
-    await use_cases.events.changed(message.event_id, event, delivery.version)
+    await use_cases.events.apply_change(message.event_id, event, delivery.version)
 
 
 @subscriptions.on(EventCancelled)
 async def _cancelled(use_cases: UseCases, message: EventRef, delivery: Delivery) -> None:
-    await use_cases.events.changed(message.event_id, Event(status="CANCELLED"), delivery.version)
+    await use_cases.events.apply_change(
+        message.event_id, Event(status="CANCELLED"), delivery.version
+    )
 
 
 @subscriptions.on(EventCompleted)
 async def _completed(use_cases: UseCases, message: EventRef, delivery: Delivery) -> None:
-    await use_cases.events.changed(message.event_id, Event(status="COMPLETED"), delivery.version)
+    await use_cases.events.apply_change(
+        message.event_id, Event(status="COMPLETED"), delivery.version
+    )
 
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, delivery: Delivery) -> None:
-    await use_cases.events.deleted(message.event_id, parse_instant(delivery.occurred_at))
+    await use_cases.events.apply_deletion(message.event_id, parse_instant(delivery.occurred_at))

@@ -33,7 +33,7 @@ async def delete(settings: Settings, name: str) -> str | None:
     users = MongoUsers(context.database)
     expected = ("users", *parse_peers(settings.peers))
     try:
-        user = await users.by_sign_in(sign_in_name(name))
+        user = await users.find_by_sign_in_name(sign_in_name(name))
         if user is None:
             return None
         deletion = ProfileDeletion(
@@ -49,13 +49,15 @@ async def delete(settings: Settings, name: str) -> str | None:
         await database.close()
 
 
-async def set_platform(settings: Settings, name: str, *, granted: bool) -> bool:
+async def set_platform_role(settings: Settings, name: str, *, granted: bool) -> bool:
     """Grant or revoke a user's platform role. Return ``False`` if the user does not exist."""
     context = DatabaseContext("users", settings)
     try:
-        user = await MongoUsers(context.database).by_sign_in(sign_in_name(name))
+        user = await MongoUsers(context.database).find_by_sign_in_name(sign_in_name(name))
         if user is not None:
-            await Keycloak.of(context, settings).set_platform(user.id, granted=granted)
+            await Keycloak.from_settings(context, settings).set_platform_role(
+                user.id, granted=granted
+            )
         return user is not None
     finally:
         await context.client.aclose()
@@ -69,7 +71,7 @@ async def run(settings: Settings, command: str, name: str) -> str:
         return f"Deleted {name}. Track the erasure at {receipt}" if receipt else ""
     granted = command == "grant"
     message = f"{name} {'now' if granted else 'no longer'} has the platform role"
-    return message if await set_platform(settings, name, granted=granted) else ""
+    return message if await set_platform_role(settings, name, granted=granted) else ""
 
 
 def main() -> int:

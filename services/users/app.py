@@ -39,7 +39,7 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
 def build(settings: Settings) -> Service:
     """Build the users service without opening any connections."""
     context = PictureContext("users", settings)
-    keycloak = Keycloak.of(context, settings)
+    keycloak = Keycloak.from_settings(context, settings)
     use_cases = _build_use_cases(context, settings, keycloak)
     return context.service(
         API,

@@ -87,7 +87,7 @@ class Registration:
     mail_language: str = DEFAULT_LANGUAGE
 
     def user(self, user_id: str) -> User:
-        """Return the new user with its defaults."""
+        """Build the user for this registration, with default settings."""
         return new_user(user_id, self.role, self.username, self.email, self.language)
 
 
@@ -145,7 +145,8 @@ def registration(
 def _unreserved_username(username: str, address: str) -> str:
     """Validate a username, rejecting reserved names and other people's email addresses."""
     name = new_username(username)
-    # Sign-in accepts a username or an email, so such a username would lock out the email's owner.
+    # Sign-in accepts a username or an email address, so using another person's address as a
+    # username would lock that person out.
     if _EMAIL.fullmatch(sign_in_name(name)) and sign_in_name(name) != sign_in_name(address):
         raise InvalidError("username: an e-mail address must be your own", field="username")
     if sign_in_name(name).startswith(SERVICE_ACCOUNT_PREFIX):
@@ -278,10 +279,10 @@ def birth_date(text: str | None) -> datetime | None:
 
 
 def interests(values: list[str] | None) -> tuple[str, ...] | None:
-    """Return interests without repetitions.
+    """Validate a user's interests and remove duplicates.
 
     Raises:
-        InvalidError: too many or too long.
+        InvalidError: there are too many interests, or one is blank or too long.
     """
     if values is None:
         return None

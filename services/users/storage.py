@@ -30,7 +30,8 @@ KNOWN_IP_RETENTION = timedelta(days=90)
 PENDING_RESETS = "pending_password_resets"
 MAX_RESETS = 200
 RESET_REQUESTS = "reset_requests"
-# A claim on a reset request must outlast the Keycloak calls that process it.
+# How long other workers skip a password reset email that is being sent. This must outlast the
+# Keycloak calls that send it.
 CLAIM_TIMEOUT = timedelta(seconds=45)
 REQUEST_LIFETIME = timedelta(minutes=15)
 
@@ -69,7 +70,7 @@ class MongoUsers:
         row = await self._rows.find_one({"_id": user_id}, session=mongo.session())
         return None if row is None else from_document(row, User)
 
-    async def by_sign_in(self, name: str) -> User | None:
+    async def find_by_sign_in_name(self, name: str) -> User | None:
         """Return the user with a username or email address, as normalized by `sign_in_name`."""
         row = await self._rows.find_one({"signIn": name})
         return None if row is None else from_document(row, User)
@@ -84,12 +85,12 @@ class MongoUsers:
         return True
 
     async def replace(self, user: User) -> None:
-        """Store a user's new version."""
+        """Overwrite a stored user's account and profile."""
         change = {"$set": _document(user)}
         await self._rows.update_one({"_id": user.id}, change, session=mongo.session())
 
     async def record_password_change(self, user_id: str, change: PasswordChange) -> None:
-        """Record which session last changed the user's password, and when."""
+        """Record which login session last changed the user's password, and when."""
         fields = {"passwordChange": msgspec.to_builtins(change)}
         await self._rows.update_one({"_id": user_id}, {"$set": fields})
 
@@ -107,7 +108,10 @@ class MongoUsers:
         await self._resets.update_one({"_id": subject}, change, upsert=True)
 
     async def pending_resets(self) -> Mapping[str, int]:
-        """Return the send times of pending reset links by account, sampling if there are many."""
+        """Return when each unused password reset link was sent (epoch seconds), by Keycloak ID.
+
+        The result is a random sample if more than `MAX_RESETS` accounts have such a link.
+        """
         waiting: Document = {"$match": {"expiresAt": {"$gt": utc_now()}}}
         rows = await self._resets.aggregate([waiting, {"$sample": {"size": MAX_RESETS}}])
         return {row["_id"]: row["since"] async for row in rows}
@@ -138,7 +142,7 @@ class MongoUsers:
 
 
 class MongoResetRequests:
-    """The queue of password reset emails, shared by all replicas."""
+    """The queue of password reset emails, shared by all pods."""
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[RESET_REQUESTS]
@@ -155,7 +159,10 @@ class MongoResetRequests:
         await self._rows.insert_one(to_document(ResetRequest(str(ObjectId()), email)) | times)
 
     async def claim(self) -> ResetRequest | None:
-        """Claim the oldest due request. Unless removed, it is due again after `CLAIM_TIMEOUT`."""
+        """Claim the next queued password reset email, or return None if none is due.
+
+        Unless the request is removed, another worker can claim it after `CLAIM_TIMEOUT`.
+        """
         now = self._clock()
         not_expired = {"expiresAt": {"$gt": now}}
         row = await mongo.claim_due(self._rows, not_expired, now, until=now + CLAIM_TIMEOUT)
@@ -182,7 +189,10 @@ class MongoReceipts:
         return None if row is None else from_document(row, Receipt)
 
     async def add(self, subject: str, report: Report) -> None:
-        """Add a report to a receipt, ignoring duplicates and unexpected services."""
+        """Add a service's erasure report to the deletion receipt for a hashed user ID (`subject`).
+
+        Repeated reports and reports from unexpected services are ignored.
+        """
         await self._rows.update_one(
             {
                 "subject": subject,
@@ -223,14 +233,14 @@ class MongoCounters:
         return counted["count"], timedelta(milliseconds=counted["left"])
 
     async def blocked_for(self, keys: list[str]) -> timedelta:
-        """Return the longest remaining block time among the given counter keys."""
+        """Return how long sign-in stays blocked by any of these failure counters, or zero."""
         blocked = {"_id": {"$in": keys}, "$expr": {"$gt": ["$blockedUntil", "$$NOW"]}}
         left = {"left": {"$subtract": ["$blockedUntil", "$$NOW"]}}
         rows = await self._rows.find(blocked, left).to_list()
         return timedelta(milliseconds=max((row["left"] for row in rows), default=0))
 
     async def add_failure(self, limits: Mapping[str, Limit]) -> None:
-        """Count one failure for each key."""
+        """Count a failed sign-in for each counter key, and block keys that reach their limit."""
         await self._rows.bulk_write(
             [
                 UpdateOne({"_id": key}, _failure_update(limit), upsert=True)
@@ -240,11 +250,14 @@ class MongoCounters:
         )
 
     async def reset(self, key: str) -> None:
-        """Reset a counter."""
+        """Reset a rate limit counter."""
         await self._rows.delete_one({"_id": key})
 
     async def add_known_address(self, account: str, key: str) -> None:
-        """Mark a hashed (account, IP address) pair as known for 90 days."""
+        """Record for 90 days that an account signed in from an IP address.
+
+        `key` hashes the pair.
+        """
         until = {"$add": ["$$NOW", _milliseconds(KNOWN_IP_RETENTION)]}
         await self._known.update_one(
             {"_id": key}, [{"$set": {"account": account, "expiresAt": until}}], upsert=True
@@ -254,7 +267,7 @@ class MongoCounters:
         """Return whether a hashed (account, IP address) pair has signed in before."""
         return await self._known.find_one({"_id": key}, {"_id": 1}) is not None
 
-    async def forget_account(self, account: str) -> None:
+    async def delete_known_addresses(self, account: str) -> None:
         """Delete all known IP addresses of an account."""
         await self._known.delete_many({"account": account}, session=mongo.session())
 

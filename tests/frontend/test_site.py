@@ -46,8 +46,8 @@ async def test_sale_health_access_follows_platform_role_grant_and_revoke(product
         return (await product.gateway("GET", "/tonight.json", headers=headers)).status_code
 
     assert await report_status() == 403
-    assert await users_command.set_platform(settings, person.email, granted=True)
+    assert await users_command.set_platform_role(settings, person.email, granted=True)
     assert await report_status() == 200
-    assert await users_command.set_platform(settings, person.email, granted=False)
+    assert await users_command.set_platform_role(settings, person.email, granted=False)
     assert await report_status() == 403
-    assert not await users_command.set_platform(settings, "nobody-at-all", granted=True)
+    assert not await users_command.set_platform_role(settings, "nobody-at-all", granted=True)

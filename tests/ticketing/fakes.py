@@ -38,7 +38,7 @@ class Events(Replica[Event]):
     async def set_buyer_limit(self, event_id: str, limit: int) -> None:
         self.change(event_id, buyer_limit=limit)
 
-    async def forget_user(self, user_id: str) -> Collection[str]:
+    async def remove_organizer(self, user_id: str) -> Collection[str]:
         created_ids = [key for key, event in self.items() if event.creator_id == user_id]
         cancelled = [key for key, event in self.items() if event.status == "CANCELLED"]
         for key in created_ids:
@@ -65,7 +65,7 @@ class TicketTypes:
     async def get_many_batched(self, type_ids: Collection[str]) -> Mapping[str, TicketType]:
         return {**await self.get_many(type_ids), **self.stale_reads}
 
-    async def of_event(self, event_id: str) -> Sequence[TicketType]:
+    async def list_by_event(self, event_id: str) -> Sequence[TicketType]:
         matches = sorted(self.rows.values(), key=attrgetter("created_at"))
         return [
             ticket_type
@@ -73,7 +73,7 @@ class TicketTypes:
             if ticket_type.event_id == event_id and not ticket_type.is_withdrawn
         ]
 
-    async def all_of_event(self, event_id: str) -> Sequence[TicketType]:
+    async def list_all_by_event(self, event_id: str) -> Sequence[TicketType]:
         return [
             ticket_type for ticket_type in self.rows.values() if ticket_type.event_id == event_id
         ]
@@ -110,7 +110,7 @@ class TicketTypes:
         return True
 
     async def set_open(self, event_id: str, *, is_open: bool) -> None:
-        for ticket_type in await self.of_event(event_id):
+        for ticket_type in await self.list_by_event(event_id):
             self.rows[ticket_type.id] = replace(ticket_type, is_open=is_open)
 
     async def schedule_refunds(
@@ -170,7 +170,7 @@ class Orders:
     async def get(self, order_id: str) -> Order | None:
         return self.rows.get(order_id)
 
-    async def of_ticket(self, ticket_id: str) -> Order | None:
+    async def find_by_ticket(self, ticket_id: str) -> Order | None:
         matches = (
             row
             for row in self.rows.values()
@@ -178,7 +178,7 @@ class Orders:
         )
         return next(matches, None)
 
-    async def of_payment(self, payment_id: str) -> Order | None:
+    async def find_by_payment(self, payment_id: str) -> Order | None:
         return next((row for row in self.rows.values() if row.payment.id == payment_id), None)
 
     async def insert(self, order: Order) -> None:
@@ -208,7 +208,7 @@ class Orders:
         self.rows[order_id] = replace(self.rows[order_id], held_until=until)
         return True
 
-    async def end_holds(self, event_id: str) -> None:
+    async def expire_holds(self, event_id: str) -> None:
         for row in list(self.rows.values()):
             if (row.event_id, row.status, row.payment.is_processing) == (
                 event_id,
@@ -231,10 +231,10 @@ class Orders:
             )
         ]
 
-    async def has_used(self, ticket_type: TicketType) -> bool:
+    async def has_used_tickets(self, ticket_type: TicketType) -> bool:
         return bool(self._of_type(ticket_type, {"USED"}))
 
-    async def with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
+    async def list_with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
         return self._of_type(ticket_type, SOLD)[:limit]
 
     async def count_unpaid_tickets(self, user_id: str) -> int:
@@ -252,12 +252,12 @@ class Orders:
     def prefetching(self, *_: str) -> AbstractContextManager[None]:
         return nullcontext()
 
-    async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:
+    async def list_by_buyer_and_event(self, user_id: str, event_id: str) -> Sequence[Order]:
         return [
             row for row in self.rows.values() if (row.user_id, row.event_id) == (user_id, event_id)
         ]
 
-    async def with_free_tickets(self, user_id: str) -> Sequence[Order]:
+    async def list_with_zero_price_tickets(self, user_id: str) -> Sequence[Order]:
         return [
             row
             for row in self.rows.values()
@@ -291,7 +291,7 @@ class Orders:
         return {row.event_id for row in user_orders if row.has_tickets(*SOLD)}
 
     async def admit(self, ticket_id: str, at: datetime, key: str | None) -> bool:
-        order = await self.of_ticket(ticket_id)
+        order = await self.find_by_ticket(ticket_id)
         if order is None or order.ticket(ticket_id).status != "ACTIVE":
             return False
         tickets = [
@@ -312,7 +312,7 @@ class Orders:
                 return row
         return None
 
-    async def of_user(self, user_id: str, window: Window) -> Sequence[Order]:
+    async def list_by_user(self, user_id: str, window: Window) -> Sequence[Order]:
         matches = sorted(self.rows.values(), key=attrgetter("created_at"))
         user_orders = [row for row in matches if row.user_id == user_id]
         return user_orders[window.offset : window.offset + window.limit]
@@ -320,10 +320,10 @@ class Orders:
     async def count_holds_expiring_before(self, since: datetime) -> int:
         raise NotImplementedError
 
-    def of_event(self, event_id: str) -> AsyncIterator[Order]:
+    def iter_by_event(self, event_id: str) -> AsyncIterator[Order]:
         raise NotImplementedError
 
-    async def forget_user(self, user_id: str) -> int:
+    async def anonymize_buyer(self, user_id: str) -> int:
         user_orders = [row for row in self.rows.values() if row.user_id == user_id]
         for row in user_orders:
             tickets = tuple(replace(ticket, attendee_name="") for ticket in row.tickets)
@@ -341,7 +341,7 @@ class Ledger:
         assert f"{order.id}:{order.version}" not in self.rows, "duplicate ledger entry"
         self.rows[f"{order.id}:{order.version}"] = amounts
 
-    async def recent_events(self, since: datetime, limit: int) -> Collection[str]:
+    async def sample_recent_event_ids(self, since: datetime, limit: int) -> Collection[str]:
         raise NotImplementedError
 
     async def balances(self, event_id: str) -> Mapping[str, int]:

@@ -182,5 +182,5 @@ async def test_attendee_search_matches_partial_name_ignoring_case_and_accents(
         order, tickets=tuple(replace(ticket, attendee_name=attendee) for ticket, attendee in names)
     )
     await MongoOrders(database).insert(refunded(order, ["order_1_0"], "REFUNDED"))
-    guests, count = await MongoSales(database).attendees_named("event", name, Window(10, offset))
+    guests, count = await MongoSales(database).search_attendees("event", name, Window(10, offset))
     assert ([ticket.attendee_name for _, ticket in guests], count) == (expected, total)

@@ -110,7 +110,7 @@ class Replica(UseCases):
         return await self.checkouts.place(as_caller(buyer), purchase, key, check_login=signed_in)
 
     async def statement(self) -> Statement:
-        return await self.statements.of_event(EVENT)
+        return await self.statements.build(EVENT)
 
 
 @pytest.fixture
@@ -271,7 +271,7 @@ async def test_buyer_orders_query_sees_order_saved_earlier_in_same_group_commit(
     orders = replicas[0].orders
 
     async def read_statuses() -> list[str]:
-        return [stored.status for stored in await orders.of_buyer("ada", EVENT)]
+        return [stored.status for stored in await orders.list_by_buyer_and_event("ada", EVENT)]
 
     async def complete() -> None:
         await orders.save(replace(order, status="COMPLETED"))
@@ -377,7 +377,7 @@ async def test_sales_monitor_reports_inconsistency_until_it_is_fixed(
     assert await monitor.check() == 1
     await first.database["ledger"].update_many({}, {"$set": {"at": order.created_at - 2 * RECENT}})
     assert await monitor.check() == 1
-    with patch.object(StatementUseCases, "of_event", side_effect=TimeoutError):
+    with patch.object(StatementUseCases, "build", side_effect=TimeoutError):
         assert await monitor.check() == 1
     await types.update_one({}, {"$inc": {"free": -1}})
     assert await monitor.check() == 0
@@ -565,11 +565,11 @@ async def test_snapshot_read_does_not_see_concurrent_purchase(replicas: list[Rep
     ticket_type = await sell(replicas[0])
 
     async def read() -> list[Order]:
-        await first.types.all_of_event(EVENT)
+        await first.types.list_all_by_event(EVENT)
         await asyncio.create_task(
             replicas[1].buy(ticket_type.id, "anna"), context=contextvars.Context()
         )
-        return [order async for order in first.orders.of_event(EVENT)]
+        return [order async for order in first.orders.iter_by_event(EVENT)]
 
     assert await first.database.snapshot(read) == []
 
@@ -582,7 +582,7 @@ async def test_hold_can_be_extended_unless_it_is_being_released(replicas: list[R
     assert await orders.extend_hold(order.id, order.held_until)
     assert not await orders.shorten_hold(order.id, utc_now(), unless_extended=True)
     assert await orders.claim_due("hold", utc_now()) is None
-    await orders.end_holds(EVENT)
+    await orders.expire_holds(EVENT)
     assert not await orders.extend_hold(order.id, order.held_until)
     assert await orders.claim_due("hold", utc_now())
     assert not await orders.extend_hold(order.id, order.held_until)
@@ -621,9 +621,9 @@ async def test_ending_event_holds_skips_orders_with_processing_payment(
     orders = replicas[0].orders
     unpaid, slow = [await replicas[0].buy(ticket_type.id, name) for name in ("anna", "bruno")]
     await replicas[0].payments.settle(slow.id, Payment(is_processing=True))
-    await orders.end_holds("another")
+    await orders.expire_holds("another")
     assert await orders.claim_due("hold", utc_now()) is None
-    await orders.end_holds(EVENT)
+    await orders.expire_holds(EVENT)
     claimed = await orders.claim_due("hold", utc_now())
     assert claimed is not None
     assert claimed.id == unpaid.id

@@ -238,7 +238,9 @@ async def test_ticket_type_can_be_created_before_event_is_replicated() -> None:
     with pytest.raises(ForbiddenError):
         await context.selling.create(BAND, EVENT, "STANDARD", Terms(price=1.0, quantity=1))
     ticket_type = await context.sell()
-    assert [listed.id for listed in await context.selling.of_event(CLUB, EVENT)] == [ticket_type.id]
+    assert [listed.id for listed in await context.selling.list_by_event(CLUB, EVENT)] == [
+        ticket_type.id
+    ]
     await context.publish()
     assert context.types.rows[ticket_type.id].is_open
 
@@ -246,14 +248,14 @@ async def test_ticket_type_can_be_created_before_event_is_replicated() -> None:
 async def test_ticket_types_can_be_listed_before_event_is_replicated() -> None:
     context = Context()
     with pytest.raises(NotFoundError):
-        await context.selling.of_event(None, EVENT)
+        await context.selling.list_by_event(None, EVENT)
     context.events_client.events[EVENT] = Event(
         creator_id="club", status="PUBLISHED", title="Notte"
     )
-    assert await context.selling.of_event(None, EVENT) == []
+    assert await context.selling.list_by_event(None, EVENT) == []
     context.events_client.events[EVENT] = Event(creator_id="club", status="DRAFT", title="Notte")
     with pytest.raises(NotFoundError):
-        await context.selling.of_event(None, EVENT)
+        await context.selling.list_by_event(None, EVENT)
 
 
 async def test_purchase_of_more_tickets_than_are_free_is_rejected(context: Context) -> None:
@@ -771,7 +773,7 @@ async def test_event_deleted_before_start_is_refunded_even_if_message_is_late(
     deleted_at = context.clock()
     await context.paid(ticket_type.id)
     context.clock.advance(days=9)
-    await context.database.transaction(lambda: context.events.deleted(EVENT, deleted_at))
+    await context.database.transaction(lambda: context.events.apply_deletion(EVENT, deleted_at))
     assert context.types.to_refund == {ticket_type.id: "CANCELLED"}
 
 
@@ -932,7 +934,7 @@ async def test_only_active_tickets_of_uncancelled_event_have_qr_code(context: Co
     async def codes() -> dict[str, str]:
         orders = [context.orders.rows[order.id] for order in (paid, unpaid)]
         tickets = [(order, ticket) for order in orders for ticket in order.tickets]
-        return dict(await context.tickets.codes(tickets))
+        return dict(await context.tickets.get_qr_urls(tickets))
 
     assert await codes() == {active: f"http://localhost/verify/{active}"}
     await context.consume(EventCancelled(event_id=EVENT))
@@ -953,7 +955,7 @@ async def test_check_in_for_past_event_requires_its_event_id(
     context: Context,
 ) -> None:
     ticket = (await context.paid((await context.sell()).id)).tickets[0].id
-    await context.events.changed(EVENT, Event(date="2020-01-01T22:00:00"), version=99)
+    await context.events.apply_change(EVENT, Event(date="2020-01-01T22:00:00"), version=99)
     assert (await context.tickets.admit(CLUB, ticket, None)).refusal == "other-event"
     assert (await context.tickets.admit(CLUB, ticket, None, EVENT)).refusal is None
 

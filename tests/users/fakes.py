@@ -62,7 +62,7 @@ class Users:
     async def get(self, user_id: str) -> User | None:
         return self._rows.get(user_id)
 
-    async def by_sign_in(self, name: str) -> User | None:
+    async def find_by_sign_in_name(self, name: str) -> User | None:
         for user in self._rows.values():
             if name in {sign_in_name(user.account.username), sign_in_name(user.account.email)}:
                 return user
@@ -180,12 +180,12 @@ class Accounts(Remote):
         account.has_role = role == account.record.role
         await self._wrote()
 
-    async def by_user_id(self, user_id: str) -> AccountRecord | None:
+    async def find_by_user_id(self, user_id: str) -> AccountRecord | None:
         await self._called()
         account = self._find(user_id)
         return None if account is None else account.record
 
-    async def by_subject(self, subject: str) -> AccountRecord | None:
+    async def find_by_subject(self, subject: str) -> AccountRecord | None:
         await self._called()
         return self.accounts[subject].record if subject in self.accounts else None
 
@@ -287,7 +287,7 @@ class Accounts(Remote):
         await self._called()
         self.mails.append(("verification", self.accounts[subject].record.email))
 
-    async def subject_of(self, email: str) -> str | None:
+    async def find_subject_by_email(self, email: str) -> str | None:
         await self._called()
         for subject, candidate in self.accounts.items():
             if email == sign_in_name(candidate.record.email):
@@ -363,7 +363,7 @@ class Counters:
     async def is_known_address(self, key: str) -> bool:
         return key in self.known
 
-    async def forget_account(self, account: str) -> None:
+    async def delete_known_addresses(self, account: str) -> None:
         self.known = {key: owner for key, owner in self.known.items() if owner != account}
 
 

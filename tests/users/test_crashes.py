@@ -196,7 +196,7 @@ async def test_interrupted_deletion_blocks_sign_in_and_is_completed_by_recovery(
     assert (await product.users("GET", f"/{person.id}")).status_code == 404
     await account_deletion.recover(person.id, {"account": caller.subject})
     assert not await users.intents.exists(REMOVAL, person.id)
-    assert await users.accounts.by_subject(caller.subject) is None
+    assert await users.accounts.find_by_subject(caller.subject) is None
 
 
 async def test_sign_in_restores_deleted_profile_if_removal_intent_is_missing(

@@ -54,7 +54,7 @@ class CheckoutUseCases:
         *,
         check_login: LoginCheck,
     ) -> Order:
-        """Reserve tickets and, unless they are free, create a Checkout Session to pay for them.
+        """Reserve tickets and, unless they cost nothing, create a Checkout Session to pay for them.
 
         Args:
             caller: the buyer.
@@ -121,7 +121,13 @@ class CheckoutUseCases:
     async def _find_existing(
         self, purchase: Purchase, key: str | None, check_login: LoginCheck
     ) -> Order | None:
-        """Return the order for an idempotency key or, without a key, an identical unpaid order."""
+        """Return the order for an idempotency key or, without a key, an identical unpaid order.
+
+        Raises:
+            UnauthenticatedError: the buyer has been signed out.
+            KeyReusedError: the key was used for another purchase.
+            ConflictError: there is no key, and the order's total is not what the buyer expects.
+        """
         if key:
             order = await self.orders.get(_order_id(purchase.user_id, key))
         else:

@@ -7,7 +7,7 @@ from services.ticketing.domain.events import Event, User
 
 
 async def get_event(events: Events, event_id: str, user_id: str | None) -> Event:
-    """Return an event on behalf of a user.
+    """Return the local copy of an event. Only its organizers can read a draft.
 
     Raises:
         NotFoundError: the event is unknown, or is a draft that the user cannot see.
@@ -21,6 +21,6 @@ async def get_event(events: Events, event_id: str, user_id: str | None) -> Event
 async def store_event(
     events: Events, users: Replica[User], event_id: str, event: Event, version: int
 ) -> Event | None:
-    """Store an event with `Replica.put`, omitting organizers whose accounts have been deleted."""
+    """Update the local copy of an event, omitting organizers whose accounts have been deleted."""
     deleted_ids = await users.deleted(event.creator_id, *(event.collaborator_ids or ()))
     return await events.put(event_id, event.without(deleted_ids), version)

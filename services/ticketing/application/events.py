@@ -36,11 +36,11 @@ class EventUseCases:
 
         async def work() -> None:
             # Version 0 gives the broker message precedence, whichever arrives first.
-            await self.changed(event_id, event, version=0)
+            await self.apply_change(event_id, event, version=0)
 
         await self.transaction(work)
 
-    async def changed(self, event_id: str, event: Event, version: int) -> None:
+    async def apply_change(self, event_id: str, event: Event, version: int) -> None:
         """Update the local copy of an event, and open or close its sale to match its status.
 
         Sale ends and price phases move with the event. A cancellation releases all holds and
@@ -51,10 +51,10 @@ class EventUseCases:
             return
         await self.ticket_types.set_open(event_id, is_open=stored_event.is_on_sale)
         if stored_event.status == "CANCELLED":
-            await self.orders.end_holds(event_id)
+            await self.orders.expire_holds(event_id)
             await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
             return
-        for ticket_type in await self.ticket_types.of_event(event_id):
+        for ticket_type in await self.ticket_types.list_by_event(event_id):
             has_schedule = ticket_type.sale_start or ticket_type.sale_end or ticket_type.phases
             if (
                 has_schedule
@@ -73,7 +73,7 @@ class EventUseCases:
         event.check_seller(caller.user_id)
         await self.events.set_buyer_limit(event_id, limit)
 
-    async def deleted(self, event_id: str, deleted_at: datetime) -> None:
+    async def apply_deletion(self, event_id: str, deleted_at: datetime) -> None:
         """Stop the sale of a deleted event, and refund its tickets if it had not started.
 
         An event that had started and has orders stays in the database. Its tickets remain valid and
@@ -81,10 +81,10 @@ class EventUseCases:
         """
         event = await self.events.get(event_id)
         has_begun = event is not None and event.has_begun(deleted_at)
-        await self.orders.end_holds(event_id)
+        await self.orders.expire_holds(event_id)
         if event is not None and not has_begun:
             await schedule_event_refunds(self.ticket_types, event_id, "CANCELLED")
-        for ticket_type in await self.ticket_types.of_event(event_id):
+        for ticket_type in await self.ticket_types.list_by_event(event_id):
             await self.ticket_type_writer.withdraw(ticket_type)
         if not has_begun or await self.orders.currency(event_id) is None:
             await self.events.delete(event_id)
@@ -108,7 +108,7 @@ class EventUseCases:
             # `refunded_at` causes payments that are still processing to be refunded on arrival.
             # Version 0 leaves the replicated fields unchanged.
             await self.events.put(event_id, Event(refunded_at=self.clock()), version=0)
-            await self.orders.end_holds(event_id)
+            await self.orders.expire_holds(event_id)
             await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
 
         await self.transaction(work)

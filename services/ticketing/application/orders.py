@@ -1,4 +1,4 @@
-"""Lists, searches and opens orders for buyers and organizers."""
+"""Lists, searches and reads orders for buyers and organizers."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -91,6 +91,6 @@ class OrderUseCases:
         buyers = await self.users.get_many([order.user_id for order in orders])
         return [OrderDetails(order, buyers.get(order.user_id, User())) for order in orders], total
 
-    async def exist(self, event_id: str) -> bool:
+    async def has_orders(self, event_id: str) -> bool:
         """Return whether tickets of an event are held or were ever sold."""
         return await self.order_search.has_orders(event_id)

@@ -12,7 +12,7 @@ from services.ticketing.application.ports import CancelLinks, Orders, PaymentPro
 from services.ticketing.domain.orders import HOLD_DURATION, MAX_TICKETS, Order, Payment
 from services.ticketing.domain.purchases import purchase_ended_error, too_many_unpaid_error
 
-# How long tickets stay held for a retry after the payment provider was unavailable.
+# How long tickets stay reserved so that the buyer can retry after a payment provider outage.
 RETRY_WINDOW = timedelta(minutes=1)
 
 
@@ -27,7 +27,7 @@ class PaymentSessions:
     clock: Clock = utc_now
 
     async def open(self, order: Order, *, has_key: bool, is_new: bool) -> Order:
-        """Return a pending order with the ID and URL of its Checkout Session.
+        """Create a Checkout Session, and return the order with that session's ID and URL.
 
         Args:
             order: the pending order.
@@ -52,7 +52,8 @@ class PaymentSessions:
             await self._release(order)
             raise
         except UnavailableError:
-            # If a duplicate request got a session, the buyer may be paying, so the hold must stay.
+            # A duplicate request may have obtained a Checkout Session. The buyer may then be
+            # paying, so the tickets must stay reserved.
             is_shortened = is_new and await self.orders.shorten_hold(
                 order.id, self.clock() + RETRY_WINDOW, unless_extended=True
             )

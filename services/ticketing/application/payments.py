@@ -99,7 +99,7 @@ class PaymentUseCases:
         return after if await self.order_writer.write(before, after, *messages) else None
 
     async def _exceeds_buyer_limit(self, order: Order, event: Event) -> bool:
-        other_orders = await self.orders.of_buyer(order.user_id, order.event_id)
+        other_orders = await self.orders.list_by_buyer_and_event(order.user_id, order.event_id)
         ticket_types = await self.ticket_types.get_many(orders.type_ids_of(order, *other_orders))
         excess = buyer_limits.find_excess(order, other_orders, event, ticket_types.values())
         return excess is not None
@@ -136,12 +136,21 @@ class PaymentUseCases:
         await self.settle(order.id, payment)
 
     async def run_due(self, due: Due) -> None:
-        """Release expired holds or send outstanding refunds, until cancelled."""
+        """Process orders in the background until cancelled.
+
+        Args:
+            due: "hold" to cancel unpaid orders that have expired, or "refund" to send outstanding
+                refunds to the payment provider.
+        """
         work_next = partial(self.process_next_due, due)
         await worker_pool.run(work_next, size=DUE_WORKERS, poll_seconds=POLL_SECONDS)
 
     async def process_next_due(self, due: Due) -> bool:
-        """Release one expired hold or send one refund. Return False if no order is due."""
+        """Cancel one expired unpaid order (`due="hold"`) or send one refund (`due="refund"`).
+
+        Returns:
+            False if no order is due. A provider outage is logged, and the order is retried later.
+        """
         order = await self.orders.claim_due(due, self.clock())
         if order is None:
             return False

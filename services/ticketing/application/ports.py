@@ -31,11 +31,11 @@ class Events(Replica[Event], Protocol):
 
     async def set_buyer_limit(self, event_id: str, limit: int) -> None: ...
 
-    async def forget_user(self, user_id: str) -> Collection[str]:
-        """Remove a user as creator or collaborator from all events.
+    async def remove_organizer(self, user_id: str) -> Collection[str]:
+        """Remove a user as organizer from events, up to the transaction's write limit.
 
         Returns:
-            The IDs of the cancelled events that the user created.
+            The IDs of the cancelled events whose creator this call removed.
         """
         ...
 
@@ -83,11 +83,11 @@ class TicketTypes(Protocol):
         """Return ticket types by ID, combining concurrent calls into one query."""
         ...
 
-    async def of_event(self, event_id: str) -> Sequence[TicketType]:
+    async def list_by_event(self, event_id: str) -> Sequence[TicketType]:
         """Return an event's ticket types, oldest first, without withdrawn ones."""
         ...
 
-    async def all_of_event(self, event_id: str) -> Sequence[TicketType]:
+    async def list_all_by_event(self, event_id: str) -> Sequence[TicketType]:
         """Return an event's ticket types, including withdrawn ones."""
         ...
 
@@ -98,7 +98,7 @@ class TicketTypes(Protocol):
         ...
 
     async def change_stock(self, change: StockChange) -> bool:
-        """Atomically update the held, sold and free counts of a ticket type.
+        """Atomically update the held, sold and available counts of a ticket type.
 
         Returns:
             False if the change needs tickets, and the ticket type has too few, is not on sale, or
@@ -142,7 +142,7 @@ class TicketTypes(Protocol):
         ...
 
     async def stock_totals(self) -> Mapping[str, int]:
-        """Return the free, held and sold counts, summed over all ticket types on sale."""
+        """Return the available (`free`), held and sold ticket counts over all types on sale."""
         ...
 
 
@@ -150,8 +150,8 @@ class Orders(Protocol):
     """The repository of orders. Tickets are stored inside their order."""
 
     async def get(self, order_id: str) -> Order | None: ...
-    async def of_ticket(self, ticket_id: str) -> Order | None: ...
-    async def of_payment(self, payment_id: str) -> Order | None: ...
+    async def find_by_ticket(self, ticket_id: str) -> Order | None: ...
+    async def find_by_payment(self, payment_id: str) -> Order | None: ...
     async def insert(self, order: Order) -> None: ...
 
     async def set_payment_url(self, order_id: str, url: str) -> None: ...
@@ -160,22 +160,31 @@ class Orders(Protocol):
     async def shorten_hold(
         self, order_id: str, until: datetime, *, unless_extended: bool = False
     ) -> bool:
-        """Bring the expiry of a pending order's hold forward. Return whether the order matched."""
+        """Make an unpaid order's ticket reservation expire no later than `until`.
+
+        Returns:
+            False if the order is not pending, or if `unless_extended` is set and `extend_hold` has
+                been applied to the order.
+        """
         ...
 
     async def extend_hold(self, order_id: str, until: datetime) -> bool:
-        """Postpone the expiry of an order's hold. Return False if the hold is being released."""
+        """Keep an unpaid order's tickets reserved at least until `until`.
+
+        Returns:
+            False if the order is not pending, or the release of its tickets has started.
+        """
         ...
 
-    async def end_holds(self, event_id: str) -> None:
-        """Expire all holds of an event now, except for orders whose payment is processing."""
+    async def expire_holds(self, event_id: str) -> None:
+        """Schedule the cancellation of an event's unpaid orders, unless a payment is processing."""
         ...
 
     async def currency(self, event_id: str) -> str | None:
         """Return the currency of an event's orders, ``None`` if it has none."""
         ...
 
-    async def has_used(self, ticket_type: TicketType) -> bool:
+    async def has_used_tickets(self, ticket_type: TicketType) -> bool:
         """Return whether any ticket of a ticket type has been checked in."""
         ...
 
@@ -184,28 +193,34 @@ class Orders(Protocol):
         ...
 
     async def find_unpaid(self, purchase_digest: str) -> Order | None:
-        """Return the pending order that was created for the purchase with this digest."""
+        """Return the unpaid order whose checkout request has this hash, or None."""
         ...
 
     def prefetching(self, user_id: str, event_id: str, /) -> AbstractContextManager[None]:
-        """Include this buyer when `of_buyer` prefetches orders for a group commit."""
+        """Return a context manager that registers a buyer as waiting to place an order.
+
+        Checkouts that share a transaction then load all waiting buyers' orders in one query.
+        """
         ...
 
-    async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:
+    async def list_by_buyer_and_event(self, user_id: str, event_id: str) -> Sequence[Order]:
         """Return a buyer's pending, completed and abandoned orders for an event.
 
         Concurrent transactions that call this for the same event conflict, and one is retried.
         """
         ...
 
-    async def with_free_tickets(self, user_id: str) -> Sequence[Order]:
-        """Return a buyer's orders that contain unused free tickets."""
+    async def list_with_zero_price_tickets(self, user_id: str) -> Sequence[Order]:
+        """Return a buyer's orders that contain unused zero-price tickets."""
         ...
 
     async def tickets(
         self, user_id: str, event_id: str | None, window: Window
     ) -> tuple[Sequence[tuple[Order, Ticket]], int]:
-        """Return a page of a user's tickets, newest first, and their total number."""
+        """Return a page of a user's tickets with their orders, newest first, and the total count.
+
+        If `event_id` is set, only tickets for that event are included.
+        """
         ...
 
     async def has_other_tickets(self, order: Order) -> bool:
@@ -220,28 +235,37 @@ class Orders(Protocol):
         """Atomically mark a ticket as used. Return False if the ticket was not active."""
         ...
 
-    async def with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
+    async def list_with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
         """Return orders that contain active, used or disputed tickets of a ticket type."""
         ...
 
     async def claim_due(self, due: Due, now: datetime) -> Order | None:
-        """Claim an order with an expired hold or a pending refund, for a limited time."""
+        """Claim an order for background processing.
+
+        Other workers skip it until the claim expires.
+        `due` selects an expired unpaid order ("hold") or an order awaiting a refund ("refund").
+        """
         ...
 
     async def count_holds_expiring_before(self, since: datetime) -> int:
         """Count the pending orders whose hold expires before the given time."""
         ...
 
-    async def of_user(self, user_id: str, window: Window) -> Sequence[Order]:
+    async def list_by_user(self, user_id: str, window: Window) -> Sequence[Order]:
         """Return a page of a user's orders, oldest first."""
         ...
 
-    def of_event(self, event_id: str) -> AsyncIterator[Order]:
+    def iter_by_event(self, event_id: str) -> AsyncIterator[Order]:
         """Return an event's orders."""
         ...
 
-    async def forget_user(self, user_id: str) -> int:
-        """Anonymize a user's orders and expire their holds. Return the number of orders."""
+    async def anonymize_buyer(self, user_id: str) -> int:
+        """Anonymize a user's orders, and schedule the cancellation of the unpaid ones.
+
+        Returns:
+            The number of orders anonymized. The transaction's write limit can leave some for the
+                next call.
+        """
         ...
 
 
@@ -252,8 +276,8 @@ class Ledger(Protocol):
         """Store the ledger entry for a change of an order. The amounts by account sum to zero."""
         ...
 
-    async def recent_events(self, since: datetime, limit: int) -> Collection[str]:
-        """Return the IDs of events that have ledger entries since the given time."""
+    async def sample_recent_event_ids(self, since: datetime, limit: int) -> Collection[str]:
+        """Return up to `limit` IDs of events that have ledger entries since the given time."""
         ...
 
     async def balances(self, event_id: str) -> Mapping[str, int]:
@@ -338,5 +362,5 @@ class ReturnUrls(Protocol):
     """Restricts the URLs that buyers are redirected to after checkout."""
 
     def sanitize(self, url: str) -> str:
-        """Return the URL if its host is ours, or else the URL of the app's home page."""
+        """Return the URL if it is on the app's host or a subdomain, or else the home page URL."""
         ...

@@ -25,7 +25,7 @@ async def schedule_event_refunds(
     ticket_types: TicketTypes, event_id: str, ticket_status: TicketStatus
 ) -> None:
     """Mark all ticket types of an event so that a background job refunds their tickets."""
-    event_types = await ticket_types.all_of_event(event_id)
+    event_types = await ticket_types.list_all_by_event(event_id)
     type_ids = [ticket_type.id for ticket_type in event_types]
     await ticket_types.schedule_refunds(type_ids, ticket_status)
 
@@ -65,7 +65,7 @@ class RefundUseCases:
         return await self.transaction(work)
 
     async def retry(self, caller: Identity, order_id: str) -> Order:
-        """Schedule a failed refund again. The buyer may do this too, in case the seller is gone.
+        """Schedule a failed refund again. An order without a failed refund is unchanged.
 
         Raises:
             ForbiddenError: the caller is neither the buyer nor the event's creator.
@@ -87,7 +87,7 @@ class RefundUseCases:
         return await self.transaction(work)
 
     async def return_free_ticket(self, caller: Identity, ticket_id: str) -> None:
-        """Put the caller's free ticket back on sale. Returning it twice has no further effect.
+        """Put the caller's zero-price ticket back on sale. This is idempotent.
 
         Raises:
             ForbiddenError: the ticket belongs to another user.
@@ -96,7 +96,7 @@ class RefundUseCases:
         """
 
         async def work() -> None:
-            order = await self.orders.of_ticket(ticket_id)
+            order = await self.orders.find_by_ticket(ticket_id)
             if order is None:
                 raise NotFoundError("no such ticket")
             caller.check_self(order.user_id)
@@ -137,7 +137,7 @@ class RefundUseCases:
         while scheduled := await self.ticket_types.scheduled_refunds():
             for ticket_type, status in scheduled:
                 type_ids = {other.id for other, other_status in scheduled if other_status == status}
-                batch = await self.orders.with_sold_tickets(ticket_type, BATCH)
+                batch = await self.orders.list_with_sold_tickets(ticket_type, BATCH)
                 for order in batch:
                     await self._revoke_by_type(order.id, type_ids, status)
                 if not batch:

@@ -84,6 +84,7 @@ class Reservations:
             NotFoundError: the buyer's account has been deleted.
             ConflictError: the price has changed, or the purchase exceeds a buyer limit.
             TooManyRequestsError: the database is overloaded, or the buyer is in a cool-down.
+            UnauthenticatedError: the buyer has been signed out.
         """
         event = await self._get_event_on_sale(ticket_types)
         if await self.users.is_deleted(purchase.user_id):
@@ -103,7 +104,8 @@ class Reservations:
                 raise too_many_unpaid_error()
         else:
             order = apply_step(order, Step.CONFIRM)
-        # The login check comes last, because its varying latency would split up the batched reads.
+        # Check the login last. Its latency varies, so checking it earlier would stop concurrent
+        # checkouts from sharing the database queries above.
         await check_login()
 
         with self.orders.prefetching(order.user_id, order.event_id):
@@ -118,11 +120,15 @@ class Reservations:
     async def check_own_holds(
         self, purchase: Purchase, ticket_types: Mapping[str, TicketType]
     ) -> None:
-        """Raise ``own-hold`` if releasing the buyer's unpaid orders would free enough tickets."""
+        """Check whether the buyer's own unpaid orders are what makes the tickets unavailable.
+
+        Raises:
+            ConflictError: cancelling those orders would release enough tickets (code ``own-hold``).
+        """
         if not await self.orders.count_unpaid_tickets(purchase.user_id):
             return
         event_id = next(iter(ticket_types.values())).event_id
-        orders = await self.orders.of_buyer(purchase.user_id, event_id)
+        orders = await self.orders.list_by_buyer_and_event(purchase.user_id, event_id)
         unpaid = [order for order in orders if order.status == "PENDING"]
         held, _ = count_held_and_sold([ticket for order in unpaid for ticket in order.tickets])
         if all(
@@ -149,7 +155,7 @@ class Reservations:
 
         A limit error is returned. Raising it would roll back the other orders of the group commit.
         """
-        other_orders = await self.orders.of_buyer(order.user_id, order.event_id)
+        other_orders = await self.orders.list_by_buyer_and_event(order.user_id, order.event_id)
         type_ids = type_ids_of(order, *other_orders)
         buyer_types = ticket_types
         if not type_ids <= ticket_types.keys():

@@ -68,13 +68,13 @@ class SalesQueries(Protocol):
         """Return a page of an event's attendees in purchase order, and their total number."""
         ...
 
-    async def attendees_named(
+    async def search_attendees(
         self, event_id: str, name: str, window: Window
     ) -> tuple[Sequence[Attendee], int]:
-        """Like `attendees`, but only for tickets whose attendee or buyer matches a name."""
+        """Return a page of tickets whose attendee or buyer matches a name, and the total count."""
         ...
 
-    def every_attendee(self, event_id: str) -> AsyncIterator[Attendee]:
+    def iter_attendees(self, event_id: str) -> AsyncIterator[Attendee]:
         """Iterate over all attendees of an event in purchase order."""
         ...
 
@@ -88,7 +88,7 @@ class SalesUseCases:
     orders: Orders
     sales_queries: SalesQueries
 
-    async def of_event(self, caller: Identity, event_id: str) -> Sales:
+    async def get_report(self, caller: Identity, event_id: str) -> Sales:
         """Return the sales report of an event.
 
         Raises:
@@ -97,7 +97,7 @@ class SalesUseCases:
         """
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
-        types = await self.ticket_types.all_of_event(event_id)
+        types = await self.ticket_types.list_all_by_event(event_id)
         order_currency = await self.orders.currency(event_id)
         return Sales(
             currency=order_currency or currency_of(types),
@@ -121,11 +121,16 @@ class SalesUseCases:
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_organizer(caller.user_id)
         if name.strip():
-            return await self.sales_queries.attendees_named(event_id, name, window)
+            return await self.sales_queries.search_attendees(event_id, name, window)
         return await self.sales_queries.attendees(event_id, window)
 
-    async def every_attendee(self, caller: Identity, event_id: str) -> AsyncIterator[Attendee]:
-        """Iterate over all attendees of an event. Raises the same errors as `attendees`."""
+    async def iter_attendees(self, caller: Identity, event_id: str) -> AsyncIterator[Attendee]:
+        """Return an iterator over all attendees of an event, in purchase order.
+
+        Raises:
+            ForbiddenError: the caller is neither the creator nor a collaborator.
+            NotFoundError: the event is unknown, or is another user's draft.
+        """
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_organizer(caller.user_id)
-        return self.sales_queries.every_attendee(event_id)
+        return self.sales_queries.iter_attendees(event_id)

@@ -49,7 +49,7 @@ log = logs.get(__name__)
 
 @dataclass(frozen=True, kw_only=True)
 class SalesMonitor:
-    """Updates the stock and ledger consistency metrics. Every replica runs its own monitor."""
+    """Updates the stock and ledger consistency metrics. Every pod runs its own monitor."""
 
     statements: StatementUseCases
     ticket_types: TicketTypes
@@ -66,13 +66,17 @@ class SalesMonitor:
             await asyncio.sleep(INTERVAL_SECONDS)
 
     async def check(self) -> int:
-        """Check events with recent sales, update the metrics and return the number of problems."""
+        """Check stock and ledger consistency, update the metrics and return the problem count.
+
+        The check covers a sample of events with recent payments, and events that were inconsistent
+        before.
+        """
         now = self.clock()
         is_complete = True
-        recent = await self.ledger.recent_events(now - RECENT, MAX_EVENTS)
+        recent = await self.ledger.sample_recent_event_ids(now - RECENT, MAX_EVENTS)
         for event_id in {*recent, *sorted(self._inconsistent)[:MAX_EVENTS]}:
             try:
-                statement = await self.statements.of_event(event_id)
+                statement = await self.statements.build(event_id)
             except Exception as error:
                 if not is_outage(error):
                     raise

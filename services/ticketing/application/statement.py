@@ -72,13 +72,13 @@ class StatementUseCases:
     ledger: Ledger
     snapshot: Transaction
 
-    async def of_event(self, event_id: str) -> Statement:
+    async def build(self, event_id: str) -> Statement:
         """Return an event's sales statement. For an unknown event, `types` is empty."""
 
         async def work() -> Statement:
-            types = await self.ticket_types.all_of_event(event_id)
+            types = await self.ticket_types.list_all_by_event(event_id)
             tally = _Tally()
-            async for order in self.orders.of_event(event_id):
+            async for order in self.orders.iter_by_event(event_id):
                 tally.add(order)
             return _statement(event_id, types, tally, await self.ledger.balances(event_id))
 

@@ -93,7 +93,8 @@ class TicketTypeUseCases:
 
         Raises:
             InvalidError: a field is invalid.
-            ForbiddenError: the event is unknown, or the caller did not create it.
+            ForbiddenError: the event is unknown, the caller did not create it, or the tickets have
+                a price and the caller's email address still needs verification.
             ConflictError: the name is taken, or the event is over or has too many ticket types.
             UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
@@ -105,7 +106,7 @@ class TicketTypeUseCases:
             event = await self._lock_own_event(caller, event_id)
             if event.is_over:
                 raise ConflictError(f"eventId: {_event_over_message(event)}", field="eventId")
-            others = await self.ticket_types.of_event(event_id)
+            others = await self.ticket_types.list_by_event(event_id)
             if any(texts.folded(other.name) == texts.folded(valid_name) for other in others):
                 raise ConflictError(f"type: the event has {valid_name} already")
             if len(others) >= MAX_TYPES:
@@ -134,9 +135,10 @@ class TicketTypeUseCases:
         """Update a ticket type. Held and sold tickets stay valid and keep their price.
 
         Raises:
-            InvalidError: a field is invalid.
-            ForbiddenError: the caller did not create the event.
-            NotFoundError: no such ticket type.
+            InvalidError: a field is invalid, or the quantity is raised after the event is over.
+            ForbiddenError: the caller did not create the event, or the tickets have a price and the
+                caller's email address still needs verification.
+            NotFoundError: the ticket type is unknown, or belongs to another user's draft event.
         """
         latest = await self._latest_event(
             (await self._get_ticket_type(caller, type_id)).event_id, terms
@@ -150,7 +152,7 @@ class TicketTypeUseCases:
                     f"quantity: expected at most {before.total}, as {_event_over_message(event)}"
                 )
                 raise InvalidError(message, field="quantity")
-            types = await self.ticket_types.of_event(before.event_id)
+            types = await self.ticket_types.list_by_event(before.event_id)
             others = [other for other in types if other.id != type_id]
             current = before.rescheduled(start_time(latest or event))
             changed = await self._with_terms(current, terms, others)
@@ -160,16 +162,20 @@ class TicketTypeUseCases:
         return await self.transaction(work)
 
     def _check_may_charge(self, caller: Identity, ticket_type: TicketType) -> None:
-        # This also applies to drafts, so that the events service needs no check when it publishes.
+        # Paid tickets need a verified email address even for a draft event, so that the events
+        # service needs no such check when it publishes the event.
         is_paid = ticket_type.price or any(phase.price for phase in ticket_type.phases)
         if is_paid and self.require_verified_email:
             caller.check_verified_email()
 
     async def _latest_event(self, event_id: str, terms: Terms) -> Event | None:
-        """Fetch the event from the events service if the terms contain dates.
+        """Fetch the current event if the ticket settings have sale dates or price phases.
 
-        An editor saves the event and then its ticket types. If the dates were tied to the
-        replica's outdated start, they would be moved a second time when `event.updated` arrives.
+        Those dates move with the event's start. If they were tied to an outdated start in the local
+        copy, they would move a second time when `event.updated` arrives.
+
+        Returns:
+            The event, or None if it is not needed or the events service cannot provide it.
         """
         if terms.sale_start or terms.sale_end or terms.phases:
             with suppress(UnavailableError):
@@ -177,11 +183,15 @@ class TicketTypeUseCases:
         return None
 
     async def run(self) -> None:
-        """Publish changes of price and availability that time and sales cause, until cancelled."""
+        """Publish `ticket-type.updated` when a price or availability changes, until cancelled."""
         await worker_pool.run(self.reprice_next, size=1, poll_seconds=POLL_SECONDS)
 
     async def reprice_next(self) -> bool:
-        """Publish one changed price or availability, and return whether there was one."""
+        """Publish the current price and availability of one ticket type for which they changed.
+
+        Returns:
+            False if all ticket types are up to date.
+        """
 
         async def work() -> bool:
             ticket_type = await self.ticket_types.next_outdated(self.clock())
@@ -269,13 +279,13 @@ class TicketTypeUseCases:
 
         async def work() -> None:
             await self._lock_own_event(caller, event_id)
-            await self._withdraw(await self.ticket_types.of_event(event_id))
+            await self._withdraw(await self.ticket_types.list_by_event(event_id))
 
         await self.transaction(work)
 
     async def _withdraw(self, types: Sequence[TicketType]) -> None:
         for ticket_type in types:
-            if ticket_type.held or await self.orders.has_used(ticket_type):
+            if ticket_type.held or await self.orders.has_used_tickets(ticket_type):
                 raise ConflictError(
                     f"{ticket_type.name}: has tickets that are used or awaiting payment"
                 )
@@ -289,29 +299,32 @@ class TicketTypeUseCases:
         """Return a ticket type.
 
         Raises:
-            ForbiddenError: the event is not public.
-            NotFoundError: no such type.
+            ForbiddenError: the event is over, and the visitor is not one of its organizers.
+            NotFoundError: the ticket type is unknown, or belongs to another user's draft event.
         """
         ticket_type = await self._get_ticket_type(visitor, type_id)
         event = await get_event(self.events, ticket_type.event_id, _user_id(visitor))
         event.check_visible(_user_id(visitor))
         return ticket_type
 
-    async def of_event(self, visitor: Identity | None, event_id: str) -> Sequence[TicketType]:
-        """Return an event's ticket types, oldest first.
+    async def list_by_event(self, visitor: Identity | None, event_id: str) -> Sequence[TicketType]:
+        """Return an event's ticket types, oldest first, without withdrawn ones.
 
         Raises:
-            ForbiddenError: the event is not public.
-            NotFoundError: no such event.
+            ForbiddenError: the event is over, and the visitor is not one of its organizers.
+            NotFoundError: the event is unknown, or is another user's draft.
             UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
         await self.visible_event(visitor, event_id)
-        return await self.ticket_types.of_event(event_id)
+        return await self.ticket_types.list_by_event(event_id)
 
     async def visible_event(self, visitor: Identity | None, event_id: str) -> Event:
-        """Return an event that the visitor may see, fetching it if it is not replicated yet.
+        """Return an event that the visitor may see, fetching it if there is no local copy yet.
 
-        Raises the same errors as `of_event`.
+        Raises:
+            ForbiddenError: the event is over, and the visitor is not one of its organizers.
+            NotFoundError: the event is unknown, or is another user's draft.
+            UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
         event = await self.events.get(event_id) or await self.events_client.get(event_id)
         if event is None or event.is_hidden_from(_user_id(visitor)):

@@ -137,7 +137,7 @@ class TicketUseCases:
             ForbiddenError: the ticket belongs to another user.
             NotFoundError: no such ticket.
         """
-        order = await self.orders.of_ticket(ticket_id)
+        order = await self.orders.find_by_ticket(ticket_id)
         if order is None:
             raise NotFoundError("no such ticket")
         caller.check_self(order.user_id)
@@ -156,10 +156,12 @@ class TicketUseCases:
         caller.check_self(order.user_id)
         return order
 
-    async def page(
+    async def list_by_user(
         self, caller: Identity, user_id: str, event_id: str | None, window: Window
     ) -> tuple[Sequence[tuple[Order, Ticket]], int]:
-        """Return a page of a user's tickets, newest first, and their total number.
+        """Return a page of a user's tickets with their orders, newest first, and the total count.
+
+        If `event_id` is set, only tickets for that event are included.
 
         Raises:
             ForbiddenError: the caller is not that user.
@@ -167,7 +169,7 @@ class TicketUseCases:
         caller.check_self(user_id)
         return await self.orders.tickets(user_id, event_id, window)
 
-    async def codes(self, tickets: Sequence[tuple[Order, Ticket]]) -> Mapping[str, str]:
+    async def get_qr_urls(self, tickets: Sequence[tuple[Order, Ticket]]) -> Mapping[str, str]:
         """Return the QR code URLs by ticket ID, for the tickets that can still be checked in."""
         events = await self.events.get_many(list({order.event_id for order, _ in tickets}))
         cancelled = {key for key, event in events.items() if event.status == "CANCELLED"}
@@ -184,9 +186,12 @@ class TicketUseCases:
         status: str | None,
         window: Window,
         *,
-        newest: bool = False,
+        latest_first: bool = False,
     ) -> tuple[Sequence[str], int]:
-        """Return a page of IDs of the events a user has tickets for, by date, and the total.
+        """Return a page of IDs of the events that a user has tickets for, and the total count.
+
+        The earliest event comes first, unless `latest_first` is set. `status` filters by event
+        status.
 
         Raises:
             ForbiddenError: the caller is not that user.
@@ -196,7 +201,7 @@ class TicketUseCases:
         event_ids = [
             key for key, event in events.items() if status is None or event.status == status
         ]
-        event_ids.sort(key=lambda key: (events[key].date or "", key), reverse=newest)
+        event_ids.sort(key=lambda key: (events[key].date or "", key), reverse=latest_first)
         return event_ids[window.offset : window.offset + window.limit], len(event_ids)
 
     async def admit(
@@ -223,6 +228,7 @@ class TicketUseCases:
             ForbiddenError: the signature is invalid, the ticket is unknown, or the caller does not
                 organize its event.
             InvalidError: the key is empty or too long.
+            NotFoundError: `event_id` names another event that is unknown or a hidden draft.
         """
         key = None if key is None else idempotency.digest(caller.user_id or "", key)
         order = await self._order_of_scanned_ticket(ticket_id, signature)
@@ -263,7 +269,7 @@ class TicketUseCases:
     async def _order_of_scanned_ticket(self, ticket_id: str, signature: str | None) -> Order:
         if signature is not None and not self.keys.verify(ticket_id, signature):
             raise ForbiddenError("s: is not the signature of this ticket", code="forged", field="s")
-        order = await self.orders.of_ticket(ticket_id)
+        order = await self.orders.find_by_ticket(ticket_id)
         if order is None:
             raise ForbiddenError("ticketId: is not a ticket of your events")
         return order
@@ -284,7 +290,7 @@ class TicketUseCases:
         if await self.orders.admit(ticket.id, now, key):
             return Admission(order=order, ticket=ticket, event=event, used_at=now)
         # The ticket was not active, or a concurrent request checked it in first.
-        order = await self.orders.of_ticket(ticket.id) or order
+        order = await self.orders.find_by_ticket(ticket.id) or order
         ticket = order.ticket(ticket.id)
         is_repeated = key is not None and (ticket.status, ticket.admission_key) == ("USED", key)
         reason = None if is_repeated else REJECTION_REASONS.get(ticket.status, "used")
@@ -293,7 +299,13 @@ class TicketUseCases:
         )
 
     async def ticket_pdf(self, caller: Identity, ticket_id: str) -> bytes:
-        """Return the caller's ticket as a PDF. Raises the same errors as `get`."""
+        """Return the caller's ticket as a PDF.
+
+        Raises:
+            ForbiddenError: the ticket belongs to another user.
+            NotFoundError: no such ticket.
+            TooManyRequestsError: the PDF renderer is busy.
+        """
         order, ticket = await self.get(caller, ticket_id)
         return await self._pdf([(order, ticket)])
 
@@ -304,6 +316,7 @@ class TicketUseCases:
             ForbiddenError: the ticket belongs to another user.
             ConflictError: the ticket is not active, or its event is cancelled.
             NotFoundError: no such ticket, or wallet passes are not configured.
+            UnavailableError: the signing certificate has expired.
         """
         order, ticket = await self.get(caller, ticket_id)
         if self.wallet is None:
@@ -314,7 +327,13 @@ class TicketUseCases:
         return await self.wallet.package(printable, language)
 
     async def order_pdf(self, caller: Identity, order_id: str) -> bytes:
-        """Return all tickets of the caller's order as a PDF. Raises the same errors as `order`."""
+        """Return all tickets of the caller's order as a PDF.
+
+        Raises:
+            ForbiddenError: the order belongs to another user.
+            NotFoundError: no such order.
+            TooManyRequestsError: the PDF renderer is busy.
+        """
         order = await self.order(caller, order_id)
         return await self._pdf([(order, ticket) for ticket in order.tickets])
 
@@ -323,6 +342,7 @@ class TicketUseCases:
 
         Raises:
             NotFoundError: the order is unknown, or all its tickets were refunded.
+            TooManyRequestsError: the PDF renderer is busy.
         """
         order = await self.orders.get(order_id)
         if order is None or not order.has_tickets(*SOLD):
@@ -338,8 +358,9 @@ class TicketUseCases:
             ForbiddenError: the caller is not that user.
             NotFoundError: the user has no active tickets for the event.
             ConflictError: there are too many tickets for one PDF.
+            TooManyRequestsError: the PDF renderer is busy.
         """
-        tickets, total = await self.page(caller, user_id, event_id, EVENT_PDF_WINDOW)
+        tickets, total = await self.list_by_user(caller, user_id, event_id, EVENT_PDF_WINDOW)
         active = [(order, ticket) for order, ticket in tickets if ticket.status == "ACTIVE"]
         # Rendering needs up to 1 MB of memory per page.
         if total > EVENT_PDF_WINDOW.limit or len(active) > MAX_TICKETS:

@@ -34,13 +34,15 @@ class UserData:
     order_writer: OrderWriter
 
     async def erase(self, user_id: str) -> Erased:
-        """Anonymize a user's orders and return their free tickets. Paid tickets stay valid.
+        """Anonymize a user's orders, and delete the local copy of the user's profile.
 
-        The tickets of the user's cancelled events are refunded, because no organizer remains.
+        Unused zero-price tickets go back on sale, and paid tickets stay valid. The tickets of
+        cancelled events that the user created are refunded, because no organizer remains. Each call
+        stops at the transaction's write limit, so a large account takes several calls.
         """
         await self._return_free_tickets(user_id)
-        order_count = await self.orders.forget_user(user_id)
-        for event_id in await self.events.forget_user(user_id):
+        order_count = await self.orders.anonymize_buyer(user_id)
+        for event_id in await self.events.remove_organizer(user_id):
             await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
         return Erased(
             removed={"profile copies": await self.users.delete(user_id)},
@@ -50,7 +52,7 @@ class UserData:
         )
 
     async def _return_free_tickets(self, user_id: str) -> None:
-        orders = await self.orders.with_free_tickets(user_id)
+        orders = await self.orders.list_with_zero_price_tickets(user_id)
         events = await self.events.get_many(list({order.event_id for order in orders}))
         on_sale = {event_id for event_id, event in events.items() if event.is_on_sale}
         returnable = [order for order in orders if order.event_id in on_sale]
@@ -68,7 +70,7 @@ class UserData:
         """Yield a user's orders and replicated profile as export lines."""
         yield Section(name="orders", about="What you bought, oldest first.")
         offset = 0
-        while orders := await self.orders.of_user(user_id, Window(PAGE_SIZE, offset)):
+        while orders := await self.orders.list_by_user(user_id, Window(PAGE_SIZE, offset)):
             offset += len(orders)
             for order in orders:
                 dates = {"createdAt": instant_text(order.created_at)}

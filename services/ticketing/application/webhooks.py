@@ -13,7 +13,7 @@ from services.ticketing.application.payments import PaymentUseCases
 from services.ticketing.application.ports import Orders, PaymentProvider, WebhookEvents
 from services.ticketing.domain.orders import Order, WebhookEvent
 
-# Webhook events that are processed concurrently share one group commit.
+# Webhook events that are processed concurrently share one database transaction.
 WORKERS = 32
 MAX_QUEUED = 1_000
 POLL_SECONDS = 1.0
@@ -78,7 +78,7 @@ class WebhookUseCases:
         payment = webhook_event.payment
         order_id = webhook_event.order_id
         if not order_id:
-            order = await self.orders.of_payment(payment.id)
+            order = await self.orders.find_by_payment(payment.id)
             if order is None:
                 log.info(
                     "webhook for an unknown payment", webhook=webhook_event.id, payment=payment.id

@@ -11,9 +11,9 @@ from services.ticketing.domain.orders import HELD, SOLD, Order
 from services.ticketing.domain.ticket_types import TicketType
 
 DEFAULT_BUYER_LIMIT = 10
-# Abandoned holds count towards a cool-down for this long.
+# How long a checkout that was left unpaid counts towards blocking the buyer's next checkout.
 ABANDONMENT_WINDOW = timedelta(days=1)
-# The cool-down in minutes after the first, second, third and following abandoned holds.
+# Minutes that a buyer must wait after leaving the first, second, third (and so on) checkout unpaid.
 COOL_DOWN_MINUTES = (0, 0, 5, 30, 120, 480)
 
 
@@ -50,7 +50,7 @@ def find_excess(
 
 
 def find_cool_down(orders: Sequence[Order], now: datetime) -> TooManyRequestsError | None:
-    """Return an error if a buyer has abandoned too many of these orders to hold tickets now."""
+    """Return a 429 error if the buyer must wait after leaving several recent orders unpaid."""
     abandoned = [
         order.abandoned_at
         for order in orders

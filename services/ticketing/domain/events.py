@@ -154,7 +154,7 @@ def from_message(details: EventDetails) -> Event:
         status=details.status,
         title=details.name,
         date=details.date,
-        # An empty string clears a removed field. None would leave the old value in the replica.
+        # An empty string clears a removed field. None would leave the old value in the local copy.
         end_date=details.end_date or "",
         time_zone=details.time_zone or "",
         location_name=details.location_name or "",

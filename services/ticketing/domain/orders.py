@@ -31,7 +31,8 @@ Due = Literal["hold", "refund"]
 MAX_TICKETS: Final = 100
 # Stripe requires a Checkout Session to stay open for at least 30 minutes.
 SESSION_DURATION = timedelta(minutes=31)
-# A hold outlasts its Checkout Session to allow for clock skew and last-second payments.
+# Tickets stay reserved for longer than the Stripe Checkout Session is open, to allow for clock skew
+# and last-second payments.
 HOLD_DURATION = SESSION_DURATION + timedelta(minutes=4)
 # How long a hold is extended while a delayed payment, such as a bank debit, is processing.
 DELAYED_PAYMENT_HOLD = timedelta(days=1)
@@ -314,7 +315,8 @@ def next_step(order: Order) -> Step | None:
 
 def _next_of_completed(order: Order) -> Step | None:
     payment = order.payment
-    # If all refunds were for tickets that are already revoked, the free tickets stay valid.
+    # A full refund or chargeback cancels the order, unless the money was owed for tickets that are
+    # already revoked. In that case, the remaining zero-price tickets stay valid.
     if payment.received and not payment.balance and payment.received > order.refund_due:
         return Step.REVOKE
     if _externally_refunded_ids(order):
@@ -370,7 +372,7 @@ def settled(order: Order, now: datetime, *, deliverable: bool) -> Order:
     if payment.received:
         order = replace(order, abandoned_at=None)
     elif order.status == "PENDING" and payment.has_ended and payment.session_id:
-        # Without a payment page, the provider failed and the buyer had no chance to pay.
+        # An order counts as abandoned only if it had a Checkout Session to pay on.
         order = replace(order, abandoned_at=now)
     can_fulfil = deliverable and order.payment.received >= order.total
     while step := next_step(order):
@@ -445,7 +447,7 @@ class StockChange(msgspec.Struct, frozen=True):
 
     @property
     def taken(self) -> int:
-        """The number of tickets taken from the free stock. It is negative for a release."""
+        """The number of tickets taken from the available stock. Negative for a release."""
         return self.held + self.sold
 
 

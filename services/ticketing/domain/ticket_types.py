@@ -18,7 +18,7 @@ MAX_DESCRIPTION = 1_000
 MAX_QUANTITY: Final = 1_000_000
 MAX_PHASES: Final = 10
 MAX_TYPES: Final = 50
-# The highest price in US dollars, in cents. The limit comes from the old contract.
+# The highest ticket price in US cents. The limit comes from the legacy API.
 MAX_PRICE: Final = 100_000
 
 

@@ -22,7 +22,8 @@ class PdfPrinter:
     def __init__(self, *, simulated: bool) -> None:
         self._simulated = simulated
         self._bulkhead = Bulkhead("documents", 1)
-        # A lock is needed as well, because a thread keeps running after its request is cancelled.
+        # The concurrency limit is not enough: a thread keeps rendering after its request is
+        # cancelled.
         self._lock = Lock()
         self._typesetter: Typesetter | None = None
 

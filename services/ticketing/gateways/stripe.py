@@ -30,7 +30,8 @@ TIMEOUT_SECONDS: Final = 10.0
 MAX_TEXT: Final = 200
 MAX_LISTED: Final = 100
 KEY_LIFETIME: Final = timedelta(hours=23)
-# A Checkout Session is created within a minute of its order. The rest allows for clock skew.
+# How many seconds around an order's creation to search for its Stripe Checkout Session. Creating
+# the session takes up to a minute, and the rest allows for clock skew.
 SESSION_SEARCH_SECONDS: Final = 120
 FAILED_PAYMENTS: Final = frozenset({"requires_payment_method", "canceled"})
 SESSION_EVENTS: Final = frozenset(
@@ -72,7 +73,10 @@ log = logs.get(__name__)
 
 
 def proxy_to_stripe() -> str | None:
-    """Return the proxy that ``HTTPS_PROXY`` or ``ALL_PROXY`` names, unless ``NO_PROXY`` forbids."""
+    """Return the proxy URL for Stripe from ``HTTPS_PROXY`` or ``ALL_PROXY``.
+
+    Return None if neither is set, or if ``NO_PROXY`` matches Stripe's host.
+    """
     proxies = getproxies()
     is_direct = proxy_bypass(urlsplit(stripe.DEFAULT_API_BASE).netloc)
     return None if is_direct else proxies.get("https", proxies.get("all"))
@@ -192,7 +196,10 @@ class StripePayments:
         return None
 
     async def _with_outcome(self, payment: Payment) -> Payment:
-        """Check the PaymentIntent of a delayed payment, because a session does not show failure."""
+        """Return the payment, marked as ended if a delayed payment such as a bank debit failed.
+
+        Stripe reports that failure on the PaymentIntent, not on the Checkout Session.
+        """
         if payment.is_processing and payment.id:
             # If the API key cannot read PaymentIntents, only the webhook reports the failure.
             with contextlib.suppress(stripe.PermissionError):

@@ -2,7 +2,17 @@
 #let data = json(bytes(sys.inputs.data))
 #set document(title: data.title, author: "EvenToNight")
 // Arabic uses Vazirmatn, because text extraction duplicates the dotted letters of Noto Sans Arabic.
-#set text(font: ("Noto Sans", "Vazirmatn"), size: 11pt, lang: data.language)
+// Typst drops a letter if a font file has only its combining mark, so `covers` limits each font to its script.
+#let fonts = (
+  (name: "Noto Sans", covers: regex("[\p{Latin}\p{Common}]")),
+  (name: "Vazirmatn", covers: regex("\p{scx=Arabic}")),
+)
+#set text(font: fonts, size: 11pt, lang: data.language)
+// Noto Sans has letters and combining marks in separate files, so words with such marks use unsplit fonts.
+#let letter = "[\p{Latin}\p{Greek}\p{Cyrillic}]"
+#show regex("(" + letter + "+\p{Mark}+)+" + letter + "*"): set text(font: ("DejaVu Sans", "UnifontEX"))
+// Keycap emoji start with an ASCII character, for which Typst would not choose the emoji font.
+#show regex("[0-9#*]\u{fe0f}?\u{20e3}"): set text(font: "Noto Emoji")
 #set page(
   paper: "a4",
   margin: (x: 22mm, y: 20mm),

@@ -46,7 +46,7 @@ class OrderListController(Controller):
         summary="List the orders of an event",
         operation_id="listEventOrders",
     )
-    async def of_event(
+    async def list_by_event(
         self,
         event_id: FromPath[str],
         caller: Caller,
@@ -56,7 +56,7 @@ class OrderListController(Controller):
         limit: Number = None,
         offset: Number = None,
     ) -> OrderPage:
-        """Return orders to the event's creator. `orderStatus=PENDING` lists the current holds."""
+        """Return the event's orders to its creator. `orderStatus=PENDING` lists unpaid orders."""
         status = choice("orderStatus", status, ORDER_STATUSES)
         order_filter = OrderFilter(event_id=event_id, status=status, query=text)
         return await _page(orders, caller, order_filter, window(limit, offset))
@@ -67,7 +67,7 @@ class OrderListController(Controller):
         summary="List the orders of a buyer",
         operation_id="listUserOrders",
     )
-    async def of_user(
+    async def list_by_user(
         self,
         user_id: FromPath[str],
         caller: Caller,
@@ -97,7 +97,7 @@ async def has_orders(
 ) -> bool:
     """Return whether tickets of an event are held or were ever sold."""
     check_service(request, caller)
-    return await orders.exist(event_id)
+    return await orders.has_orders(event_id)
 
 
 @get(

@@ -44,7 +44,7 @@ class SalesController(Controller):
     )
     async def sales(self, event_id: FromPath[str], caller: Caller, sales: Reports) -> SalesView:
         """Return sales by ticket type and by day. Only the event's creator can read them."""
-        return sales_schemas.sales(event_id, await sales.of_event(caller, event_id))
+        return sales_schemas.sales(event_id, await sales.get_report(caller, event_id))
 
     @get(
         "/attendees",
@@ -81,7 +81,7 @@ class SalesController(Controller):
         self, event_id: FromPath[str], caller: Caller, sales: Reports
     ) -> Stream:
         """Return the full attendee list as a CSV file, for spreadsheets or offline check-in."""
-        attendees = await sales.every_attendee(caller, event_id)
+        attendees = await sales.iter_attendees(caller, event_id)
         headers = {"Content-Disposition": f'attachment; filename="attendees-{event_id}.csv"'}
         return Stream(_lines(attendees), headers=headers, media_type=f"{CSV}; charset=utf-8")
 

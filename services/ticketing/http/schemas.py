@@ -334,7 +334,7 @@ class Received(View, frozen=True):
 
 
 def terms(body: TicketTypeChange) -> Terms:
-    """Convert a ticket type request body to `Terms`, with all times in UTC."""
+    """Convert a request body to a ticket type's price and sale settings, with times in UTC."""
     return Terms(
         price=body.price,
         quantity=body.quantity,
@@ -399,7 +399,7 @@ def checkout_view(order: Order) -> CheckoutView:
 
 
 def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
-    """Return an order as its buyer or its seller sees it."""
+    """Convert an order to its response schema. Only the buyer receives the payment URL."""
     order, buyer = details
     is_payable = order.status == "PENDING" and not order.payment.is_processing
     return OrderView(

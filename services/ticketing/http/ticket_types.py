@@ -165,7 +165,7 @@ class EventController(Controller):
     ) -> list[TicketTypeView]:
         """Return the event's ticket types, oldest first."""
         now = utc_now()
-        ticket_types = await types.of_event(visitor, event_id)
+        ticket_types = await types.list_by_event(visitor, event_id)
         _mark_cacheable(event_id, ticket_types, now)
         return [schemas.ticket_type_view(ticket_type, now) for ticket_type in ticket_types]
 

@@ -218,7 +218,7 @@ class OrderController(Controller):
     async def retry_refund(
         self, order_id: FromPath[str], caller: Caller, refunds: Refunds, orders: Orders
     ) -> OrderView:
-        """Refund the `owed` amount again, as the buyer or the event's creator."""
+        """Retry an order's failed refund. The buyer or the event's creator can do this."""
         await refunds.retry(caller, order_id)
         return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
 
@@ -243,7 +243,7 @@ class TicketController(Controller):
     ) -> TicketView:
         """Return a ticket. Only its buyer can read it."""
         order_and_ticket = await tickets.get(caller, ticket_id)
-        return schemas.ticket_view(order_and_ticket, await tickets.codes([order_and_ticket]))
+        return schemas.ticket_view(order_and_ticket, await tickets.get_qr_urls([order_and_ticket]))
 
     @get(
         "/pdf",
@@ -333,7 +333,7 @@ class TicketController(Controller):
     async def return_ticket(
         self, ticket_id: FromPath[str], caller: Caller, refunds: Refunds
     ) -> None:
-        """Cancel the caller's unused free ticket, so that another user can take it."""
+        """Cancel the caller's unused zero-price ticket, and put it back on sale."""
         await refunds.return_free_ticket(caller, ticket_id)
 
 
@@ -379,8 +379,8 @@ class UserController(Controller):
     ) -> TicketPage:
         """Return the caller's tickets, newest first."""
         page_window = window(limit, offset)
-        items, total = await tickets.page(caller, user_id, event_id, page_window)
-        to_view = partial(schemas.ticket_view, codes=await tickets.codes(items))
+        items, total = await tickets.list_by_user(caller, user_id, event_id, page_window)
+        to_view = partial(schemas.ticket_view, codes=await tickets.get_qr_urls(items))
         return TicketPage.of(page_from_total(items, page_window, total), to_view, total_items=total)
 
     @get(
@@ -402,9 +402,9 @@ class UserController(Controller):
         """Return the IDs of the events that the caller has tickets for, sorted by event date."""
         page_window = window(limit, offset)
         event_status = choice("status", status, STATUSES)
-        newest = choice("order", order, ("asc", "desc")) == "desc"
+        latest_first = choice("order", order, ("asc", "desc")) == "desc"
         event_ids, total = await tickets.event_ids(
-            caller, user_id, event_status, page_window, newest=newest
+            caller, user_id, event_status, page_window, latest_first=latest_first
         )
         return IdPage.of(page_from_total(event_ids, page_window, total), str, total_items=total)
 

@@ -68,7 +68,7 @@ class SameSiteReturnUrls:
         self._host = urlsplit(app_url).hostname or ""
 
     def sanitize(self, url: str) -> str:
-        """Return the URL if its host is ours, or else the URL of the app's home page."""
+        """Return the URL if it is on the app's host or a subdomain, or else the home page URL."""
         with suppress(InvalidError):
             valid_url = texts.web_url("redirect_to", url)
             host = urlsplit(valid_url).hostname or ""

@@ -36,8 +36,12 @@ class MongoEvents(MongoReplica[Event]):
         """Set how many tickets of an event one buyer may have."""
         await self._rows.update_one({"_id": event_id}, {"$set": {"buyerLimit": limit}})
 
-    async def forget_user(self, user_id: str) -> Collection[str]:
-        """Remove a user from all events. Return the IDs of the cancelled events they created."""
+    async def remove_organizer(self, user_id: str) -> Collection[str]:
+        """Remove a user as organizer from events, up to the transaction's write limit.
+
+        Returns:
+            The IDs of the cancelled events whose creator this call removed.
+        """
         session = mongo.session()
         clear_creator = {"$set": {"creatorId": DELETED_USER_ID}}
         as_creator = {"creatorId": user_id}

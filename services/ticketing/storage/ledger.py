@@ -30,7 +30,7 @@ class MongoLedger:
         }
         await mongo.insert(self._rows, [row])
 
-    async def recent_events(self, since: datetime, limit: int) -> Collection[str]:
+    async def sample_recent_event_ids(self, since: datetime, limit: int) -> Collection[str]:
         """Return a random sample of the IDs of events with ledger entries since the given time."""
         stages: list[Document] = [
             {"$match": {"at": {"$gte": since}}},

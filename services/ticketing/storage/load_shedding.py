@@ -16,14 +16,17 @@ PING_SECONDS: Final = 2.0
 
 
 class LoadSheddingCommit(GroupCommit):
-    """A group commit that raises `TooManyRequestsError` if it times out on a healthy database."""
+    """Runs concurrent requests in one transaction, and rejects them with a 429 under overload.
+
+    Overload means that the transaction times out although the database responds to a ping.
+    """
 
     def __init__(self, database: Mongo) -> None:
         super().__init__(database)
         self._database = database
 
     async def __call__(self, work: Callable[[], Awaitable[T]]) -> T:
-        """Run `work` in a group commit, and return its result once a majority has the writes.
+        """Run `work` in a transaction shared with concurrent calls, and return its result.
 
         Raises:
             TooManyRequestsError: the transaction timed out because of write contention.

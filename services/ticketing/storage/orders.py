@@ -27,7 +27,7 @@ COLLECTION = "orders"
 LIMIT_LOCKS = "buyer_limit_locks"
 # A claimed refund is retried after this time if the provider or the worker failed.
 REFUND_CLAIM_TIMEOUT = timedelta(seconds=30)
-# Short enough to release an expired hold within a minute, even if three attempts fail.
+# Cancelling an expired unpaid order is retried after this time. Four attempts fit in a minute.
 HOLD_CLAIM_TIMEOUT = timedelta(seconds=15)
 IMMEDIATELY = datetime(1970, 1, 1, tzinfo=UTC)
 # A safety limit, well above the number of events that one user has tickets for.
@@ -58,7 +58,7 @@ class MongoOrders:
         self._rows = database[COLLECTION]
         self._limit_locks = database[LIMIT_LOCKS]
         self._get = mongo.SharedRead(self._get_each)
-        self._unpaid = Batcher(self._unpaid_of_many, max_size=MAX_BATCHED_CALLS)
+        self._unpaid = Batcher(self._find_unpaid_batch, max_size=MAX_BATCHED_CALLS)
         self._unpaid_counts = Batcher(self._count_unpaid, max_size=MAX_BATCHED_CALLS)
         self._last_refunded_event = ""
         self._waiting_buyers: list[tuple[str, str]] = []
@@ -73,11 +73,11 @@ class MongoOrders:
         orders = {row["_id"]: from_document(row, Order) async for row in rows}
         return [orders.get(order_id) for order_id in order_ids]
 
-    async def of_ticket(self, ticket_id: str) -> Order | None:
+    async def find_by_ticket(self, ticket_id: str) -> Order | None:
         """Return the order that contains a ticket, or None."""
         return await self._find({"tickets.id": ticket_id})
 
-    async def of_payment(self, payment_id: str) -> Order | None:
+    async def find_by_payment(self, payment_id: str) -> Order | None:
         """Return the order with the given PaymentIntent ID, or None."""
         return await self._find({"payment.id": payment_id})
 
@@ -94,7 +94,8 @@ class MongoOrders:
             UnavailableError: an order with this ID exists but is not yet replicated to a majority.
         """
         if (group := mongo.group_state()) is not None:
-            # A group commit buffers inserts, so `of_buyer` would not find this order.
+            # A shared transaction buffers its inserts, so cache the order for the buyer limit
+            # check.
             group.setdefault(_buyer_key(order.user_id, order.event_id), []).append(order)
         try:
             await mongo.insert(self._rows, [_document(order)])
@@ -109,7 +110,7 @@ class MongoOrders:
     async def save(self, order: Order) -> None:
         """Store an order that was read in the same transaction."""
         if (group := mongo.group_state()) is not None:
-            # The orders that `of_buyer` has read for this group are now out of date.
+            # Invalidate the event's orders that this transaction cached for the buyer limit check.
             group.pop(_stored_key(order.event_id), None)
         query = {"_id": order.id}
         session = mongo.session()
@@ -121,7 +122,12 @@ class MongoOrders:
     async def shorten_hold(
         self, order_id: str, until: datetime, *, unless_extended: bool = False
     ) -> bool:
-        """Bring the expiry of a pending order's hold forward. Return whether the order matched."""
+        """Make an unpaid order's ticket reservation expire no later than `until`.
+
+        Returns:
+            False if the order is not pending, or if `unless_extended` is set and `extend_hold` has
+                been applied to the order.
+        """
         query: Document = {"_id": order_id, "status": "PENDING"}
         if unless_extended:
             query["holdExtended"] = None
@@ -129,15 +135,19 @@ class MongoOrders:
         return result.matched_count == 1
 
     async def extend_hold(self, order_id: str, until: datetime) -> bool:
-        """Postpone the expiry of an order's hold. Return False if the hold is being released."""
-        # `dueAt` differs from `heldUntil` once `claim_due` or `end_holds` has started the release.
+        """Keep an unpaid order's tickets reserved at least until `until`.
+
+        Returns:
+            False if the order is not pending, or the release of its tickets has started.
+        """
+        # `dueAt` differs from `heldUntil` once the release of the order's tickets has started.
         unclaimed = {"status": "PENDING", "$expr": {"$eq": ["$dueAt", "$heldUntil"]}}
         change = {"$max": {"heldUntil": until, "dueAt": until}, "$set": {"holdExtended": True}}
         result = await self._rows.update_one({"_id": order_id, **unclaimed}, change)
         return result.matched_count == 1
 
-    async def end_holds(self, event_id: str) -> None:
-        """Expire all holds of an event now, except for orders whose payment is processing."""
+    async def expire_holds(self, event_id: str) -> None:
+        """Schedule the cancellation of an event's unpaid orders, unless a payment is processing."""
         unpaid = {"eventId": event_id, "status": "PENDING", "payment.isProcessing": {"$ne": True}}
         await self._rows.update_many(
             unpaid, {"$set": {"dueAt": IMMEDIATELY}}, session=mongo.session()
@@ -148,12 +158,12 @@ class MongoOrders:
         row = await self._rows.find_one({"eventId": event_id}, session=mongo.session())
         return None if row is None else str(row["currency"])
 
-    async def has_used(self, ticket_type: TicketType) -> bool:
+    async def has_used_tickets(self, ticket_type: TicketType) -> bool:
         """Return whether any ticket of a ticket type has been checked in."""
         query = _with_tickets(ticket_type, {"USED"})
         return await self._rows.find_one(query, {"_id": 1}, session=mongo.session()) is not None
 
-    async def with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
+    async def list_with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
         """Return orders that contain active, used or disputed tickets of a ticket type."""
         rows = self._rows.find(_with_tickets(ticket_type, SOLD)).limit(limit)
         return [from_document(row, Order) async for row in rows]
@@ -170,16 +180,16 @@ class MongoOrders:
         return [counts.get(user_id, 0) for user_id in user_ids]
 
     async def find_unpaid(self, purchase_digest: str) -> Order | None:
-        """Return the pending order that was created for the purchase with this digest."""
+        """Return the unpaid order whose checkout request has this hash, or None."""
         return await self._unpaid(purchase_digest)
 
-    async def _unpaid_of_many(self, digests: Sequence[str]) -> Sequence[Order | None]:
+    async def _find_unpaid_batch(self, digests: Sequence[str]) -> Sequence[Order | None]:
         query = {"purchaseDigest": {"$in": list(set(digests))}, "status": "PENDING"}
         rows = self._rows.find(query).limit(len(digests))
         orders = {row["purchaseDigest"]: from_document(row, Order) async for row in rows}
         return [orders.get(digest) for digest in digests]
 
-    async def of_buyer(self, user_id: str, event_id: str) -> Sequence[Order]:
+    async def list_by_buyer_and_event(self, user_id: str, event_id: str) -> Sequence[Order]:
         """Return a buyer's pending, completed and abandoned orders for an event.
 
         Concurrent transactions that call this for the same event conflict, and one is retried.
@@ -188,19 +198,19 @@ class MongoOrders:
             await mongo.increment(self._limit_locks, {event_id: {"count": 1}})
         group = mongo.group_state()
         if group is None:
-            return (await self._of_buyers({user_id}, event_id))[user_id]
+            return (await self._list_by_buyers({user_id}, event_id))[user_id]
         stored = group.setdefault(_stored_key(event_id), {})
         if user_id not in stored:
             waiting = {user for user, event in self._waiting_buyers if event == event_id}
-            stored.update(await self._of_buyers({user_id, *waiting}, event_id))
+            stored.update(await self._list_by_buyers({user_id, *waiting}, event_id))
         return [*stored[user_id], *group.get(_buyer_key(user_id, event_id), [])]
 
     @contextmanager
     def prefetching(self, user_id: str, event_id: str) -> Iterator[None]:
-        """Include this buyer when `of_buyer` prefetches orders for a group commit.
+        """Register a buyer as waiting, so that one query loads the orders of all waiting buyers.
 
-        The members of a group run one after another while it locks the ticket type. A query for
-        each member would make every buyer on every replica wait.
+        Checkouts that share a transaction run one after another while the ticket type is locked. A
+        query for each checkout would delay every buyer on every pod.
         """
         self._waiting_buyers.append((user_id, event_id))
         try:
@@ -208,7 +218,7 @@ class MongoOrders:
         finally:
             self._waiting_buyers.remove((user_id, event_id))
 
-    async def _of_buyers(self, user_ids: set[str], event_id: str) -> dict[str, list[Order]]:
+    async def _list_by_buyers(self, user_ids: set[str], event_id: str) -> dict[str, list[Order]]:
         query = {
             "userId": {"$in": list(user_ids)},
             "eventId": event_id,
@@ -219,8 +229,8 @@ class MongoOrders:
             orders[row["userId"]].append(from_document(row, Order))
         return orders
 
-    async def with_free_tickets(self, user_id: str) -> Sequence[Order]:
-        """Return a buyer's orders that contain unused free tickets."""
+    async def list_with_zero_price_tickets(self, user_id: str) -> Sequence[Order]:
+        """Return a buyer's orders that contain unused zero-price tickets."""
         query = {"userId": user_id, "tickets": {"$elemMatch": {"price": 0, "status": "ACTIVE"}}}
         rows = self._rows.find(query, session=mongo.session()).sort(NEWEST).limit(MAX_EVENTS)
         return [from_document(row, Order) async for row in rows]
@@ -228,7 +238,10 @@ class MongoOrders:
     async def tickets(
         self, user_id: str, event_id: str | None, window: Window
     ) -> tuple[Sequence[tuple[Order, Ticket]], int]:
-        """Return a page of a user's tickets, newest first, and their total number."""
+        """Return a page of a user's tickets with their orders, newest first, and the total count.
+
+        If `event_id` is set, only tickets for that event are included.
+        """
         query: Document = {"userId": user_id, **({"eventId": event_id} if event_id else {})}
         sorted_orders: list[Document] = [{"$match": query}, {"$sort": dict(NEWEST)}]
         unwind = {"$unwind": {"path": "$tickets", "includeArrayIndex": "position"}}
@@ -274,10 +287,12 @@ class MongoOrders:
         return result.modified_count == 1
 
     async def claim_due(self, due: Due, now: datetime) -> Order | None:
-        """Claim an order with an expired hold or a pending refund, for a limited time.
+        """Claim an order for background processing.
 
-        Holds are claimed in order of expiry. Refunds are claimed round robin by event, because
-        refunding a large event takes hours.
+        Other workers skip it until the claim expires.
+        With `due="hold"`, expired unpaid orders are claimed oldest first. With `due="refund"`,
+        orders awaiting a refund are claimed round robin by event, because refunding a large event
+        takes hours.
         """
         if due == "hold":
             return await self._claim({"status": "PENDING"}, now, HOLD_CLAIM_TIMEOUT)
@@ -302,19 +317,24 @@ class MongoOrders:
         query = {"dueAt": {"$exists": True}, "status": "PENDING", "heldUntil": {"$lt": since}}
         return await self._rows.count_documents(query)
 
-    async def of_user(self, user_id: str, window: Window) -> Sequence[Order]:
+    async def list_by_user(self, user_id: str, window: Window) -> Sequence[Order]:
         """Return a page of a user's orders, oldest first."""
         rows = self._rows.find({"userId": user_id}).sort(["createdAt", "_id"]).skip(window.offset)
         return [from_document(row, Order) async for row in rows.limit(window.limit)]
 
-    async def of_event(self, event_id: str) -> AsyncIterator[Order]:
+    async def iter_by_event(self, event_id: str) -> AsyncIterator[Order]:
         """Return an event's orders."""
         rows = self._rows.find({"eventId": event_id}, session=mongo.session())
         async for row in rows.batch_size(BATCH):
             yield from_document(row, Order)
 
-    async def forget_user(self, user_id: str) -> int:
-        """Anonymize a user's orders and expire their holds. Return the number of orders."""
+    async def anonymize_buyer(self, user_id: str) -> int:
+        """Anonymize a user's orders, and schedule the cancellation of the unpaid ones.
+
+        Returns:
+            The number of orders anonymized. The transaction's write limit can leave some for the
+                next call.
+        """
         unpaid = {"userId": user_id, "status": "PENDING"}
         expire_hold = {"$set": {"dueAt": IMMEDIATELY}}
         await self._rows.update_many(unpaid, expire_hold, session=mongo.session())

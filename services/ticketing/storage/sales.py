@@ -19,7 +19,7 @@ from services.ticketing.storage import orders
 # The daily sales report covers at most one year of days with sales.
 MAX_DAYS = 366
 UNKNOWN_TIME_ZONE = 40485
-# A shorter query, such as "ada", would match hexadecimal IDs by chance.
+# Minimum length of a search by ID. A shorter query, such as "ada", would match hex IDs by chance.
 MIN_ID_PART = 8
 # A checked-in ticket counts as an attendee even after a refund.
 ADMITTED: Document = {"tickets.usedAt": {"$type": "date"}}
@@ -139,10 +139,10 @@ class MongoSales:
         rows = await self._rows.aggregate([*counted, {"$count": "count"}])
         return attendees, next((int(row["count"]) for row in await rows.to_list()), 0)
 
-    async def attendees_named(
+    async def search_attendees(
         self, event_id: str, name: str, window: Window
     ) -> tuple[Sequence[Attendee], int]:
-        """Like `attendees`, but only for tickets whose attendee or buyer matches a name."""
+        """Return a page of tickets whose attendee or buyer matches a name, and the total count."""
         stages = _attendees(event_id)
         ids = await self._matching_ids(stages, "$tickets.id", ["$tickets.attendeeName"], name)
         page = {
@@ -153,7 +153,7 @@ class MongoSales:
         )
         return [_attendee(row) async for row in rows], len(ids)
 
-    async def every_attendee(self, event_id: str) -> AsyncIterator[Attendee]:
+    async def iter_attendees(self, event_id: str) -> AsyncIterator[Attendee]:
         """Iterate over all attendees of an event in purchase order."""
         async for row in await self._rows.aggregate(_attendees(event_id), batchSize=orders.BATCH):
             yield _attendee(row)
@@ -189,7 +189,7 @@ def _revenue_share(event_id: str) -> list[Document]:
 
 
 def _sum(array: str, condition: Document, field: str) -> Document:
-    """Return the sum of a field over the elements of an array that fulfil a condition."""
+    """Return a MongoDB expression that sums a field over the matching elements of an array."""
     chosen = {"input": {"$ifNull": [array, []]}, "as": "item", "cond": condition}
     return {"$sum": {"$map": {"input": {"$filter": chosen}, "in": f"$$this.{field}"}}}
 

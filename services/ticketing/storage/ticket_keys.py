@@ -1,7 +1,7 @@
 """Stores the Ed25519 keys that sign tickets, and rotates them every 90 days.
 
 Old keys are retained so that printed tickets stay valid. A new key is used for signing only after
-every replica has had time to load it.
+every pod has had time to load it.
 """
 
 import asyncio
@@ -27,7 +27,7 @@ MAX_KEYS = 400
 
 
 class TicketKeys:
-    """Signs and verifies tickets with keys that all replicas share through MongoDB."""
+    """Signs and verifies tickets with keys that all pods share through MongoDB."""
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
@@ -37,7 +37,7 @@ class TicketKeys:
     async def prepare(self) -> None:
         """Load the signing keys, and create one if rotation is due.
 
-        The first replica's key wins.
+        If several pods create a key concurrently, they all use the one that was stored first.
         """
         rows = await self._rows.find().sort("createdAt").limit(MAX_KEYS).to_list()
         now = self._clock()

@@ -1,11 +1,12 @@
 """Stores ticket types and their stock counters.
 
-Tickets are taken by a conditional update that matches only if enough are free. This prevents
-overselling across replicas. In a group commit, the first update locks the ticket type until the
-commit. Further changes are checked in memory and written together.
+Tickets are taken by a conditional update that matches only if enough are available. This prevents
+overselling across pods. When concurrent requests share a transaction (a group commit), the first
+update locks the ticket type. Further changes are checked in memory and written together.
 
-``currentPrice`` and ``hasStock`` are the values at the last save, which published them.
-``repriceAt`` is when time next changes the offer. A background job saves outdated types again.
+``currentPrice`` and ``hasStock`` are the values last published to other services. ``repriceAt`` is
+when the price next changes or the sale starts or ends. A background job uses these fields to find
+ticket types whose changes it must publish.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -45,7 +46,10 @@ OPEN: Document = {"isOpen": True, "isWithdrawn": False}
 
 
 class GroupConflictError(Exception):
-    """Raised to split a group commit that would both edit a ticket type and change its stock."""
+    """Raised when requests that share a transaction both edit a ticket type and change its stock.
+
+    The requests are then retried in separate transactions.
+    """
 
 
 class MongoTicketTypes:
@@ -54,8 +58,8 @@ class MongoTicketTypes:
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
         self._clock = clock
-        self._get_batched = Batcher(self._of_many, max_size=MAX_BATCHED_CALLS)
-        self._of_event = mongo.SharedRead(self._of_events)
+        self._get_batched = Batcher(self._load_batch, max_size=MAX_BATCHED_CALLS)
+        self._list_by_event = mongo.SharedRead(self._list_by_events)
 
     async def get(self, type_id: str) -> TicketType | None:
         """Return a ticket type, or None if it does not exist or was withdrawn."""
@@ -73,7 +77,7 @@ class MongoTicketTypes:
             [type_id for type_id in type_ids if mongo.may_be_id(type_id)]
         )
 
-    async def _of_many(
+    async def _load_batch(
         self, requests: Sequence[Collection[str]]
     ) -> Sequence[Mapping[str, TicketType]]:
         ticket_types = await self.get_many(
@@ -84,11 +88,11 @@ class MongoTicketTypes:
             for type_ids in requests
         ]
 
-    async def of_event(self, event_id: str) -> Sequence[TicketType]:
+    async def list_by_event(self, event_id: str) -> Sequence[TicketType]:
         """Return an event's ticket types, oldest first. Concurrent reads share one query."""
-        return await self._of_event(event_id)
+        return await self._list_by_event(event_id)
 
-    async def _of_events(self, event_ids: Sequence[str]) -> Sequence[Sequence[TicketType]]:
+    async def _list_by_events(self, event_ids: Sequence[str]) -> Sequence[Sequence[TicketType]]:
         query = {"eventId": {"$in": list(set(event_ids))}, "isWithdrawn": False}
         rows = self._rows.find(query, session=mongo.session()).sort(["createdAt", "_id"])
         by_event: dict[str, list[TicketType]] = {event_id: [] for event_id in event_ids}
@@ -96,13 +100,13 @@ class MongoTicketTypes:
             by_event[row["eventId"]].append(from_document(row, TicketType))
         return [by_event[event_id] for event_id in event_ids]
 
-    async def all_of_event(self, event_id: str) -> Sequence[TicketType]:
+    async def list_all_by_event(self, event_id: str) -> Sequence[TicketType]:
         """Return an event's ticket types, including withdrawn ones."""
         rows = self._rows.find({"eventId": event_id}, session=mongo.session())
         return [from_document(row, TicketType) async for row in rows.sort(["createdAt", "_id"])]
 
     async def insert(self, ticket_type: TicketType) -> None:
-        """Store a new type."""
+        """Store a new ticket type."""
         await self._rows.insert_one(self._document(ticket_type), session=mongo.session())
 
     async def save(self, ticket_type: TicketType) -> None:
@@ -139,7 +143,7 @@ class MongoTicketTypes:
         return None if row is None else from_document(row, TicketType)
 
     async def change_stock(self, change: StockChange) -> bool:
-        """Atomically update the held, sold and free counts of a ticket type.
+        """Atomically update the held, sold and available counts of a ticket type.
 
         Returns:
             False if the change needs tickets, and the ticket type has too few, is not on sale, or
@@ -165,7 +169,10 @@ class MongoTicketTypes:
         return row is not None
 
     async def _change_cached_stock(self, change: StockChange, row: Document | None) -> bool:
-        """Change the stock in memory, for a ticket type that this group commit has already read."""
+        """Check a stock change against the transaction's cached ticket type, and queue the write.
+
+        Return False if the required tickets are unavailable.
+        """
         if row is None:
             return False
         if change.taken > 0:
@@ -222,7 +229,7 @@ class MongoTicketTypes:
         return rows[0]["count"] if rows else 0
 
     async def stock_totals(self) -> Mapping[str, int]:
-        """Return the free, held and sold counts, summed over all ticket types on sale."""
+        """Return the available (`free`), held and sold ticket counts over all types on sale."""
         sums = {state: {"$sum": {"$max": [f"${state}", 0]}} for state in ("free", "held", "sold")}
         stages = [{"$match": OPEN}, {"$group": {"_id": None, **sums}}]
         rows = await (await self._rows.aggregate(stages)).to_list()

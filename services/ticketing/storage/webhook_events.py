@@ -13,7 +13,7 @@ from services.ticketing.domain.orders import WebhookEvent
 
 COLLECTION = "webhook_events"
 RETENTION = timedelta(days=30)
-# If the receiving process has not handled a webhook event by then, any replica retries it.
+# A webhook event that is still unprocessed after this time is retried by any pod.
 CLAIM_TIMEOUT = timedelta(seconds=10)
 # The retry delay grows by this fraction of a webhook event's age, because events for unrelated
 # payments on the same Stripe account never match an order.

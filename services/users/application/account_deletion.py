@@ -32,7 +32,7 @@ class ProfileDeletion:
     async def delete_profile(self, user_id: str, subject: str = "") -> str:
         """Delete a profile and publish ``user.deleted`` atomically. Return the receipt ID.
 
-        Also opens an intent, so that `AccountDeletion.recover` deletes the Keycloak account.
+        Also stores a recovery record, so that the Keycloak account is deleted even after a crash.
 
         Args:
             user_id: the user to delete.
@@ -47,7 +47,7 @@ class ProfileDeletion:
             if user is None:
                 raise NotFoundError("no such user")
             await self.users.remove(user_id)
-            await self.throttle.forget_known_addresses(user_id)
+            await self.throttle.delete_known_addresses(user_id)
             await self.intents.open(REMOVAL, user_id, account=subject)
             await self.outbox.append(UserDeleted(id=user_id), key=user_id, version=user.version + 1)
             return await self.receipts.open(user_id)
@@ -69,7 +69,7 @@ class AccountDeletion:
     async def delete(self, caller: Identity, user_id: str) -> str:
         """Delete the caller's account and return the ID of the deletion receipt.
 
-        If deleting the Keycloak account fails, the intent sweeper retries later.
+        If deleting the Keycloak account fails, a background job retries later.
 
         Raises:
             ForbiddenError: the account is not the caller's.
@@ -90,7 +90,7 @@ class AccountDeletion:
         """Delete the Keycloak account and record the deletion on the receipt. Idempotent."""
         subject = intent_data["account"]
         if not subject:
-            record = await self.accounts.by_user_id(user_id)
+            record = await self.accounts.find_by_user_id(user_id)
             subject = record.subject if record else ""
         if subject:
             await self.accounts.remove(subject)

@@ -34,7 +34,7 @@ class Archive(Protocol):
     size: int
 
     async def document(self, service: str, lines: AsyncIterator[ExportLine]) -> list[File]:
-        """Add a service's export lines as one document, and return the files they reference."""
+        """Add one service's personal data to the archive, and return the pictures it references."""
         ...
 
     async def picture(self, file: File, content: AsyncIterator[bytes] | None) -> None:
@@ -175,7 +175,7 @@ class Exports:
                     "avatar": profile.avatar,
                 }
             )
-        record = await self._accounts.by_user_id(user_id)
+        record = await self._accounts.find_by_user_id(user_id)
         keycloak_data = {} if record is None else await self._accounts.export(record.subject)
         for name, about in KEYCLOAK_SECTIONS.items():
             yield Section(name=name, about=about)

@@ -22,7 +22,7 @@ class Contacts:
             UnavailableError: Keycloak is unreachable.
         """
         user = await self.users.get(user_id)
-        account = await self.accounts.by_user_id(user_id)
+        account = await self.accounts.find_by_user_id(user_id)
         if user is None or account is None:
             raise NotFoundError("no such user")
         return Contact(account.email, account.is_verified, user.account.language)

@@ -1,4 +1,4 @@
-"""Values that the use cases exchange with their ports."""
+"""Data classes for tokens, Keycloak accounts and password resets."""
 
 import msgspec
 
@@ -63,7 +63,7 @@ class Device(msgspec.Struct, frozen=True):
 
 
 class PasswordChange(msgspec.Struct, frozen=True):
-    """The session that changed a password, and the time of the change in epoch seconds."""
+    """The login session that changed a password, and the time of the change in epoch seconds."""
 
     session: str
     at: int

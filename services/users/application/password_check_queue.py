@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from services.contracts.errors import TooManyRequestsError
 
 MAX_CONCURRENT_CHECKS = 8
-# This also bounds how far an attacker can overshoot the failure limits with concurrent guesses.
+# The per-IP concurrency limit also bounds how far parallel guesses can exceed the failure limits.
 MAX_CHECKS_PER_IP = 4
 WAIT_SECONDS = 10.0
 RETRY_SECONDS = 5
@@ -64,7 +64,7 @@ class PasswordCheckQueue:
         return sum(waiter.address == address for waiter in self._waiting)
 
     def _admit(self) -> None:
-        """Admit queued requests, lowest round first, until all slots are taken."""
+        """Start queued password checks, round robin by IP address, up to the concurrency limit."""
         while self._running.total() < MAX_CONCURRENT_CHECKS:
             allowed = [
                 waiter

@@ -69,15 +69,18 @@ class PasswordUseCases:
         ip_address: str,
         otp: str = "",
     ) -> None:
-        """Change the caller's password and revoke the account's other sessions.
+        """Change the caller's password and revoke the account's other login sessions.
 
         `passwords` holds the current password, the new password and its confirmation. Concurrent
         changes are serialized, so the second fails the check of the current password.
 
         Raises:
-            InvalidError: the confirmation differs, the current password is wrong, or the new
-                password violates the policy.
-            TooManyRequestsError: too many wrong passwords were tried.
+            ForbiddenError: the account is not the caller's, or has a required action in Keycloak.
+            NotFoundError: the user does not exist.
+            InvalidError: the confirmation differs, the current password is wrong, the one-time code
+                (`otp`) is missing or wrong, or the new password violates the policy.
+            TooManyRequestsError: too many password checks have failed or are queued.
+            UnavailableError: Keycloak is unreachable, or a concurrent change takes too long.
         """
         caller.check_self(user_id)
         current, new, confirmed = passwords
@@ -91,7 +94,7 @@ class PasswordUseCases:
             try:
                 await self._accounts.set_password(caller.subject, new_password)
             except InvalidError as error:
-                # Leave the intent open: an earlier, interrupted change may still need recovery.
+                # Retain the recovery record: an earlier, interrupted password change may need it.
                 reason = error.message.removeprefix("password: ")
                 raise InvalidError(f"newPassword: {reason}", field="newPassword") from error
             changed_at = await self._accounts.password_changed_at(caller.subject)
@@ -102,7 +105,7 @@ class PasswordUseCases:
 
     async def recover(self, user_id: str, intent_data: Mapping[str, Any]) -> None:
         """Finish an interrupted password change by revoking sessions older than the password."""
-        record = await self._accounts.by_user_id(user_id)
+        record = await self._accounts.find_by_user_id(user_id)
         if record is not None:
             changed_at = await self._accounts.password_changed_at(record.subject)
             if changed_at != intent_data["before"]:
@@ -138,6 +141,9 @@ class PasswordUseCases:
 
         Raises:
             TooManyRequestsError: an email rate limit was reached.
+            ForbiddenError: the account is not the caller's.
+            NotFoundError: the user does not exist.
+            UnavailableError: Keycloak could not send the email.
         """
         caller.check_self(user_id)
         recipient = domain.sign_in_name((await self._user(user_id)).account.email)
@@ -148,11 +154,12 @@ class PasswordUseCases:
     async def send_initial_verification(self, user_id: str) -> None:
         """Send a new account's verification email, if enabled and the account still exists.
 
-        Nothing is sent if `Throttle.record_registration` has used up the recipient's quota.
+        Nothing is sent if the recipient's hourly email quota is used up, or if too many accounts
+        were registered from the same IP address.
         """
         if not self._verify_new_accounts:
             return
-        record = await self._accounts.by_user_id(user_id)
+        record = await self._accounts.find_by_user_id(user_id)
         if record is None:
             return
         recipient = domain.sign_in_name(record.email)
@@ -173,11 +180,12 @@ class PasswordUseCases:
             await self._accounts.set_locale(user_id, user.account.language)
 
     async def request_reset(self, email: str, ip_address: str) -> None:
-        """Queue a password reset email.
+        """Queue a password reset email, unless the recipient's hourly email quota is used up.
 
         The account is looked up later, so the response does not reveal whether it exists.
 
         Raises:
+            InvalidError: the email address is blank, too long or contains invalid characters.
             TooManyRequestsError: the caller's IP address requested too many emails.
             UnavailableError: the queue is full.
         """
@@ -197,7 +205,7 @@ class PasswordUseCases:
         if request is None:
             return False
         try:
-            subject = await self._accounts.subject_of(request.email)
+            subject = await self._accounts.find_subject_by_email(request.email)
         except UnavailableError as error:
             log.warning("keycloak unavailable, will retry reset email", error=str(error))
             return False

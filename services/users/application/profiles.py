@@ -176,6 +176,8 @@ class ProfileUseCases:
         Raises:
             InvalidError: the content is not a valid image.
             UnavailableError: the media service could not store the picture.
+            ForbiddenError: the account is not the caller's.
+            NotFoundError: the user does not exist.
         """
         caller.check_self(user_id)
         if content is not None:
@@ -190,7 +192,7 @@ class ProfileUseCases:
 
 
 async def check_session(accounts: Accounts, caller: Identity) -> None:
-    """Check with Keycloak that the caller's session is still active.
+    """Check with Keycloak that the caller's login session is still active.
 
     An access token remains valid for a while after a sign-out or password change. That is not
     acceptable for account deletion and data export.

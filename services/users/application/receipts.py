@@ -59,7 +59,10 @@ class ReceiptStore(Protocol):
         ...
 
     async def add(self, subject: str, report: Report) -> None:
-        """Add a report to a receipt, ignoring duplicates and unexpected services."""
+        """Add a service's erasure report to the deletion receipt for a hashed user ID (`subject`).
+
+        Repeated reports and reports from unexpected services are ignored.
+        """
         ...
 
 

@@ -78,7 +78,7 @@ class SignInUseCases:
         names = {
             domain.sign_in_name(value) for value in (registration.username, registration.email)
         }
-        return any([await self.users.by_sign_in(name) is not None for name in names])
+        return any([await self.users.find_by_sign_in_name(name) is not None for name in names])
 
     @asynccontextmanager
     async def _lock_names(self, *names: str) -> AsyncIterator[None]:
@@ -97,8 +97,9 @@ class SignInUseCases:
     ) -> tuple[User, Tokens | None]:
         """Create a Keycloak account and its profile.
 
-        An intent is opened first and closed when the profile is stored, so that a crash in between
-        can be recovered. Tokens are returned only if an interrupted registration was resumed.
+        A recovery record (intent) exists until the profile is stored, so that the registration can
+        be completed after a crash. Tokens are returned only if an interrupted registration was
+        resumed.
         """
         user_id = str(uuid.uuid4())
         data = {
@@ -139,7 +140,7 @@ class SignInUseCases:
         """Complete an interrupted registration, if the password matches the Keycloak account."""
         taken = _already_registered(str(cause))
         username = registration.username
-        if await self.users.by_sign_in(domain.sign_in_name(username)) is not None:
+        if await self.users.find_by_sign_in_name(domain.sign_in_name(username)) is not None:
             raise taken from cause
         try:
             tokens = await self.accounts.sign_in(username, registration.password, device=device)
@@ -173,11 +174,12 @@ class SignInUseCases:
             ForbiddenError: the account has a pending required action in Keycloak.
             TooManyRequestsError: there were too many failed attempts.
             NotFoundError: the Keycloak account does not belong to this application.
+            UnavailableError: Keycloak is unreachable.
         """
         domain.line("username", username, domain.MAX_NAME)
         domain.line("password", password, domain.MAX_NAME)
         name = domain.sign_in_name(username)
-        existing = await self.users.by_sign_in(name)
+        existing = await self.users.find_by_sign_in_name(name)
         async with self.throttle.attempt(existing.id if existing else name, device.address):
             code = domain.one_time_code(otp)
             tokens = await self.accounts.sign_in(username, password, code, device)
@@ -196,7 +198,7 @@ class SignInUseCases:
         user_id = identity.user_id or ""
         if await self.intents.exists(REMOVAL, user_id):
             raise UnauthenticatedError("wrong username or password")
-        record = await self.accounts.by_subject(identity.subject)
+        record = await self.accounts.find_by_subject(identity.subject)
         if record is None or record.role not in domain.ROLES:
             raise NotFoundError("the account has no profile here")
         if record.role not in identity.roles:
@@ -208,7 +210,7 @@ class SignInUseCases:
         return stored, tokens, is_new
 
     async def _complete(self, user: User) -> tuple[User, bool]:
-        """Store a new profile with ``user.created``, and close the registration intent.
+        """Store a new profile, publish ``user.created`` and delete the crash recovery record.
 
         Return the stored user, and whether this call created the profile.
         """
@@ -226,7 +228,7 @@ class SignInUseCases:
 
     async def recover_registration(self, user_id: str, intent_data: Mapping[str, Any]) -> None:
         """Complete a registration after a crash, if its Keycloak account was created."""
-        record = await self.accounts.by_user_id(user_id)
+        record = await self.accounts.find_by_user_id(user_id)
         if record is not None:
             await self.accounts.grant_role(record.subject, record.role)
             user = domain.new_user(
@@ -244,6 +246,7 @@ class SignInUseCases:
         Raises:
             InvalidError: the token is invalid or older than the password. The status is 400,
                 because clients respond to 401 by refreshing again.
+            UnavailableError: Keycloak is unreachable.
         """
         return (await self._renew(token))[1]
 
@@ -252,6 +255,7 @@ class SignInUseCases:
 
         Raises:
             UnauthenticatedError: the session is no longer active, or the account was deleted.
+            UnavailableError: Keycloak is unreachable.
         """
         try:
             user, tokens = await self._renew(token)
@@ -271,7 +275,7 @@ class SignInUseCases:
         return user and await self._sync_from_keycloak(user, tokens.claims), tokens
 
     async def _is_outdated(self, tokens: Tokens, user_id: str) -> bool:
-        """Return whether another session changed the password since the last token was issued."""
+        """Return whether another login session changed the password since the last refresh."""
         changed_at = await self.accounts.password_changed_at(tokens.claims.subject)
         if changed_at <= tokens.previous_issued_at:
             return False
@@ -299,7 +303,10 @@ class SignInUseCases:
         return await self.transaction(work)
 
     async def logout(self, token: str, *, account_page: bool = False) -> None:
-        """Revoke a refresh token's session and, optionally, Keycloak account console sessions."""
+        """Revoke the login session that a refresh token belongs to.
+
+        With `account_page`, also sign the user out of Keycloak's account console.
+        """
         await self.accounts.sign_out(_refresh_token(token), account_page=account_page)
 
 

@@ -50,22 +50,22 @@ IP_LIMIT: Final = Limit(300, timedelta(seconds=30), timedelta(minutes=5), HOUR, 
 
 
 class Counters(Protocol):
-    """Rate limit counters and known sign-in IP addresses, shared by all replicas."""
+    """Rate limit counters and known sign-in IP addresses, shared by all pods."""
 
     async def increment(self, key: str, window: timedelta) -> tuple[int, timedelta]:
         """Increment a counter, and return its value and the time left in its window."""
         ...
 
     async def blocked_for(self, keys: list[str]) -> timedelta:
-        """Return the longest remaining block time among the given counter keys."""
+        """Return how long sign-in stays blocked by any of these failure counters, or zero."""
         ...
 
     async def add_failure(self, limits: Mapping[str, Limit]) -> None:
-        """Count one failure for each key."""
+        """Count a failed sign-in for each counter key, and block keys that reach their limit."""
         ...
 
     async def reset(self, key: str) -> None:
-        """Reset a counter."""
+        """Reset a rate limit counter."""
         ...
 
     async def add_known_address(self, account: str, key: str) -> None:
@@ -76,7 +76,7 @@ class Counters(Protocol):
         """Return whether a hashed (account, IP address) pair has signed in before."""
         ...
 
-    async def forget_account(self, account: str) -> None:
+    async def delete_known_addresses(self, account: str) -> None:
         """Delete all known IP addresses of an account."""
         ...
 
@@ -89,7 +89,7 @@ class Throttle:
         self._queue = PasswordCheckQueue()
 
     def slot(self, ip_address: str) -> AbstractAsyncContextManager[None]:
-        """Return a context manager that holds a password check slot for an IP address."""
+        """Return a context manager that limits concurrent password checks, in total and per IP."""
         return self._queue.slot(ip_address)
 
     @asynccontextmanager
@@ -144,7 +144,7 @@ class Throttle:
     async def restore_mail_quota(self, kind: str, recipient: str) -> bool:
         """Restore the recipient's email quota after a failed send. Return whether to retry."""
         count, _ = await self._counters.increment(_key("failed-mails-to", kind, recipient), HOUR)
-        if count <= MAILS_PER_RECIPIENT:  # Limited, because the email may have been sent.
+        if count <= MAILS_PER_RECIPIENT:  # A failed send may still have been delivered.
             await self._counters.reset(_key("mails-to", kind, recipient))
         return count < MAILS_PER_RECIPIENT
 
@@ -158,9 +158,9 @@ class Throttle:
             for _ in range(MAILS_PER_RECIPIENT):
                 await self._counters.increment(_key("mails-to", VERIFICATION, recipient), HOUR)
 
-    async def forget_known_addresses(self, account: str) -> None:
+    async def delete_known_addresses(self, account: str) -> None:
         """Delete the IP addresses from which an account has signed in."""
-        await self._counters.forget_account(account)
+        await self._counters.delete_known_addresses(account)
 
 
 def too_many_mails(time_left: timedelta) -> TooManyRequestsError:

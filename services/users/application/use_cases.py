@@ -26,7 +26,7 @@ class UseCases:
     receipts: Receipts
 
     def recovery_handlers(self) -> dict[str, RecoveryHandler]:
-        """Return the recovery handler of each kind of intent."""
+        """Return the handlers that complete operations interrupted by a crash, by kind."""
         return {
             models.REGISTRATION: self.sign_in.recover_registration,
             models.REMOVAL: self.account_deletion.recover,

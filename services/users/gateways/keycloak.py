@@ -44,7 +44,8 @@ from services.users.gateways import keycloak_export
 T = TypeVar("T")
 CALL_SECONDS = 10
 VERIFICATION_SECONDS = 86_400
-# Above this number, all of an account's sessions are revoked in one call instead of one by one.
+# Up to this many login sessions are revoked one by one. With more, one call revokes all of the
+# account's sessions.
 MAX_INDIVIDUAL_REVOCATIONS = 30
 MAX_CONCURRENT_REVOCATIONS = 10
 PROFILE_FIELDS = ("username", "email", "firstName", "lastName")
@@ -96,7 +97,7 @@ class Keycloak:
         self._roles: dict[str, dict[str, Any]] = {}
 
     @classmethod
-    def of(cls, context: DatabaseContext, settings: DatabaseSettings) -> Self:
+    def from_settings(cls, context: DatabaseContext, settings: DatabaseSettings) -> Self:
         """Create a client for the realm configured in the service's settings."""
         return cls(
             settings.keycloak_url,
@@ -142,9 +143,9 @@ class Keycloak:
         self._roles[role] = await _call(self._admin.a_get_realm_role(quote(role, safe="")))
         await _call(self._admin.a_assign_realm_roles(subject, [self._roles[role]]))
 
-    async def set_platform(self, user_id: str, *, granted: bool) -> None:
+    async def set_platform_role(self, user_id: str, *, granted: bool) -> None:
         """Grant or revoke a user's platform administrator role. Idempotent."""
-        record = await self.by_user_id(user_id)
+        record = await self.find_by_user_id(user_id)
         if record is None:
             raise UnavailableError("account not found in Keycloak")
         if granted:
@@ -153,7 +154,7 @@ class Keycloak:
         role = await _call(self._admin.a_get_realm_role(PLATFORM))
         await _call(self._admin.a_delete_realm_roles_of_user(record.subject, [role]))
 
-    async def by_user_id(self, user_id: str) -> AccountRecord | None:
+    async def find_by_user_id(self, user_id: str) -> AccountRecord | None:
         """Return the Keycloak account with the application's user ID, or ``None``."""
         rows = await self._accounts(user_id)
         return _account_record(rows[0]) if rows else None
@@ -162,7 +163,7 @@ class Keycloak:
         query = {"q": f"custom_user_id:{user_id}", "briefRepresentation": False}
         return await _call(self._admin.a_get_users(query))
 
-    async def by_subject(self, subject: str) -> AccountRecord | None:
+    async def find_by_subject(self, subject: str) -> AccountRecord | None:
         """Return the account with Keycloak's account ID, or ``None``."""
         row = await _call_or_none(self._admin.a_get_user(subject))
         return _account_record(row) if row else None
@@ -317,7 +318,7 @@ class Keycloak:
         return max(dates, default=0) // 1000
 
     async def has_session(self, subject: str, session: str) -> bool:
-        """Return whether a session of the account is still active."""
+        """Return whether a login session of the account is still active."""
         rows = await _call_or_none(self._admin.a_get_sessions(subject))
         return session in {row["id"] for row in rows or ()}
 
@@ -360,7 +361,7 @@ class Keycloak:
         call = self._admin.connection.a_raw_put(path, "", **self._link(VERIFICATION_SECONDS))
         await _call_or_none(_read(call))
 
-    async def subject_of(self, email: str) -> str | None:
+    async def find_subject_by_email(self, email: str) -> str | None:
         """Return Keycloak's account ID for an email address, or ``None``."""
         rows = await _call(self._admin.a_get_users({"exact": True, "email": email}))
         return str(rows[0]["id"]) if rows else None
@@ -381,7 +382,7 @@ class Keycloak:
         no_keep_alive = {"Connection": "close"}
         keys = await self._client.get(self._keys_url, headers=no_keep_alive, timeout=CALL_SECONDS)
         keys.raise_for_status()
-        # The keys are cached, but a request for an unknown realm always queries the database.
+        # Keycloak caches its signing keys, so test its database by requesting an unknown realm.
         looked_up = await self._client.get(self._no_realm_url, timeout=CALL_SECONDS)
         if looked_up.is_server_error:
             looked_up.raise_for_status()

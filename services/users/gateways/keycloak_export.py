@@ -38,7 +38,7 @@ def credential(row: Row) -> dict[str, Any]:
 
 
 def session(row: Row) -> dict[str, Any]:
-    """Return a session's IP address, timestamps and clients."""
+    """Return a login session's IP address, timestamps and OAuth clients for the data export."""
     return {
         "id": row.get("id"),
         "address": row.get("ipAddress"),

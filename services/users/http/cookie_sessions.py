@@ -65,7 +65,10 @@ def _cookie(request: AnyRequest, token: str, *, seconds: int) -> Cookie:
 
 
 def _clear_cookie_on_outage(request: AnyRequest, error: Exception) -> Response[object]:
-    """Return the outage error but still clear the cookie, in case the browser is shared."""
+    """Return the error for a failed sign-out, and still clear the login cookie.
+
+    Otherwise, the next person on a shared browser would be signed in.
+    """
     response = exception_handler(problem)(request, error)
     response.set_cookie(_cookie(request, "", seconds=0))
     return response
