@@ -119,7 +119,10 @@ async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Deliv
 
 
 def _version_across_orders(delivery: Delivery) -> int:
-    """Return the message time in ms as a version, since versions of two orders are unrelated."""
+    """Return the message time in milliseconds, for use as the version of an attendance record.
+
+    A user can have several orders for one event, and their own versions are not comparable.
+    """
     return round(parse_instant(delivery.occurred_at).timestamp() * 1_000)
 
 

@@ -18,7 +18,7 @@ from services.events.domain.search.facets import Facets
 from services.events.domain.times import TimeRange
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime import write_budget
-from services.kit.storage.ports import Change
+from services.kit.storage.models import Change
 
 
 class Events:
@@ -61,7 +61,7 @@ class Events:
     async def remove(self, event_id: str) -> None:
         self._rows.pop(event_id, None)
 
-    async def newest(self, limit: int) -> Page[Event]:
+    async def list_published(self, limit: int) -> Page[Event]:
         published = [event for event in self._rows.values() if event.status is Status.PUBLISHED]
         published.sort(key=lambda event: event.created_at, reverse=True)
         return page_from_lookahead(published[: limit + 1], Window(limit, 0))
@@ -169,7 +169,7 @@ class Events:
             if user_id in event.collaborator_ids:
                 yield event
 
-    async def inviting(self, user_id: str) -> AsyncIterator[Event]:
+    async def iter_by_invitee(self, user_id: str) -> AsyncIterator[Event]:
         for event in list(self._rows.values()):
             if user_id in event.invited_ids:
                 yield event
@@ -177,7 +177,7 @@ class Events:
     async def invitations(
         self, user_id: str, excluded_creators: Sequence[str], window: Window
     ) -> Page[Event]:
-        events = [event async for event in self.inviting(user_id)]
+        events = [event async for event in self.iter_by_invitee(user_id)]
         return page_from_lookahead(
             [event for event in events if event.creator_id not in excluded_creators], window
         )
@@ -241,9 +241,9 @@ class UserRelations:
         return [other_id for pair in pairs if user_id in pair for other_id in pair - {user_id}]
 
     async def counted_likes(self, user_id: str, limit: int) -> Sequence[Relation]:
-        return [relation async for relation in self.of_user(user_id) if relation.since is not None][
-            :limit
-        ]
+        return [
+            relation async for relation in self.iter_by_user(user_id) if relation.since is not None
+        ][:limit]
 
     async def liked_tags(self, user_id: str) -> Sequence[str]:
         return [
@@ -307,7 +307,7 @@ class UserRelations:
         self._muted.pop(key, None)
         return len(batch)
 
-    async def of_user(self, user_id: str) -> AsyncIterator[Relation]:
+    async def iter_by_user(self, user_id: str) -> AsyncIterator[Relation]:
         for relation, _ in list(self._relations.values()):
             if relation.user_id == user_id:
                 yield relation

@@ -245,7 +245,7 @@ async def test_event_writes_cause_no_collection_scan(
         await repository.set_price("t1", TicketType(12.0), 2)
         await repository.drop_price("t1")
         await repository.set_popularities(await repository.popularities([sample.event.id]))
-        await repository.newest(10)
+        await repository.list_published(10)
         await repository.due_for_completion(NOW, 10)
         await repository.change_status(sample.event.id, PUBLISHED, COMPLETED)
         await user_events.open_ids("organizer", NOW)

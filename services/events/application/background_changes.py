@@ -10,7 +10,8 @@ from services.events.application.models import Relation, TicketType
 from services.events.application.ports import EventRepository
 from services.events.domain.event import Status, first_popularity, with_vote, without_vote
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Change, Outbox, Transaction
+from services.kit.storage.models import Change
+from services.kit.storage.ports import Outbox, Transaction
 
 BATCH = 100
 # One order adds as much to an event's popularity as this many likes.
@@ -39,7 +40,7 @@ class BackgroundChanges:
     async def complete_past(self) -> int:
         """Mark a batch of past published events as completed and return their number.
 
-        Safe to run on several replicas: the status update is conditional and shares a transaction
+        Safe to run in several pods: the status update is conditional and shares a transaction
         with the `event.completed` message.
         """
         ids = await self.events.due_for_completion(self.clock(), BATCH)

@@ -54,8 +54,10 @@ class CalendarUseCases:
     public: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
     personal: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
 
-    async def of_organization(self, organization_id: str) -> CalendarContent:
-        """Return the events that an organization created or collaborates on, including cancelled.
+    async def get_organization_calendar(self, organization_id: str) -> CalendarContent:
+        """Return the calendar of the events that an organization created or collaborates on.
+
+        It lists up to 500 events from 30 days ago onwards, including cancelled ones but no drafts.
 
         Raises:
             NotFoundError: the organization does not exist.
@@ -107,7 +109,7 @@ class CalendarUseCases:
         """
         await self.calendar_secrets.delete(caller.as_user())
 
-    async def of_owner(self, secret: str) -> CalendarContent:
+    async def get_personal_calendar(self, secret: str) -> CalendarContent:
         """Return the personal calendar for a URL secret: the events its owner attends or likes.
 
         A refunded event is included if it was cancelled, so that the calendar shows the

@@ -34,7 +34,9 @@ class CollaborationUseCases:
         """Make the caller a collaborator. Accepting twice has no further effect.
 
         Raises:
-            NotFoundError: there is no invitation, the event is over, or a block applies.
+            ForbiddenError: the caller is a service.
+            NotFoundError: there is no invitation, the event is over or cancelled, or the caller and
+                the creator have blocked each other in either direction.
         """
         user_id = caller.as_user()
         blocked_ids = await self.relations.blocked_ids(user_id)
@@ -59,6 +61,7 @@ class CollaborationUseCases:
         """Decline an invitation, or stop collaborating on an event in any status.
 
         Raises:
+            ForbiddenError: the caller is a service.
             NotFoundError: the caller is neither invited nor a collaborator.
         """
         user_id = caller.as_user()

@@ -123,7 +123,9 @@ class EventUseCases:
             await account_checked
             try:
                 await self._restrict_draft_poster(event)
-                event = replace(event, poster=await self.poster.store_first(event.id, poster))
+                event = replace(
+                    event, poster=await self.poster.upload_for_new_owner(event.id, poster)
+                )
             except UnavailableError as error:
                 poster_error = error.message
         stored = await self._insert(event, request, account_checked)

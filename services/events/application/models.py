@@ -1,4 +1,4 @@
-"""Records that the use cases exchange with storage, mostly replicas of other services' data."""
+"""Records that the use cases exchange with storage, mostly copies of other services' data."""
 
 from datetime import datetime
 from enum import StrEnum
@@ -15,18 +15,18 @@ class Profile(msgspec.Struct, frozen=True):
 
 
 class Privacy(msgspec.Struct, frozen=True, rename="camel"):
-    """A replica of a user's privacy settings for event attendance."""
+    """A local copy of a user's privacy settings for event attendance."""
 
     hides_attendance: bool
     shows_future_attendance: bool = False
 
 
 class TicketType(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True):
-    """A replica of a ticket type's price. Only the creation message includes `event_id`."""
+    """A local copy of a ticket type's price. Only the creation message includes `event_id`."""
 
     price: float
     event_id: str | None = None
-    # These two fields default to None because the replica does not store default values.
+    # These two fields default to None because values equal to the default are not stored.
     currency: str | None = None
     is_available: bool | None = None
 

@@ -57,7 +57,7 @@ class UserData:
         """Delete a user's drafts and feed data, and cancel and anonymize their events.
 
         Ongoing events are cancelled too, because no organizer is left to honor the tickets. Past
-        events are only anonymized.
+        events are only anonymized. One call does only as much as the write budget allows.
         """
         now = self.clock()
         drafts = 0
@@ -87,7 +87,7 @@ class UserData:
         )
 
     async def _subtract_likes(self, user_id: str) -> None:
-        """Subtract a user's likes from event popularity, and mark them as no longer counted."""
+        """Subtract one batch of a user's likes from event popularity, and mark them uncounted."""
         likes = await self.relations.counted_likes(user_id, write_budget.ROWS_PER_PASS)
         batch = write_budget.take(likes, write_budget.LARGE_ROW)
         if ended := [(replace(like, since=None), LAST_VERSION) for like in batch]:
@@ -104,11 +104,11 @@ class UserData:
         yield Section(name="collaborations", about="Events of others that you help with.")
         async for event in self.user_events.collaborated_by(user_id):
             yield Item({"eventId": event.id, "title": event.title})
-        async for event in self.user_events.inviting(user_id):
+        async for event in self.user_events.iter_by_invitee(user_id):
             yield Item({"eventId": event.id, "title": event.title, "invitation": "pending"})
         about = "Whom you follow or block, what you like and mute: your feed goes by it."
         yield Section(name="feed preferences", about=about)
-        async for relation in self.relations.of_user(user_id):
+        async for relation in self.relations.iter_by_user(user_id):
             fields = {
                 relation.kind.value: relation.target,
                 "until": relation.until and instant_text(relation.until),

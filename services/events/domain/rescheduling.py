@@ -18,7 +18,10 @@ MAX_POSTPONEMENT = timedelta(days=365)
 
 
 def find_violation(event: Event, changed: Event, now: datetime) -> InvalidError | None:
-    """Return the error that an edit causes if the event has orders, or None if it is allowed."""
+    """Return the error for a date change that is forbidden once an event has orders, or None.
+
+    The caller checks whether the event has orders and raises the error.
+    """
     is_published = event.status is changed.status is Status.PUBLISHED
     if not is_published or event.date is None or changed.date is None:
         return None

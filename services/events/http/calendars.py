@@ -50,7 +50,7 @@ class CalendarController(Controller):
     ) -> Response[bytes]:
         """Return an organization's events from 30 days ago onwards, including cancelled events."""
         async with calendars.public.slot():
-            return await _calendar(await calendars.of_organization(organization_id))
+            return await _calendar(await calendars.get_organization_calendar(organization_id))
 
     @get(
         "/calendar/{secret:str}",
@@ -65,7 +65,9 @@ class CalendarController(Controller):
         """Return the events that the calendar's owner attends or likes, in iCalendar format."""
         async with calendars.personal.slot():
             # Forbid caching explicitly: this private response is requested without a token.
-            return await _calendar(await calendars.of_owner(secret), {"Cache-Control": "no-store"})
+            return await _calendar(
+                await calendars.get_personal_calendar(secret), {"Cache-Control": "no-store"}
+            )
 
     @get(
         "/calendar",

@@ -12,7 +12,8 @@ from services.kit.storage.mongo import Document
 # Event fields that are computed on every read, from the prices and the current time.
 COMPUTED = {"isFree", "ongoing"}
 NAIVE_DATES = ("date", "endDate", "announcedDate", "soldDate", "soldEndDate")
-# The title sort key must fit in a cursor, and Unicode folding can expand a character to 18.
+# Limit the title sort key so that it fits in a pagination cursor. Unicode normalization can expand
+# one character into as many as 18.
 MAX_TITLE_KEY = 200
 
 
@@ -41,8 +42,8 @@ def search_fields(event: Event) -> Document:
     return {
         "titleKey": fold(event.title or "")[:MAX_TITLE_KEY],
         "cityKey": tokenizer.name_key(city or ""),
-        "terms": [*terms, *shingles.of_title(event.title)],
-        term_pairs.FIELD: term_pairs.of(terms),
+        "terms": [*terms, *shingles.title_terms(event.title)],
+        term_pairs.FIELD: term_pairs.pair_hashes(terms),
         "placeId": None if coordinates is None else places.id_of(coordinates),
     }
 
@@ -70,7 +71,7 @@ def price_fields(prices: Sequence[Document]) -> Document:
         "prices": list(prices),
         "isFree": not prices,
         "leastPrice": min(amounts),
-        "priceBins": price_bins.of(amounts),
+        "priceBins": price_bins.bins_for_prices(amounts),
     }
 
 

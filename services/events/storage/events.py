@@ -27,7 +27,7 @@ from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.replica import MongoReplica
 
 COLLECTION = "events"
-# Replicas of user data, updated from broker messages.
+# Local copies of user data, updated from broker messages.
 PROFILES = "profiles"
 PRIVACY_SETTINGS = "privacy_settings"
 SEARCH_SECONDS = 3.0
@@ -125,7 +125,7 @@ class MongoEvents:
         change = {"$set": {"hasOrders": True}}
         await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 
-    async def newest(self, limit: int) -> Page[Event]:
+    async def list_published(self, limit: int) -> Page[Event]:
         """Return published events, newest first."""
         rows = self._rows.find({"status": "PUBLISHED"}, EVENT_PROJECTION).sort(
             "createdAt", DESCENDING
@@ -167,7 +167,10 @@ class MongoEvents:
             return str(rows[0]["_id"]) if rows else None
 
     async def cities(self, keys: Sequence[str], drafts_of: str | None) -> set[str]:
-        """Return the city keys that occur in public events or in drafts of user `drafts_of`."""
+        """Return which of the normalized city names in `keys` have at least one event.
+
+        Drafts count only if they belong to the organization with the ID `drafts_of`.
+        """
         own = [{"organizations": drafts_of}] if drafts_of else []
         query = {"cityKey": {"$in": list(keys)}, "$or": [filters.NO_DRAFT, *own]}
         with pymongo.timeout(SEARCH_SECONDS):
@@ -210,7 +213,7 @@ class MongoEvents:
         entry: Document = {"id": ticket_type_id, "price": price_bins.UNAVAILABLE}
         if stored.is_available is not False:
             entry |= {"amount": stored.price, "currency": stored.currency or "USD"}
-        prices = {"$concatArrays": [others, [price_bins.converted(entry)]]}
+        prices = {"$concatArrays": [others, [price_bins.with_dollar_price(entry)]]}
         await self._rows.update_one(query, price_bins.update(prices), session=mongo.session())
 
     async def drop_price(self, ticket_type_id: str) -> None:

@@ -53,7 +53,10 @@ class MongoUserEvents:
         return page_from_lookahead([documents.event(row) async for row in rows], window)
 
     async def clear_creator(self, user_id: str) -> int:
-        """Anonymize the creator of a user's events and return the number of updated events."""
+        """Anonymize the creator of a user's events and return the number of updated events.
+
+        One call updates only as many events as the transaction's write budget allows.
+        """
         return await mongo.update_within_budget(
             self._rows,
             {"creatorId": user_id},
@@ -62,7 +65,10 @@ class MongoUserEvents:
         )
 
     async def remove_collaborator(self, user_id: str) -> int:
-        """Remove a user as collaborator or invitee and return the number of updated events."""
+        """Remove a user as collaborator or invitee and return the number of updated events.
+
+        One call updates only as many events as the transaction's write budget allows.
+        """
         return await mongo.update_within_budget(
             self._rows,
             {"$or": [{"collaboratorIds": user_id}, {"invitedIds": user_id}]},
@@ -78,7 +84,7 @@ class MongoUserEvents:
         """Return every event that a user collaborates on."""
         return self._each({"collaboratorIds": user_id})
 
-    def inviting(self, user_id: str) -> AsyncIterator[Event]:
+    def iter_by_invitee(self, user_id: str) -> AsyncIterator[Event]:
         """Return every event with a pending invitation for a user."""
         return self._each({"invitedIds": user_id})
 

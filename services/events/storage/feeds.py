@@ -67,13 +67,13 @@ class MongoFeeds:
         ]
         popular, *others = await asyncio.gather(
             self._find_upcoming({"popularity": {"$gte": votes}}, muted, now, MOST_POPULAR),
-            self._of_followed(signals, now),
+            self._find_followed_events(signals, now),
             *(self._find_upcoming(condition, muted, now) for condition in conditions),
         )
         events = [event for batch in (popular, *others) for event in batch]
         return events, frozenset(event.id for event in popular)
 
-    async def _of_followed(self, signals: FeedSignals, now: datetime) -> list[Event]:
+    async def _find_followed_events(self, signals: FeedSignals, now: datetime) -> list[Event]:
         """Return the next events of followed organizations.
 
         If a few organizations fill the result, a second query adds the events of the others.
@@ -125,7 +125,8 @@ class MongoFeeds:
     ) -> tuple[str, Sequence[Entry]] | None:
         """Return the ID and first entries of a user's newest valid feed built after `since`."""
         own = {"userId": user_id, "createdAt": {"$gt": since}, "origin": origin, "outdated": None}
-        # The invalidation marker sorts first if it is newer than the user's latest feed.
+        # The query also matches the document that records when all feeds were last invalidated. If
+        # that document is the newest match, the user's feed is stale.
         newest = [("createdAt", DESCENDING), ("_id", DESCENDING)]
         projection = {"entries": {"$slice": [0, limit]}}
         row = await self._feeds.find_one(
@@ -155,6 +156,6 @@ class MongoFeeds:
         )
 
     async def erase(self, user_id: str) -> None:
-        """Delete a user's feeds and all feeds that mention the user."""
+        """Delete a user's feeds and feeds that mention the user, up to the write budget."""
         query = {"$or": [{"userId": user_id}, {"mentionedUserIds": user_id}]}
         await mongo.delete_within_budget(self._feeds, query, write_budget.LARGE_ROW)

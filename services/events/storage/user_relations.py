@@ -10,8 +10,8 @@ from pymongo import DESCENDING, IndexModel
 from services.events.application.models import Relation, RelationKind
 from services.events.domain.feed import Muted
 from services.kit.storage import mongo
+from services.kit.storage.models import Change
 from services.kit.storage.mongo import Document, Indexes, Mongo
-from services.kit.storage.ports import Change
 from services.kit.storage.replica import MongoReplica
 
 RELATIONS = "user_relations"
@@ -128,10 +128,12 @@ class MongoUserRelations:
         await self._muted.replace_one({"_id": user_id}, msgspec.to_builtins(muted), upsert=True)
 
     async def erase(self, subject_id: str) -> int:
-        """Delete the relations and mutes that involve a user or event ID.
+        """Delete the follows, blocks, likes, attendance and mutes that involve a user or event.
+
+        One call deletes only as many records as the transaction's write budget allows.
 
         Returns:
-            The number of deleted relations.
+            The number of deleted records, not counting mutes.
         """
         session = mongo.session()
         query = {"$or": [{"userId": subject_id}, {"target": subject_id}]}
@@ -141,7 +143,7 @@ class MongoUserRelations:
         await mongo.update_within_budget(self._muted, muting, {"$pull": muting})
         return count
 
-    async def of_user(self, user_id: str) -> AsyncIterator[Relation]:
+    async def iter_by_user(self, user_id: str) -> AsyncIterator[Relation]:
         """Yield all of a user's follows, blocks, likes and attendance records."""
         async for row in self._relations.find({"userId": user_id}, session=mongo.session()).sort(
             "_id"

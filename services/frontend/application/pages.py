@@ -96,7 +96,7 @@ class Pages:
     async def page(self, route: Route, theme: str) -> tuple[str, bool]:
         """Return a page's HTML, and whether the page exists.
 
-        A missing page gets the app's usual HTML. The app then shows a localized "not found" message.
+        A missing page gets the usual HTML. The app then shows a localized "not found" message.
         """
         site_head = Head(summary=self.summaries.get(route.language, ""))
         head = await self._head(route, site_head) if route.is_known else None

@@ -114,7 +114,7 @@ class HttpPageData:
         )
 
     async def search(self, searches: Sequence[str]) -> Head:
-        """Run event searches in order until one has results, and return them as page data."""
+        """Run event searches until one has results. Return the responses to embed in the HTML."""
         responses: dict[str, str] = {}
         for search in searches:
             path = f"/search?{search}"
@@ -150,9 +150,11 @@ class HttpPageData:
 
 
 def _decode(content: bytes, kind: type[T]) -> T:
-    """Decode an event or user.
+    """Decode the JSON response for an event or user.
 
-    An ID such as ``search`` hits another route and counts as missing.
+    Raises:
+        NotFoundError: the response has another shape. This happens if the requested ID is the name
+            of another API route, such as ``search``.
     """
     try:
         return msgspec.json.decode(content, type=kind)

@@ -73,7 +73,10 @@ class HttpPrometheus:
         self._client = client
 
     async def alerts(self) -> tuple[Sequence[Alert], bool]:
-        """Return firing and pending critical alerts, and whether all rules are being evaluated.
+        """Return the active alerts, and whether all alerting rules are being evaluated.
+
+        All of this installation's firing alerts are included, and pending ones if they are
+        critical.
 
         Raises:
             UnavailableError: Prometheus is unreachable or sent an invalid response.

@@ -24,7 +24,7 @@ PURGE_INTERVAL_SECONDS = 6 * 3600.0
 
 
 class Removed(msgspec.Struct, frozen=True):
-    """The number of objects that an owner had when the erasure began."""
+    """How many pictures and resized copies a user, event or message had before its erasure."""
 
     pictures: int
     variants: int

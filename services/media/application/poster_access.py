@@ -11,7 +11,12 @@ from services.media.application.ports import Store
 
 @dataclass(frozen=True)
 class PosterAccess:
-    """Stores access rules as small objects: ``token`` for a draft, ``public`` once published."""
+    """Controls who can read an event's poster: a draft's poster requires a preview token.
+
+    The media service has no database, so the state is stored in the S3 bucket. An event's ``token``
+    object holds the hash of the preview token. Its ``public`` object marks the event as published
+    and overrides the token.
+    """
 
     store: Store
 
@@ -27,7 +32,7 @@ class PosterAccess:
         await self.store.delete(f"{prefix}token")
 
     async def allows(self, path: str, preview_token: str) -> bool:
-        """Return whether a request may read the picture at a path."""
+        """Return whether a picture may be read. Only a draft's poster needs `preview_token`."""
         try:
             kind, _, rest = domain.readable_key(path).partition("/")
             prefix = domain.parse_owner(kind, rest.partition("/")[0]).access_prefix

@@ -44,7 +44,11 @@ class Variants:
     async def get_or_create(
         self, original: ObjectMetadata, width: int, encoding: ImageEncoding
     ) -> ObjectMetadata | None:
-        """Return a variant, creating it if needed. ``None`` means: serve the original instead."""
+        """Return the metadata of a resized copy of a picture, creating the copy if needed.
+
+        Return ``None`` if the picture is animated or cannot be resized in time. The caller then
+        serves the original.
+        """
         if self._has_failed(original.etag):
             return None
         key = domain.variant_key(original.key, original.etag, width, encoding)
@@ -71,7 +75,7 @@ class Variants:
     async def _create(
         self, key: str, original: ObjectMetadata, width: int, encoding: ImageEncoding
     ) -> ObjectMetadata | None:
-        """Create and store a variant, unless it already exists."""
+        """Create and store a resized copy of a picture, unless the copy already exists."""
         if (variant := await self._store.head(key)) is not None:
             return variant
 

@@ -190,7 +190,10 @@ class MediaController(Controller):
 
 
 async def _readable_path(request: AnyRequest, access: PosterAccess, preview: str | None) -> str:
-    """Return the requested path. A hidden poster is treated exactly like a missing one."""
+    """Return the requested picture path, or a nonexistent path if access is denied.
+
+    Without the right preview token, a draft's poster thus looks exactly like a missing poster.
+    """
     path = request.scope["path"]
     return path if await access.allows(path, preview or "") else domain.MISSING_POSTER
 

@@ -77,7 +77,10 @@ class Criteria:
 
     @property
     def is_cacheable(self) -> bool:
-        """Whether the search is common enough to cache and has a predictable expiry time."""
+        """Whether the results may be cached: no text, city, date, position or price, nor "now".
+
+        Searches with those parameters rarely repeat, or become stale at unpredictable times.
+        """
         filters = (self.texts, self.city_lists, self.start, self.end, self.near, self.price)
         return not any(filters) and self.when != "now"
 
@@ -100,7 +103,9 @@ def statuses(parameters: Sequence[str]) -> frozenset[Status]:
         InvalidError: there are too many values.
     """
     known = {status.value: status for status in Status}
-    names = list_parameters.values(list_parameters.parts("status", parameters, MAX_VALUES))
+    names = list_parameters.values(
+        list_parameters.split_at_commas("status", parameters, MAX_VALUES)
+    )
     parsed = frozenset(known[name.upper()] for name in names if name.upper() in known)
     return parsed or (frozenset({Status.PUBLISHED}) if any(map(str.strip, parameters)) else parsed)
 
@@ -152,7 +157,7 @@ def tags(parameters: Sequence[str]) -> tuple[str, ...] | None:
     Raises:
         InvalidError: there are too many values.
     """
-    pieces = list_parameters.parts("tags", parameters, MAX_VALUES)
+    pieces = list_parameters.split_at_commas("tags", parameters, MAX_VALUES)
     known = event.tags(list(list_parameters.values(pieces)))
     return known if known or not pieces else None
 
@@ -163,7 +168,9 @@ def city_lists(parameters: Sequence[str]) -> tuple[tuple[str, ...], ...]:
     Raises:
         InvalidError: there are more than 20 values.
     """
-    pieces = list_parameters.parts("cities", parameters, MAX_CITIES, key=tokenizer.name_key)
+    pieces = list_parameters.split_at_commas(
+        "cities", parameters, MAX_CITIES, key=tokenizer.name_key
+    )
     return tuple(map(tuple, pieces))
 
 

@@ -14,7 +14,7 @@ MAX_LENGTH: Final = 2_000
 _QUOTED: Final = re.compile(r'"([^"]*(?:""[^"]*)*)"')
 
 
-def parts(
+def split_at_commas(
     field: str, texts: Sequence[str], limit: int, *, key: Callable[[str], str] = str
 ) -> list[list[str]]:
     """Split each occurrence of a query parameter at every comma, ignoring blank occurrences.
@@ -38,9 +38,10 @@ def parts(
 
 
 def ambiguous_values(pieces: Sequence[Sequence[str]]) -> list[str]:
-    """Return the candidate values that contain a comma or start with a quote.
+    """Return the possible values of a list parameter that contain a comma or start with a quote.
 
-    The caller looks up which candidates exist and passes them to `values` as `known`.
+    For example, `Paris, TX` could be one city or two. The caller looks up which candidates exist
+    and passes them to `values` as `known`.
     """
     return [
         run
@@ -52,7 +53,11 @@ def ambiguous_values(pieces: Sequence[Sequence[str]]) -> list[str]:
 
 
 def values(pieces: Sequence[Sequence[str]], known: Collection[str] = ()) -> tuple[str, ...]:
-    """Rejoin comma-split pieces into unique values, preferring the longest known or quoted one."""
+    """Return the unique values of a list parameter that was split at every comma.
+
+    Adjacent pieces are joined again if they form a quoted value or one in `known`, such as `Paris,
+    TX`. The longest such value wins.
+    """
     return tuple(dict.fromkeys(value for row in pieces for value in _values(row, known) if value))
 
 

@@ -13,7 +13,7 @@ from typing import Final
 TYPO_PREFIX: Final = 8
 ONE_TYPO_FROM = 4
 TWO_TYPOS_FROM = 8
-# Minimum word lengths for one and two typos if the word has no match without typos.
+# A query word that matches nothing as typed tolerates one and two typos from these lengths on.
 UNMATCHED_ONE_FROM = 3
 UNMATCHED_TWO_FROM = 6
 MAX_TYPOS: Final = 2
@@ -125,7 +125,7 @@ def _strip_common_affixes(first: str, second: str) -> tuple[str, str]:
 
 
 def typo_match_kind(word: str, indexed: str, max_edits: int) -> MatchKind | None:
-    """Return whether two words differ by one or two typos, or None if above `max_edits`."""
+    """Classify two words as `TYPO` or `TWO_TYPOS` apart. Return None beyond `max_edits` edits."""
     distance = edit_distance(word, indexed, max_edits)
     return (
         None if distance > max_edits else MatchKind.TYPO if distance <= 1 else MatchKind.TWO_TYPOS

@@ -87,7 +87,10 @@ class QueryTerm:
 
     @cached_property
     def synonym_terms(self) -> dict[str, MatchKind]:
-        """The tag and city terms with a synonym that matches the query word or starts with it."""
+        """The tags and cities that the query word refers to by synonym, each with its match kind.
+
+        For example, "rome" yields the city term ``c:roma``. Prefixes and inflections count too.
+        """
         kinds = dict[str, MatchKind]()
         for known in SORTED_SYNONYMS[bisect_left(SORTED_SYNONYMS, self.stem) :]:
             if not known.startswith(self.stem):
@@ -122,7 +125,13 @@ class QueryTerm:
         return matching.deletes(self.word, self.max_typos) if self.max_typos else set()
 
     def add_match(self, indexed: str, fields: Iterable[str], events: int) -> None:
-        """Add an indexed word or tag if it matches without typos, or is a synonym."""
+        """Record an indexed word as a match if it fits the query word directly or as a synonym.
+
+        Args:
+            indexed: a word or tag name from the word index.
+            fields: the codes of the event fields in which it occurs, such as "t" for the title.
+            events: the number of events that contain it.
+        """
         kind = matching.match_kind(self.word, indexed)
         if self._add(self.matches, indexed, fields, kind, self.synonym_terms):
             self.events += events
@@ -144,7 +153,10 @@ class QueryTerm:
             self.add_match(term[2:], term[0], 0)
 
     def weight(self, term: str) -> int:
-        """Return the weight of a term that matches without typos; 0 if it does not match."""
+        """Return how well an indexed term such as ``t:jazz`` matches the query word.
+
+        Higher weights are better. A term that does not match, or only with typos, weighs 0.
+        """
         listed_weight = self.matches.get(term, 0)
         is_complete = not self.too_many_matches
         if listed_weight or is_complete or term[0] not in self.fields or term[0] not in TEXT_FIELDS:

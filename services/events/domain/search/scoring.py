@@ -77,7 +77,8 @@ class Query:
         title_words = shingles.significant_words([term[2:] for term in terms if term[0] == "t"])
         is_phrase = len(self.required) > 1 and (
             self._phrase in " ".join(title_words)
-            # Terms are deduplicated, so a phrase with a repeated title word needs the shingles.
+            # An event's word list has no duplicates, which can break up a phrase. So also check the
+            # indexed pairs of adjacent title words (shingles).
             or (bool(self._shingles) and self._shingles.issubset(terms))
         )
         is_whole_title = title_words and all(map(self._is_query_word, title_words))

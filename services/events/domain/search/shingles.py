@@ -7,7 +7,7 @@ from typing import Final
 from services.events.domain.search import tokenizer
 from services.events.domain.search.synonyms import STOP_WORDS
 
-# The term prefix of shingles. Single words use the prefix of their field, such as "t:".
+# Marks an indexed term as a pair of adjacent title words, as in "s:silent disco".
 PREFIX: Final = "s:"
 
 
@@ -17,11 +17,14 @@ def significant_words(words: Sequence[str]) -> Sequence[str]:
 
 
 def terms(words: Sequence[str]) -> list[str]:
-    """Return one shingle term per pair of adjacent words, skipping stop words."""
+    """Return an index term such as "s:silent disco" per adjacent word pair, skipping stop words."""
     return [f"{PREFIX}{first} {second}" for first, second in pairwise(significant_words(words))]
 
 
-def of_title(title: str | None) -> list[str]:
-    """Return a title's shingles both with and without repeated words, since queries drop them."""
+def title_terms(title: str | None) -> list[str]:
+    """Return the index terms for a title's pairs of adjacent words (shingles).
+
+    Pairs are built both before and after removing repeated words, because queries are deduplicated.
+    """
     words = tokenizer.token_stream(title)[: tokenizer.MAX_WORDS]
     return list(dict.fromkeys([*terms(words), *terms(list(dict.fromkeys(words)))]))

@@ -58,7 +58,7 @@ def query_tokens(text: str) -> list[str]:
     """Return the unique, normalized tokens of a query. Abbreviations like "R&B" are one token."""
     words: list[str] = []
     for chunk in fold(text).split():
-        runs, symbols = _parts(chunk)
+        runs, symbols = _split_runs_and_symbols(chunk)
         joined = "".join(runs)
         short = (
             len(runs) > 1
@@ -74,7 +74,7 @@ def query_tokens(text: str) -> list[str]:
 def compound_tokens(text: str | None) -> list[str]:
     """Return punctuated words with the punctuation removed: "Rock'n'Roll" gives "rocknroll"."""
     punctuated = (word for word in fold(text or "").split()[:MAX_WORDS] if not word.isalnum())
-    chunks = (_parts(chunk)[0] for chunk in punctuated)
+    chunks = (_split_runs_and_symbols(chunk)[0] for chunk in punctuated)
     joined = ("".join(runs) for runs in chunks if len(runs) > 1)
     return [word for word in dict.fromkeys(joined) if len(word) <= MAX_WORD]
 
@@ -94,7 +94,7 @@ def _is_wide(run: str) -> bool:
     return any(unicodedata.east_asian_width(char) == "W" for char in run)
 
 
-def _parts(chunk: str) -> tuple[list[str], list[str]]:
+def _split_runs_and_symbols(chunk: str) -> tuple[list[str], list[str]]:
     """Split text without spaces into its alphanumeric runs and its emoji or symbols."""
     tokens = TOKEN.findall(chunk)
     symbols = [token for token in tokens if SYMBOL.fullmatch(token)]

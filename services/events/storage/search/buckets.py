@@ -1,4 +1,9 @@
-"""Builds MongoDB filters that split text matches into relevance buckets, best bucket first."""
+"""Builds MongoDB filters for text search, and splits the matches into relevance buckets.
+
+A bucket holds the events with similar match quality, such as all exact title matches. Reading the
+buckets from best to worst ranks a large result set without scoring each event. Match quality is a
+weight from 1 (two typos) to 20 (exact word in the title).
+"""
 
 import re
 from collections.abc import Iterator, Sequence
@@ -23,7 +28,8 @@ from services.kit.storage.mongo import Document
 EXACT = 0
 TYPOS = 1
 EXACT_WEIGHTS: Final = WEIGHTS[MatchKind.EXACT]
-# Minimum weights of multi-word buckets: exact match in the title, in any text field, or as a tag.
+# Results of a multi-word query are ranked in tiers with these minimum match weights: every word
+# matches exactly in the title, at least as well as an exact city, or as well as an exact tag.
 BUCKET_FLOORS: Final = (EXACT_WEIGHTS["t"], EXACT_WEIGHTS["c"], EXACT_WEIGHTS["g"])
 # Phrase matches rank first, followed by matches that also contain the query's stop words.
 STOP_WORD_BONUS = 100
@@ -53,10 +59,10 @@ def matching(words: Sequence[QueryTerm], min_weight: int, statistics: Statistics
 
 
 def matching_by_typos(words: Sequence[QueryTerm], statistics: Statistics) -> Document:
-    """Build a filter for the typo stage. Events that match without typos may be omitted.
+    """Build a filter for events that match all query words when typos are tolerated.
 
-    If the typo matches are rarer than every query word, they drive the index scan. This avoids
-    rereading the events of the first stage.
+    Events that also match without typos may be omitted, because the search has already returned
+    them. If the typo matches are rarer than every query word, only they are read from the index.
     """
     typos = sorted({term for word in words for term in word.typo_matches})
     are_rarer = sum(word.typo_events for word in words) < min(word.events for word in words)
@@ -77,10 +83,16 @@ def index_of(condition: Document) -> str | None:
 def relevance_buckets(
     query: Query, stage: int, statistics: Statistics
 ) -> Iterator[tuple[int, Document]]:
-    """Yield a (rank, filter) pair for each relevance bucket, best first. Buckets are disjoint.
+    """Split a query's matches into disjoint buckets of similar relevance, best bucket first.
 
-    The rank derives from the bucket's minimum match weight, so a cursor that stores the rank stays
-    valid when events are added or removed.
+    Args:
+        query: the parsed text query.
+        stage: `EXACT` for events that match without typos, `TYPOS` for those that need typos.
+        statistics: event counts for choosing an index.
+
+    Yields:
+        (rank, MongoDB filter) pairs. The rank derives from the bucket's minimum match weight, so a
+            cursor that stores the rank stays valid when events are added or removed.
     """
     excluded = [_unindexed_filters(query.required, MIN_MATCH_WEIGHT)] if stage == TYPOS else []
     phrase = _phrase(query.required) if stage == EXACT else None

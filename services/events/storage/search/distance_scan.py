@@ -12,7 +12,7 @@ from typing import Any, Final
 from services.events.domain.distance import Position
 from services.events.storage.search import filters
 from services.events.storage.search.index_scan import Hit, IndexScan
-from services.events.storage.search.places import Places, groups
+from services.events.storage.search.places import Places, group_by_distance
 from services.kit.storage.mongo import Document
 
 MAX_PLACES: Final = 1_024
@@ -22,7 +22,7 @@ PLACES_PER_HIT: Final = 1.5
 SPLIT_FACTOR: Final = 8
 MAX_SORTED: Final = 200
 
-Group = tuple[float, list[str]]
+EquidistantPlaces = tuple[float, list[str]]
 
 
 @dataclass(frozen=True)
@@ -35,23 +35,23 @@ class DistanceScan:
 
     async def read(self, after: Sequence[Any] | None, skip: int, limit: int) -> list[Hit]:
         """Return the hits after a cursor position, which is [distance, sort value, event ID]."""
-        wanted = skip + limit
+        needed_count = skip + limit
         results: list[Hit] = []
         distance = -1.0
         has_more = True
-        batch_size = int(wanted * PLACES_PER_HIT) + 1
+        batch_size = int(needed_count * PLACES_PER_HIT) + 1
         if after is not None:
             distance = after[0]
             results = await self._read_group(
-                (distance, await self.places.at(self.origin, distance)), after[1:], wanted
+                (distance, await self.places.at(self.origin, distance)), after[1:], needed_count
             )
-        while has_more and len(results) < wanted:
+        while has_more and len(results) < needed_count:
             places, has_more = await self.places.beyond(self.origin, distance, batch_size)
-            place_groups = groups(places)
-            results += await self._read_groups(place_groups, wanted - len(results))
+            place_groups = group_by_distance(places)
+            results += await self._read_groups(place_groups, needed_count - len(results))
             distance = place_groups[-1][0] if place_groups else distance
             batch_size = min(batch_size * 4, MAX_PLACES)
-        return results[skip:wanted]
+        return results[skip:needed_count]
 
     async def size(self, limit: int) -> int:
         """Count the matching events that have coordinates, up to `limit`."""
@@ -60,7 +60,9 @@ class DistanceScan:
     def _scan(self, condition: Document) -> IndexScan:
         return replace(self.scan, conditions=[*self.scan.conditions, condition])
 
-    async def _read_groups(self, place_groups: Sequence[Group], limit: int) -> list[Hit]:
+    async def _read_groups(
+        self, place_groups: Sequence[EquidistantPlaces], limit: int
+    ) -> list[Hit]:
         """Return the first `limit` hits at a batch of places, nearest first."""
         if limit <= 0 or not place_groups:
             return []
@@ -73,14 +75,19 @@ class DistanceScan:
         results = await self._read_groups(place_groups[:split], limit)
         return results + await self._read_groups(place_groups[split:], limit - len(results))
 
-    async def _read_group(self, group: Group, after: Sequence[Any] | None, limit: int) -> list[Hit]:
+    async def _read_group(
+        self, group: EquidistantPlaces, after: Sequence[Any] | None, limit: int
+    ) -> list[Hit]:
         """Return the hits at equally distant places, in the search's sort order."""
         distance, place_ids = group
         hits = await self._scan({"placeId": {"$in": place_ids}}).read(after, 0, limit)
         return [hit._replace(position=[distance, *hit.position]) for hit in hits]
 
-    async def _read_unsorted(self, place_groups: Sequence[Group]) -> list[Hit]:
-        """Return up to `MAX_SORTED + 1` unsorted hits at a batch of places."""
+    async def _read_unsorted(self, place_groups: Sequence[EquidistantPlaces]) -> list[Hit]:
+        """Return unsorted search hits for the events at the given places.
+
+        At most `MAX_SORTED + 1` are read, so the caller can detect that there are too many to sort.
+        """
         distances = {
             place_id: distance for distance, place_ids in place_groups for place_id in place_ids
         }

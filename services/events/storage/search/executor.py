@@ -1,4 +1,8 @@
-"""Executes a search: chooses its result streams and reads one page from them."""
+"""Executes an event search and returns one page of results.
+
+The results are a sequence of ordered segments called streams, such as upcoming events followed by
+past events. A page is filled by reading the streams in order.
+"""
 
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
@@ -85,16 +89,20 @@ class Search:
         self._text: TextQuery | None = None
 
     async def page(self, window: Window, position: bytes | None) -> Page[Event]:
-        """Return a page of results, continuing from the previous page's `position` if given."""
+        """Return a page of results, continuing from the previous page's `position` if given.
+
+        Raises:
+            InvalidError: so many matches were added that the previous page's order cannot continue.
+        """
         start = Position.decode(position) if position else Position(self._as_of())
-        wanted = window.limit + 1
+        needed_count = window.limit + 1
         skip = window.offset
         results: list[tuple[StreamKey, Hit]] = []
         async for key, stream in self._streams(start):
             after = start.after if key == start.stream else None
-            hits = await stream.read(after, skip, wanted - len(results))
+            hits = await stream.read(after, skip, needed_count - len(results))
             results += [(key, hit) for hit in hits]
-            if len(results) == wanted:
+            if len(results) == needed_count:
                 break
             if skip:
                 skip = 0 if hits else skip - await stream.size(skip)
@@ -115,7 +123,7 @@ class Search:
         self, results: list[tuple[StreamKey, Hit]], window: Window, as_of: datetime
     ) -> Page[Event]:
         shown = results[: window.limit]
-        rows = await self._rows_of([hit for _, hit in shown])
+        rows = await self._load_documents([hit for _, hit in shown])
         has_more = len(results) > window.limit
         position = b""
         if has_more:
@@ -125,7 +133,7 @@ class Search:
             position = Position(as_of, key, last.position, idf_weights, with_typos).encode()
         return Page([documents.event(row) for row in rows], window, has_more, position)
 
-    async def _rows_of(self, hits: list[Hit]) -> list[Document]:
+    async def _load_documents(self, hits: list[Hit]) -> list[Document]:
         """Load the event documents of search hits, skipping events deleted in the meantime."""
         missing = [hit.id for hit in hits if hit.row is None]
         rows_by_id: dict[str, Document] = {hit.id: hit.row for hit in hits if hit.row is not None}
@@ -135,7 +143,7 @@ class Search:
         return [rows_by_id[hit.id] for hit in hits if hit.id in rows_by_id]
 
     async def _streams(self, start: Position) -> AsyncIterator[tuple[StreamKey, ResultStream]]:
-        """Yield the search's (key, result stream) pairs, starting at the cursor's stream."""
+        """Yield the (key, stream) segments of the results, skipping those read by earlier pages."""
         async for key, stream in self._all_streams(start):
             if start.stream is None or key >= start.stream:
                 yield key, stream
@@ -208,7 +216,11 @@ class Search:
         return filters.all_of([filters.any_of(self.alternatives), *conditions])
 
     async def has_results(self) -> bool:
-        """Return whether the search has results, or False if checking could scan all events."""
+        """Return whether the search has at least one result.
+
+        Return False without checking if the text query has no usable index and could scan every
+        event.
+        """
         text = await self._text_query(Position(self._now))
         if text and text.may_scan_all and self._criteria.organization_id is None:
             return False

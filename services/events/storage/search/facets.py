@@ -52,7 +52,7 @@ class FacetCounter:
         for name in (TOTAL, *names):
             groups[name if name in self._active_filters() else ""].append(name)
         rows_by_facet: dict[str, list[Document]] = {}
-        for result in await asyncio.gather(*(self._group(*group) for group in groups.items())):
+        for result in await asyncio.gather(*(self._aggregate(*group) for group in groups.items())):
             rows_by_facet |= result
         total = rows_by_facet[TOTAL][0]["count"] if rows_by_facet[TOTAL] else 0
         counts = {name: self._counts(name, rows_by_facet[name]) for name in names}
@@ -71,8 +71,13 @@ class FacetCounter:
         }
         return {name for name, is_active in active.items() if is_active}
 
-    async def _group(self, without: str, names: Sequence[str]) -> dict[str, list[Document]]:
-        """Aggregate the named facets over the search results, ignoring the filter `without`."""
+    async def _aggregate(self, without: str, names: Sequence[str]) -> dict[str, list[Document]]:
+        """Count the named facets over the search results in one aggregation.
+
+        Args:
+            without: the name of a search filter to ignore, such as "cities", or "" to apply all.
+            names: the facets to count.
+        """
         query = await self._search.query(exclude=without)
         bands = {
             facets.band_text(band): _within(*price_bins.dollar_range(band, self._criteria.currency))
@@ -81,17 +86,17 @@ class FacetCounter:
         stages: dict[str, list[Document]] = {
             TOTAL: [{"$count": "count"}],
             "tags": [{"$unwind": "$tags"}, {"$group": _counted("$tags")}, *MOST_FREQUENT],
-            "cities": [{"$match": {"cityKey": {"$gt": ""}}}, *_spellings(), *MOST_FREQUENT],
+            "cities": [{"$match": {"cityKey": {"$gt": ""}}}, *_city_count_stages(), *MOST_FREQUENT],
             "price": [_sums(bands)],
             "date": [_sums({span.name: _during(span) for span in self._date_ranges})],
         }
         facet_stage = {"$facet": {name: stages[name] for name in names}}
         cursor = await self._rows.aggregate(
-            [*self._soonest(query), {"$project": FIELDS}, facet_stage]
+            [*self._match_stages(query), {"$project": FIELDS}, facet_stage]
         )
         return dict((await cursor.to_list())[0])
 
-    def _soonest(self, query: Document) -> list[Document]:
+    def _match_stages(self, query: Document) -> list[Document]:
         """Return pipeline stages that select matches up to the count limit, upcoming first."""
         upcoming, past = (
             filters.all_of([query, span])
@@ -115,7 +120,7 @@ def _counted(key: Any) -> Document:
     return {"_id": key, "count": {"$sum": 1}}
 
 
-def _spellings() -> list[Document]:
+def _city_count_stages() -> list[Document]:
     """Return pipeline stages that count events per city, labeled by its most common spelling.
 
     Ties go to a mixed-case spelling.

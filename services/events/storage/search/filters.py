@@ -52,7 +52,10 @@ def alternatives(statuses: frozenset[Status] | None, now: datetime) -> list[Docu
 
 
 def isolate_status(options: Sequence[Document], status: str) -> list[Document]:
-    """Split status filters so that `status` gets a filter, and so a query plan, of its own."""
+    """Move `status` out of each multi-status `$in` filter into a separate filter.
+
+    The filters still match the same events, but MongoDB can choose a different index for each.
+    """
     split: list[Document] = []
     for option in options:
         names = option["status"].get("$in", []) if isinstance(option["status"], dict) else []
@@ -85,8 +88,8 @@ def conditions(criteria: Criteria, *, exclude: Iterable[str] = ()) -> list[Docum
 
 def all_of(parts: Sequence[Document]) -> Document:
     """Combine filters with `$and`, skipping empty filters."""
-    wanted = [part for part in parts if part]
-    return wanted[0] if len(wanted) == 1 else {"$and": wanted} if wanted else {}
+    non_empty = [part for part in parts if part]
+    return non_empty[0] if len(non_empty) == 1 else {"$and": non_empty} if non_empty else {}
 
 
 def any_of(options: Sequence[Document]) -> Document:
@@ -99,8 +102,8 @@ def _status_in(names: Iterable[str]) -> Document:
 
 
 def _tags(criteria: Criteria) -> list[Document]:
-    wanted = criteria.tags and criteria.other != "feed"
-    return [{"tags": {"$in": list(criteria.tags)}}] if wanted else []
+    filters_by_tag = criteria.tags and criteria.other != "feed"
+    return [{"tags": {"$in": list(criteria.tags)}}] if filters_by_tag else []
 
 
 def _dates(start: datetime | None, end: datetime | None) -> list[Document]:
@@ -126,5 +129,5 @@ def _price(searched: tuple[float, float], currency: str) -> Document:
     if minimum == 0:
         return {"leastPrice": {"$lte": maximum}}
     bounds = {"$gte": minimum, "$lte": maximum}
-    bins = price_bins.between(minimum, maximum)
+    bins = price_bins.bins_for_range(minimum, maximum)
     return {"priceBins": {"$in": bins}, "prices": {"$elemMatch": {"price": bounds}}}

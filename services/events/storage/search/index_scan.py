@@ -23,7 +23,8 @@ EVENT_PROJECTION = dict.fromkeys(
     ),
     0,
 )
-# The maximum number of index ranges that a query relies on MongoDB to merge in sort order.
+# MongoDB can merge only a limited number of index ranges (`$in` values) in sort order. Beyond that
+# it sorts in memory, so queries aim to use at most this many.
 MAX_MERGED_RANGES = 150
 
 

@@ -12,7 +12,10 @@ PROJECTION: Final = {"fields": 1, "seenAt": 1}
 
 
 class KeyCache:
-    """An LRU cache of indexed words or places, each with its `seenAt` time and field codes.
+    """An in-memory cache of the words or places that are already in the search index.
+
+    Each entry has `seenAt`, when saving an event last refreshed the key. A word also has the codes
+    of the event fields in which it occurs, such as "t" for the title.
 
     Args:
         max_size: the maximum number of cached keys.
@@ -30,18 +33,26 @@ class KeyCache:
             self._rows.popitem(last=False)
 
     def has(self, key: str, since: datetime, fields: Iterable[str] = ()) -> bool:
-        """Return whether a key is cached with all `fields` and a `seenAt` later than `since`."""
+        """Return whether a word or place is cached for all `fields` and refreshed after `since`."""
         seen_at, known = self._rows.get(key, (since, frozenset()))
         return seen_at > since and known.issuperset(fields)
 
     async def missing(
-        self, rows: Collection, wanted: Mapping[str, Iterable[str]], since: datetime
+        self, rows: Collection, fields_by_key: Mapping[str, Iterable[str]], since: datetime
     ) -> list[str]:
-        """Return the keys to upsert: those not stored, lacking a field, or stale as of `since`."""
-        uncached = [key for key, fields in wanted.items() if not self.has(key, since, fields)]
+        """Return the words or place IDs that must be written to the search index.
+
+        Args:
+            rows: the word or place collection, which is queried on a cache miss.
+            fields_by_key: the keys to check, each with the event field codes that it must list.
+            since: a key last refreshed at or before this time must be written again.
+        """
+        uncached = [
+            key for key, fields in fields_by_key.items() if not self.has(key, since, fields)
+        ]
         if not uncached:
             return []
         query = {"_id": {"$in": uncached}, "seenAt": {"$gt": since}}
         async for row in rows.find(query, PROJECTION).limit(len(uncached)):
             self.add(row["_id"], row["seenAt"], row.get("fields", ()))
-        return [key for key in uncached if not self.has(key, since, wanted[key])]
+        return [key for key in uncached if not self.has(key, since, fields_by_key[key])]

@@ -18,7 +18,7 @@ PAUSE_SECONDS: Final = 60.0
 
 
 class IndexMaintenance:
-    """Maintains the search collections. Safe to run on several replicas concurrently."""
+    """Maintains the search collections. Safe to run in several pods concurrently."""
 
     def __init__(
         self, database: Mongo, events: Collection, term_index: TermIndex, places: Places
@@ -45,7 +45,7 @@ class IndexMaintenance:
             await self._rebuilds.delete_one(marker)
 
     async def run(self) -> None:
-        """Run search maintenance until cancelled, on the replica that holds the lease."""
+        """Run search maintenance until cancelled. Only the pod that holds the lease does work."""
         clock = asyncio.get_running_loop().time
         try:
             while True:
@@ -63,6 +63,8 @@ class IndexMaintenance:
 
     async def index(self, events: Sequence[Document]) -> None:
         """Add the words and places of events to the search collections, before saving the events.
+
+        The words of drafts are skipped, so that they cannot affect other users' searches.
 
         Args:
             events: event documents with at least `status`, `terms` and `geo`.
@@ -89,7 +91,7 @@ class IndexMaintenance:
             return 0
         rows = await _page_after(self._events, self._price_cursor, ("prices",), limit)
         for row in rows:
-            prices = [price_bins.converted(entry) for entry in row["prices"]]
+            prices = [price_bins.with_dollar_price(entry) for entry in row["prices"]]
             if prices != row["prices"]:
                 unchanged = {"_id": row["_id"], "prices": row["prices"]}
                 await self._events.update_one(unchanged, price_bins.update(prices))

@@ -49,8 +49,8 @@ class Places:
         """Store GeoJSON points as places, skipping places that were stored recently."""
         now = self._clock()
         points_by_id = {id_of(point): point for point in points}
-        wanted = dict.fromkeys(points_by_id, ())
-        missing = await self._key_cache.missing(self._places, wanted, now - REFRESH_INTERVAL)
+        fields_by_key = dict.fromkeys(points_by_id, ())
+        missing = await self._key_cache.missing(self._places, fields_by_key, now - REFRESH_INTERVAL)
         if missing:
             changes = [_upsert(points_by_id[place], now) for place in missing]
             await self._places.bulk_write(changes, ordered=False)
@@ -91,7 +91,11 @@ class Places:
         return [(metres(origin, _position(row["geo"])), row["_id"]) async for row in rows]
 
     async def recount(self, limit: int) -> int:
-        """Check the places that are due and delete unused ones. Return the number checked."""
+        """Delete stored places that no event uses any more. Return the number of places checked.
+
+        One call checks up to `limit` places whose last check is older than `RECOUNT_INTERVAL`. A
+        place that was saved within `RETENTION` is never deleted.
+        """
         now = self._clock()
         due = {"countedAt": {"$lt": now - RECOUNT_INTERVAL}}
         rows = self._places.find(due, {"seenAt": 1}).sort("countedAt").limit(limit)
@@ -116,7 +120,7 @@ def _upsert(point: Document, now: datetime) -> UpdateOne:
     return UpdateOne({"_id": id_of(point)}, change, upsert=True)
 
 
-def groups(places: Sequence[PlaceDistance]) -> list[tuple[float, list[str]]]:
+def group_by_distance(places: Sequence[PlaceDistance]) -> list[tuple[float, list[str]]]:
     """Group place IDs by distance, nearest first."""
     by_distance: dict[float, list[str]] = {}
     for place_distance, place in places:

@@ -20,23 +20,23 @@ EDGES: Final = [round(2 ** (step / 2), 1) for step in range(40)]
 
 _BIN: Final = {"$size": {"$filter": {"input": EDGES, "cond": {"$lte": ["$$this", "$$price"]}}}}
 _PRICES: Final = {"$concatArrays": [["$leastPrice"], "$prices.price"]}
-# Update pipeline stage that recomputes `priceBins`. It must agree with the function `of`.
+# Update pipeline stage that recomputes `priceBins`. It must agree with `bins_for_prices`.
 STAGE: Final[Document] = {
     "$set": {"priceBins": {"$setUnion": {"$map": {"input": _PRICES, "as": "price", "in": _BIN}}}}
 }
 
 
-def of(prices: Iterable[float]) -> list[int]:
+def bins_for_prices(prices: Iterable[float]) -> list[int]:
     """Return the sorted, unique bin numbers of the given dollar prices."""
     return sorted({bisect_right(EDGES, price) for price in prices})
 
 
-def between(minimum: float, maximum: float) -> list[int]:
+def bins_for_range(minimum: float, maximum: float) -> list[int]:
     """Return the numbers of all bins that overlap a dollar price range."""
     return list(range(bisect_right(EDGES, minimum), bisect_right(EDGES, maximum) + 1))
 
 
-def converted(entry: Document) -> Document:
+def with_dollar_price(entry: Document) -> Document:
     """Return an entry of ``prices`` with its dollar price at the current exchange rate."""
     if "currency" not in entry:
         return entry
@@ -44,7 +44,10 @@ def converted(entry: Document) -> Document:
 
 
 def dollar_range(bounds: tuple[float, float], currency: str) -> tuple[float, float]:
-    """Convert a searched price range to dollars, and exclude `UNAVAILABLE` from it."""
+    """Convert a price range to US dollars, capped so that tickets not on sale never match.
+
+    Such tickets are stored with the very high placeholder price `UNAVAILABLE`.
+    """
     minimum, maximum = (to_dollars(bound, currency) for bound in bounds)
     return minimum, min(maximum, UNAVAILABLE - 1)
 

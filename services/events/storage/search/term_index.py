@@ -37,7 +37,8 @@ INDEXES: Indexes = {
     ]
 }
 MAX_LISTED_WORDS: Final = 300
-# If a query word's matches occur in fewer events than this, load up to MAX_RARE_WORDS of them.
+# A query word can match more than `MAX_LISTED_WORDS` indexed words. If those words occur in fewer
+# events than this in total, up to `MAX_RARE_WORDS` are loaded to avoid a slow regex scan.
 FREQUENT = 2_000
 MAX_RARE_WORDS = 5_000
 MAX_TYPO_CANDIDATES: Final = 1_000
@@ -82,7 +83,11 @@ class TermIndex:
         return await self._words.find_one({"_id": {"$gt": ""}}, {"_id": 1}) is None
 
     async def add(self, terms: Iterable[str]) -> None:
-        """Add the words of terms such as ``t:notte`` to the index, or refresh their `seenAt`."""
+        """Add words to the search vocabulary, or mark existing words as recently used.
+
+        Args:
+            terms: words prefixed with a field code, such as ``t:notte`` for "notte" in a title.
+        """
         fields: defaultdict[str, set[str]] = defaultdict(set)
         for field, _, word in (term.partition(":") for term in terms):
             fields[word].add(field)
@@ -98,9 +103,11 @@ class TermIndex:
         return TermReader(partial(self.lookups.find, fresh=fresh), self._events)
 
     async def recount(self, limit: int) -> int:
-        """Recount the events of the words that are due, and return the number of words processed.
+        """Update the event counts of up to `limit` indexed words.
 
-        A word without events is deleted once its `seenAt` is older than `RETENTION`.
+        Return how many were processed.
+        Only words last counted more than `RECOUNT_INTERVAL` ago are processed. A word without
+        events is deleted if no event was saved with it within `RETENTION`.
         """
         now = self._clock()
         due = {"countedAt": {"$lt": now - RECOUNT_INTERVAL}}
@@ -142,12 +149,14 @@ class TermReader:
     async def query_terms(
         self, texts: Sequence[tuple[str, str]], splits: int | None = None
     ) -> list[QueryTerm]:
-        """Expand each query word. A word without matches, like "lunapark", may be split in two.
+        """Look up the indexed words that each query word matches without typos.
+
+        A word without matches may be split into two words: "lunapark" becomes "luna" and "park".
 
         Args:
             texts: (normalized word, codes of the fields to search) pairs.
-            splits: the number of words that the first page split. Later pages split the same
-                number, rarest first, so that the query keeps its meaning.
+            splits: how many words were split for the first result page, or None on that page. Later
+                pages split equally many, rarest first, so that the query keeps its meaning.
         """
         looked_up = await self._look_up(texts)
         parts: dict[int, list[QueryTerm]] = {}
@@ -172,9 +181,10 @@ class TermReader:
         return terms if all(term.matches for term in terms) else []
 
     async def _is_unused(self, term: QueryTerm) -> bool:
-        """Return whether no event matches a query term.
+        """Return whether no public event matches a query word.
 
-        The index retains unused words for hours.
+        Rare words are checked against the events, because the word index retains a word for hours
+        after its last event is gone.
         """
         if not term.matches or term.events > MAX_EVENTS_TO_VERIFY:
             return not term.matches

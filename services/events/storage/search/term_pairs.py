@@ -37,21 +37,23 @@ class Word(NamedTuple):
     events: int
 
 
-def of(terms: Iterable[str]) -> list[int] | None:
+def pair_hashes(terms: Iterable[str]) -> list[int] | None:
     """Return the hashes of all pairs of an event's terms, or None if it has too many terms."""
     words = {term for term in terms if not term.startswith(shingles.PREFIX)}
     return _hashes(combinations(words, 2)) if len(words) <= MAX_TERMS else None
 
 
 def lookup(words: Sequence[Word], statistics: Statistics) -> Document | None:
-    """Build a filter for the most selective pair of query words. Events without pairs match too.
+    """Build an index filter for events that contain the most selective pair of query words.
+
+    Events with too many words to have their pairs indexed always pass the filter.
 
     Args:
         words: the query words, in query order.
         statistics: the counts of the events collection.
 
     Returns:
-        The filter, or None if the rarest word alone is about as selective.
+        The filter, or None if no pair is usable or the rarest word alone is about as selective.
     """
     rarest = min((word.events for word in words), default=0)
     if statistics.unpaired >= MAX_UNPAIRED or rarest < 2 * statistics.unpaired + MIN_SAVED_EVENTS:
