@@ -193,8 +193,8 @@ async def _lists(database: Mongo) -> list[Figure]:
 
     variants: dict[str, Operation] = {
         "find": find,
-        "event-likes": partial(likes.of_event, "e7", PAGE),
-        "user-likes": partial(likes.of_user, None, "u7", PAGE),
+        "event-likes": partial(likes.list_for_event, "e7", PAGE),
+        "user-likes": partial(likes.list_for_user, None, "u7", PAGE),
         "review-statistics": partial(reviews.statistics, "maker"),
     }
     timings = await interleave.interleaved(

@@ -26,7 +26,7 @@ async def measure(env: Environment) -> list[Figure]:
     follows = relations.MongoRelation(database, "follows", of="users", counter="followers")
 
     async def erase() -> None:
-        await follows.forget_target(ORGANIZATION_ID)
+        await follows.delete_for_target(ORGANIZATION_ID)
         await reviews.MongoReviews(database).anonymize_organizer(ORGANIZATION_ID)
 
     await _fill(database)

@@ -40,7 +40,7 @@ class Contact(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     @property
     def key(self) -> str:
-        """The ID of the order, or of the follow."""
+        """The contact's storage key: the order ID, or `organization_id:user_id` for a follow."""
         return self.order_id or f"{self.organization_id}:{self.user_id}"
 
 

@@ -109,11 +109,14 @@ async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery
 @subscriptions.on(OrderConfirmed, grouped=True)
 async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Delivery) -> None:
     at = delivery.occurred_at
-    await use_cases.attendance.confirmed(message.event_id, message.user_id, at)
+    await use_cases.attendance.record_order(message.event_id, message.user_id, at)
 
 
-# Refunds skip group commit, where they would miss attendance that the group has not inserted yet.
+# Refunds use their own transaction. A transaction shared with orders defers its inserts, so a
+# refund would not see the attendance that it must delete.
 @subscriptions.on(OrderRefunded)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     if not message.keeps_tickets:
-        await use_cases.attendance.refunded(message.event_id, message.user_id, delivery.occurred_at)
+        await use_cases.attendance.record_refund(
+            message.event_id, message.user_id, delivery.occurred_at
+        )

@@ -188,7 +188,11 @@ class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     time_zone: str = "UTC"
 
     def due(self, kind: Kind, now: datetime, mailed_at: datetime | None) -> Due:
-        """Return the delivery time per channel. `mailed_at` is the time of the last digest."""
+        """Return when a new notification is due by email and by web push.
+
+        Channels that the user disabled for this kind are omitted. `mailed_at` is the time of the
+        last digest email.
+        """
         local_time = now.astimezone(ZoneInfo(self.time_zone))
         due_times: dict[Channel, datetime] = {}
         if kind in self.pushed:

@@ -76,7 +76,7 @@ chat_subscriptions = subscriptions.add_queue("notifications_chat_queue", partiti
 async def _likes_changed(
     use_cases: UseCases, batch: Sequence[tuple[LikeCreated | LikeDeleted, Delivery]]
 ) -> None:
-    await use_cases.likes.changed([(message, delivery.version) for message, delivery in batch])
+    await use_cases.likes.apply_batch([(message, delivery.version) for message, delivery in batch])
 
 
 @subscriptions.on(FollowCreated)
@@ -105,7 +105,10 @@ async def _store_interest(
     active: bool = True,
     order_id: str = "",
 ) -> None:
-    """Store a user's interest in an account or event. Each order gets a separate record."""
+    """Store a follow or order, which subscribes a user to an account's or event's updates.
+
+    Each order gets a separate record. Nothing is stored for a deleted user or event.
+    """
     interests = use_cases.interests
     if not await interests.deleted(user_id, subject_id):
         interest = Interest(
@@ -123,9 +126,9 @@ async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery
     if active:
         # Force a concurrent "friend-goes" batch to retry, so that it sees the block.
         await use_cases.notifications.lock("friend-goes")
-        withdraw = use_cases.notifications.withdraw
+        delete_by_kind = use_cases.notifications.delete_by_kind
         for user_id, other in (ids, ids[::-1]):
-            await withdraw("friend-goes", other, user_id=user_id)
+            await delete_by_kind("friend-goes", other, user_id=user_id)
 
 
 @subscriptions.on(PrivacyUpdated)
@@ -137,12 +140,12 @@ async def _privacy_updated(
     hides_attendance = message.hides_attendance or not message.shows_future_attendance
     privacy = Privacy(hides_likes=message.hides_likes, hides_attendance=hides_attendance)
     await use_cases.privacy.put(message.user_id, privacy, delivery.version)
-    withdraw = use_cases.notifications.withdraw
+    delete_by_kind = use_cases.notifications.delete_by_kind
     if message.hides_likes:
         await use_cases.likes.hide(message.user_id)
     if hides_attendance:
         await use_cases.announcement_queue.remove(message.user_id, "friend-goes")
-        await withdraw("friend-goes", message.user_id)
+        await delete_by_kind("friend-goes", message.user_id)
 
 
 @subscriptions.on(ReviewCreated)
@@ -175,16 +178,16 @@ async def _review_answered(use_cases: UseCases, message: ReviewAnswered, _: Deli
 async def _review_answer_deleted(
     use_cases: UseCases, message: ReviewAnswerDeleted, _: Delivery
 ) -> None:
-    withdraw = use_cases.notifications.withdraw
-    await withdraw("review-answered", message.event_id, user_id=message.user_id)
+    delete_by_kind = use_cases.notifications.delete_by_kind
+    await delete_by_kind("review-answered", message.event_id, user_id=message.user_id)
 
 
 @subscriptions.on(ReviewDeleted)
 async def _review_deleted(use_cases: UseCases, message: ReviewDeleted, _: Delivery) -> None:
-    withdraw = use_cases.notifications.withdraw
+    delete_by_kind = use_cases.notifications.delete_by_kind
     event_id = message.event_id
-    await withdraw("review", message.user_id, event_id, user_id=message.creator_id)
-    await withdraw("review-answered", event_id, user_id=message.user_id)
+    await delete_by_kind("review", message.user_id, event_id, user_id=message.creator_id)
+    await delete_by_kind("review-answered", event_id, user_id=message.user_id)
 
 
 @subscriptions.on(OrderConfirmed)
@@ -207,7 +210,7 @@ async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Deliv
     if not message.keeps_tickets:
         going = message.user_id, message.event_id
         await use_cases.announcement_queue.stop("friend-goes", *going)
-        await use_cases.notifications.withdraw("friend-goes", *going)
+        await use_cases.notifications.delete_by_kind("friend-goes", *going)
     notify = use_cases.notifier.notify
     metadata = _refund_metadata(message)
     key = delivery.id

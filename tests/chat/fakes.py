@@ -69,7 +69,9 @@ class Messages:
         matches = [row for row in self.of(conversation_id) if before is None or row.number < before]
         return matches[window.offset : window.offset + window.limit + 1]
 
-    async def unread(self, user_id: str, conversation_ids: Sequence[str]) -> Mapping[str, int]:
+    async def count_unread_by_conversation(
+        self, user_id: str, conversation_ids: Sequence[str]
+    ) -> Mapping[str, int]:
         return Counter(
             row.conversation_id
             for row in self.rows.values()
@@ -89,16 +91,16 @@ class Messages:
             if row.unread_by == user_id and (newest is None or row.number <= newest):
                 self.rows[row.id] = replace(row, unread_by=None)
 
-    async def sent(self, user_id: str) -> AsyncIterator[Message]:
+    async def iter_sent_by(self, user_id: str) -> AsyncIterator[Message]:
         for row in sorted(self.rows.values(), key=attrgetter("created_at")):
             if row.sender_id == user_id:
                 yield row
 
-    async def with_pictures(self, user_id: str) -> Sequence[Message]:
+    async def list_with_pictures(self, user_id: str) -> Sequence[Message]:
         matches = [row for row in self.rows.values() if row.sender_id == user_id]
         return [row for row in matches if row.has_picture]
 
-    async def forget_user(self, user_id: str) -> int:
+    async def erase_user(self, user_id: str) -> int:
         for row in list(self.rows.values()):
             if row.unread_by == user_id:
                 self.rows[row.id] = replace(row, unread_by=None)
@@ -159,11 +161,11 @@ class Conversations:
         ]
         return visible[window.offset : window.offset + window.limit + 1]
 
-    async def newest(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
+    async def latest_messages(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
         matches = {key: self._messages.of(key) for key in conversation_ids}
         return {key: messages[0] for key, messages in matches.items() if messages}
 
-    async def forget_user(self, user_id: str) -> tuple[int, int]:
+    async def erase_user(self, user_id: str) -> tuple[int, int]:
         owned = self._of_user(user_id)
         retained = [row for row in owned if self._messages.of(row.id)]
         for row in owned:
@@ -184,16 +186,16 @@ class Contacts:
     async def get(self, key: str) -> Contact | None:
         return await self._rows.get(key)
 
-    async def of_organization(
+    async def list_for_organization(
         self, organization_id: str, among: Collection[str] | None = None
     ) -> Sequence[Contact]:
         own = [row for _, row in self._rows.items() if row.organization_id == organization_id]
         return [row for row in own if row.active and (among is None or row.user_id in among)]
 
-    async def of_user(self, user_id: str) -> Sequence[Contact]:
+    async def list_for_user(self, user_id: str) -> Sequence[Contact]:
         return [row for _, row in self._rows.items() if row.active and row.user_id == user_id]
 
-    async def forget_user(self, user_id: str) -> int:
+    async def erase_user(self, user_id: str) -> int:
         keys = [
             key for key, row in self._rows.items() if user_id in {row.organization_id, row.user_id}
         ]

@@ -122,7 +122,7 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
     thread = await messages.page(ANNA, "anna", chat, ALL, reply.number + 1)
     assert [message.content for message in thread.page.items] == ["Benvenuti", "Ciao"]
     assert await conversations.unread(ANNA, "anna") == 0
-    await messages.withdraw(CLUB, "club", chat, reply.id)
+    await messages.delete_message(CLUB, "club", chat, reply.id)
     assert len([line async for line in data.export("club")]) == 9
     await database.transaction(lambda: data.erase("anna"))
     assert (await conversations.page(CLUB, "club", ALL)).items == []
@@ -139,7 +139,7 @@ async def test_retry_racing_with_deletion_does_not_restore_message(
     sent = await service.start(ANNA, "anna", "club", "Ciao", "key")
 
     async def after_the_withdrawal(work: Callable[[], Awaitable[Any]]) -> Any:
-        await service.withdraw(ANNA, "anna", sent.conversation_id, sent.id)
+        await service.delete_message(ANNA, "anna", sent.conversation_id, sent.id)
         return await database.transaction(work)
 
     overtaken = message_use_cases(

@@ -312,7 +312,7 @@ async def test_access_to_other_users_messages_is_forbidden(context: Context) -> 
         context.messages.read(BRUNO, "anna", chat),
         context.messages.page(BRUNO, "anna", chat, ALL),
         context.messages.edit(CLUB, "club", chat, message, "Falso"),
-        context.messages.withdraw(CLUB, "club", chat, message),
+        context.messages.delete_message(CLUB, "club", chat, message),
     ]
     for attempt in attempts:
         with pytest.raises(ForbiddenError):
@@ -338,7 +338,7 @@ async def test_message_can_be_edited_or_deleted_for_15_minutes(
     edited = await context.messages.edit(ANNA, "anna", chat, message.id, "Alle nove")
     assert (edited.content, edited.number) == ("Alle nove", message.number)
     assert isinstance(context.messages_out[-1], MessageUpdated)
-    await context.messages.withdraw(ANNA, "anna", chat, message.id)
+    await context.messages.delete_message(ANNA, "anna", chat, message.id)
     assert isinstance(context.messages_out[-1], MessageDeleted)
     assert await context.unread(CLUB) == 0
     late = await context.send(ANNA, chat)
@@ -346,9 +346,9 @@ async def test_message_can_be_edited_or_deleted_for_15_minutes(
     with pytest.raises(ConflictError):
         await context.messages.edit(ANNA, "anna", chat, late.id, "Alle dieci")
     with pytest.raises(ConflictError):
-        await context.messages.withdraw(ANNA, "anna", chat, late.id)
+        await context.messages.delete_message(ANNA, "anna", chat, late.id)
     with pytest.raises(NotFoundError):
-        await context.messages.withdraw(ANNA, "anna", chat, message.id)
+        await context.messages.delete_message(ANNA, "anna", chat, message.id)
 
 
 async def test_blocked_sender_gets_error_that_does_not_reveal_block(context: Context) -> None:
@@ -401,7 +401,7 @@ async def test_search_returns_old_conversation_instead_of_suggestion(
 async def test_late_retry_does_not_restore_deleted_message(context: Context) -> None:
     chat = await context.start(ANNA, "club")
     sent = await context.send(ANNA, chat, "Ops", "key")
-    await context.messages.withdraw(ANNA, "anna", chat.upper(), sent.id)
+    await context.messages.delete_message(ANNA, "anna", chat.upper(), sent.id)
     with pytest.raises(ConflictError):
         await context.send(ANNA, chat, "Ops", "key")
     assert await context.read(CLUB, chat.upper()) == ["Ciao"]

@@ -103,11 +103,11 @@ class Relation(Generic[Name]):
         matches.sort(key=lambda user_id: user_id not in first)
         return matches[window.offset : window.offset + window.limit]
 
-    async def hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
+    async def count_hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
         total = sum(row[0] == target for row in self._rows.values())
         return total - len(await self.users(target, Window(total, 0), needs_opt_in=needs_opt_in))
 
-    async def entries(
+    async def list_entries(
         self, user_id: str, window: Window, *, oldest: bool = False
     ) -> Sequence[RelationEntry]:
         matches = [
@@ -122,17 +122,17 @@ class Relation(Generic[Name]):
     async def count(self, user_id: str) -> int:
         return sum(owner_id == user_id for _, owner_id, _, _ in self._rows.values())
 
-    async def hide(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
+    async def set_visibility(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
         self._opted_in[user_id] = opted_in
         for key, (target, owner_id, at, _) in list(self._rows.items()):
             if owner_id == user_id:
                 self._rows[key] = target, owner_id, at, hidden
 
-    async def forget_user(self, user_id: str) -> int:
-        entries = await self.entries(user_id, Window(1_000, 0))
+    async def erase_user(self, user_id: str) -> int:
+        entries = await self.list_entries(user_id, Window(1_000, 0))
         return len([await self.remove(entry.target, user_id) for entry in entries])
 
-    async def forget_target(self, target: str) -> int:
+    async def delete_for_target(self, target: str) -> int:
         matches = [key for key, row in self._rows.items() if row[0] == target]
         for key in matches:
             del self._rows[key]
@@ -185,20 +185,20 @@ class Reviews:
     async def ratings(self, review_filter: ReviewFilter) -> Ratings:
         return count_ratings(item.rating for item in self._of(review_filter))
 
-    async def reviewed(self, event_ids: Sequence[str], user_id: str) -> Collection[str]:
+    async def reviewed_event_ids(self, event_ids: Sequence[str], user_id: str) -> Collection[str]:
         return {event_id for event_id in event_ids if f"{event_id}:{user_id}" in self._rows}
 
-    async def forget_event(self, event_id: str) -> None:
+    async def erase_event(self, event_id: str) -> None:
         for item in self._of(ReviewFilter("eventId", event_id)):
             del self._rows[item.id]
 
-    async def forget_user(self, user_id: str) -> int:
+    async def erase_user(self, user_id: str) -> int:
         matches = self._of(ReviewFilter("userId", user_id))
         for item in matches:
             del self._rows[item.id]
         return len(matches)
 
-    async def forget_answers(self, user_id: str) -> int:
+    async def delete_replies_by(self, user_id: str) -> int:
         matches = self._of(ReviewFilter("answer.userId", user_id))
         for item in matches:
             self._rows[item.id] = replace(item, answer=None)
@@ -250,9 +250,9 @@ class Insights:
         return matches[window.offset : window.offset + window.limit], len(matches)
 
     async def credit_creator(self, event_id: str, creator_id: str) -> None: ...
-    async def forget_event(self, event_id: str) -> None: ...
+    async def erase_event(self, event_id: str) -> None: ...
 
-    async def forget_organization(self, organization_id: str) -> int:
+    async def delete_daily_counts(self, organization_id: str) -> int:
         return len(await self.days(organization_id, date.min, date.max))
 
 
@@ -267,11 +267,11 @@ class PurchaseTimes:
         self._rows[key] = max((at, refund), self._rows.get(key, (at, refund)))
         return not self._rows[key][1]
 
-    async def forget_user(self, user_id: str) -> None:
+    async def erase_user(self, user_id: str) -> None:
         for key in [key for key in self._rows if key.endswith(f":{user_id}")]:
             del self._rows[key]
 
-    async def forget_event(self, event_id: str) -> None:
+    async def erase_event(self, event_id: str) -> None:
         for key in [key for key in self._rows if key.startswith(f"{event_id}:")]:
             del self._rows[key]
 
@@ -282,7 +282,7 @@ class Privacy:
     def __init__(self, users: Replica[User]) -> None:
         self._users = users
 
-    async def hide(
+    async def set_visibility(
         self, user_id: str, *, likes: bool, attendance: bool, shows_future: bool
     ) -> bool:
         user = await self._users.get(user_id)

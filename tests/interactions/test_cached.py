@@ -138,7 +138,9 @@ async def test_likes_cache_is_invalidated_by_user_or_event_change_elsewhere(
     database = Mongo(backend.servers.environment("interactions")["MONGO_URL"], service="test")
     for hides in (True, False):
         await wait_until_cached(backend, path)
-        await MongoPrivacy(database).hide(fan.id, likes=hides, attendance=False, shows_future=True)
+        await MongoPrivacy(database).set_visibility(
+            fan.id, likes=hides, attendance=False, shows_future=True
+        )
         await eventually(partial(names, fan_is_named=not hides))
     await wait_until_cached(backend, path)
     await database[EVENTS].update_one({"_id": event_id}, {"$set": {"status": "DRAFT"}})

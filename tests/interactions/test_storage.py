@@ -131,7 +131,7 @@ async def test_concurrent_follows_reviews_and_orders_share_transactions(
         return await commit(work)
 
     for user_id in USER_IDS:
-        await build_use_cases(replicas[0]).attendance.confirmed(
+        await build_use_cases(replicas[0]).attendance.record_order(
             "e", user_id, instant_text(utc_now())
         )
     monkeypatch.setattr(database, "transaction", counting_commit)
@@ -214,21 +214,21 @@ async def test_rating_counts_track_review_edits_and_deletions(replicas: list[Sto
     attendance = build_use_cases(replicas[0]).attendance
     now = instant_text(utc_now())
     for number, user_id in enumerate(USER_IDS[:5], 1):
-        await attendance.confirmed("e", user_id, now)
+        await attendance.record_order("e", user_id, now)
         await reviews.create(as_caller(user_id), "e", user_id, ReviewContent(number, "Notte", None))
     await reviews.edit(as_caller("u0"), "e", "u0", ReviewContent(5, None, None))
     await reviews.remove(as_caller("u1"), "e", "u1")
     for user_id in ("club", "band"):
         results = await reviews.statistics(user_id)
         assert {item: count for item, count in results.items() if count} == {"3": 1, "4": 1, "5": 2}
-    page = await reviews.of_organization("club", "creator", 5, ALL)
+    page = await reviews.list_for_organization("club", "creator", 5, ALL)
     assert [item.user_id for item in page.items] == ["u4", "u0"]
     transaction = replicas[0].transactions.single
     await transaction(lambda: data.erase("u4"))
     assert (await reviews.statistics("club"))["5"] == 1
     await transaction(lambda: data.erase_event("e"))
     assert sum((await reviews.statistics("club")).values()) == 0
-    assert (await reviews.of_user("u0", "", None, ALL)).items == []
+    assert (await reviews.list_for_user("u0", "", None, ALL)).items == []
 
 
 async def counted_days(stores: Stores) -> list[Counter[str]]:
@@ -270,7 +270,7 @@ async def test_daily_counts_add_up_to_totals_after_random_actions(replicas: list
 
     async def act(user_id: str) -> None:
         attendance = build_use_cases(replicas[0]).attendance
-        await attendance.confirmed("e", user_id, instant_text(some_day()))
+        await attendance.record_order("e", user_id, instant_text(some_day()))
         for _ in range(12):
             await attempt(random.choice(actions(random.choice(replicas), user_id, some_day))())  # noqa: S311
 
@@ -296,11 +296,11 @@ async def test_orders_arriving_before_event_are_credited_to_its_creator(
     attendance = build_use_cases(stores).attendance
     insights = build_use_cases(stores).insights
     for user_id in USER_IDS[:3]:
-        await attendance.confirmed("new", user_id, "2026-05-01T23:59:59.999Z")
+        await attendance.record_order("new", user_id, "2026-05-01T23:59:59.999Z")
     event = Event(creator_id="club", status="PUBLISHED", name="Nuova")
     for version in (1, 2):
         await stores.transactions.single(partial(insights.event_changed, "new", event, version))
-    await attendance.confirmed("new", "u3", "2026-05-02T00:00:00Z")
+    await attendance.record_order("new", "u3", "2026-05-02T00:00:00Z")
     assert await counted_days(stores) == [{"participants": 3}, {"participants": 1}]
     await stores.events.put("draft", Event(creator_id="club", status="DRAFT", name="Bozza"), 1)
     results, total = await stores.insights.events("club", ALL)
@@ -318,10 +318,10 @@ async def test_order_after_refund_keeps_attendance_in_any_arrival_order(
     attendance = build_use_cases(replicas[0]).attendance
     stored = replicas[0].attendance
     for second in arrivals:
-        handle = attendance.refunded if second == 1 else attendance.confirmed
+        handle = attendance.record_refund if second == 1 else attendance.record_order
         await handle("e", "u1", f"2026-05-01T20:00:0{second}Z")
     assert await stored.exists("e", "u1")
-    await attendance.refunded("e", "u1", "2026-05-01T20:00:03Z")
+    await attendance.record_refund("e", "u1", "2026-05-01T20:00:03Z")
     assert not await stored.exists("e", "u1")
 
 
@@ -332,7 +332,7 @@ async def test_final_refund_removes_attendance_in_any_arrival_order(
     await replicas[0].events.put("e", Event(status="PUBLISHED"), 9)
     attendance = build_use_cases(replicas[0]).attendance
     for second in arrivals:
-        handle = attendance.refunded if second == 2 else attendance.confirmed
+        handle = attendance.record_refund if second == 2 else attendance.record_order
         await handle("e", "u1", f"2026-05-01T20:00:0{second}Z")
     assert not await replicas[0].attendance.exists("e", "u1")
     assert check_visible(await replicas[0].events.get("e")).participants == 0
@@ -346,10 +346,10 @@ async def test_concurrent_order_and_refund_leave_no_attendance(
     for name in USER_IDS[:8]:
         await asyncio.gather(
             replicas[0].transactions.single(
-                partial(first.confirmed, "e", name, "2026-05-01T20:00:00Z")
+                partial(first.record_order, "e", name, "2026-05-01T20:00:00Z")
             ),
             replicas[1].transactions.single(
-                partial(other.refunded, "e", name, "2026-05-01T20:00:01Z")
+                partial(other.record_refund, "e", name, "2026-05-01T20:00:01Z")
             ),
         )
     assert await first.attendance.users("e", ALL) == []
@@ -359,9 +359,9 @@ async def test_erased_buyer_leaves_no_purchase_times(
     replicas: list[Stores], database: Mongo
 ) -> None:
     attendance = build_use_cases(replicas[0]).attendance
-    await attendance.confirmed("e", "u1", "2026-05-01T20:00:00Z")
+    await attendance.record_order("e", "u1", "2026-05-01T20:00:00Z")
     await database.transaction(lambda: build_use_cases(replicas[0]).user_data.erase("u1"))
-    await attendance.refunded("e", "u1", "2026-05-01T20:00:01Z")
+    await attendance.record_refund("e", "u1", "2026-05-01T20:00:01Z")
     assert await database["purchase_times"].count_documents({}) == 0
 
 
@@ -370,7 +370,7 @@ async def test_statistics_read_at_most_three_documents(
 ) -> None:
     reviews = build_use_cases(replicas[0]).reviews
     for user_id in USER_IDS[:5]:
-        await build_use_cases(replicas[0]).attendance.confirmed(
+        await build_use_cases(replicas[0]).attendance.record_order(
             "e", user_id, instant_text(utc_now())
         )
         await reviews.create(as_caller(user_id), "e", user_id, ReviewContent(5, "Notte", None))
@@ -394,25 +394,25 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
     data = build_use_cases(stores).user_data
     anna = as_caller("u1")
     club = as_caller("club")
-    await attendance.confirmed("e", "u1", instant_text(utc_now()))
+    await attendance.record_order("e", "u1", instant_text(utc_now()))
     RECORDER.commands.clear()
     RECORDER.on = True
     await likes.like(anna, "e")
     await follows.follow(anna, "u1", "club")
     await reviews.create(anna, "e", "u1", ReviewContent(5, "Notte", None))
     await reviews.answer(club, "e", "u1", "Grazie")
-    for lists in (likes.of_event("e", ALL), attendance.of_event(anna, "e", ALL)):
+    for lists in (likes.list_for_event("e", ALL), attendance.list_for_event(anna, "e", ALL)):
         assert (await lists).total == 1
     for role in ("all", "creator", "collaborator"):
-        await reviews.of_organization("club", role, None, ALL)
-        await reviews.of_organization("club", role, 5, ALL)
-    await reviews.of_event("e", None, ALL)
-    await reviews.of_user("u1", "notte", None, ALL)
+        await reviews.list_for_organization("club", role, None, ALL)
+        await reviews.list_for_organization("club", role, 5, ALL)
+    await reviews.list_for_event("e", None, ALL)
+    await reviews.list_for_user("u1", "notte", None, ALL)
     await follows.overview("club")
     days = [date(2026, 5, 1), date(2028, 5, 1)]
-    await build_use_cases(stores).insights.of_organization(club, "club", days, ALL)
-    await likes.of_user(anna, "u1", ALL)
-    await attendance.of_user(anna, "u1", ALL)
+    await build_use_cases(stores).insights.get_statistics(club, "club", days, ALL)
+    await likes.list_for_user(anna, "u1", ALL)
+    await attendance.list_for_user(anna, "u1", ALL)
     await privacy.change(anna, "u1", likes=True, attendance=True)
     await follows.block(club, "club", "u1")
     await follows.blocked(club, "club", ALL)
@@ -474,7 +474,7 @@ async def test_attendance_racing_with_privacy_change_is_hidden(
     privacy = build_use_cases(replicas[1]).privacy
     hiding = privacy.change(as_caller("u0"), "u0", likes=False, attendance=True)
     confirm = partial(
-        build_use_cases(replicas[0]).attendance.confirmed, "e", "u0", instant_text(utc_now())
+        build_use_cases(replicas[0]).attendance.record_order, "e", "u0", instant_text(utc_now())
     )
     await run_with_concurrent_write(database, confirm, by=hiding)
-    assert await replicas[0].attendance.hidden("e") == 1
+    assert await replicas[0].attendance.count_hidden("e") == 1

@@ -163,13 +163,17 @@ REJECTED: list[tuple[str, type[RefusedError], Action]] = [
     ("a like of a draft", NotFoundError, lambda c: c.likes.like(ANNA, "plan")),
     ("unliking without a like", NotFoundError, lambda c: c.likes.unlike(ANNA, "next", "anna")),
     ("unliking as another user", ForbiddenError, lambda c: c.likes.unlike(ANNA, "next", "bruno")),
-    ("a draft's likes", NotFoundError, lambda c: c.likes.of_event("plan", ALL)),
-    ("a draft's participants", NotFoundError, lambda c: c.attendance.of_event(None, "plan", ALL)),
-    ("a draft's reviews", NotFoundError, lambda c: c.reviews.of_event("plan", None, ALL)),
+    ("a draft's likes", NotFoundError, lambda c: c.likes.list_for_event("plan", ALL)),
+    (
+        "a draft's participants",
+        NotFoundError,
+        lambda c: c.attendance.list_for_event(None, "plan", ALL),
+    ),
+    ("a draft's reviews", NotFoundError, lambda c: c.reviews.list_for_event("plan", None, ALL)),
     (
         "another's insights",
         ForbiddenError,
-        lambda c: c.insights.of_organization(BAND, "club", [date.max], ALL),
+        lambda c: c.insights.get_statistics(BAND, "club", [date.max], ALL),
     ),
     ("following oneself", ConflictError, lambda c: c.follows.follow(ANNA, "anna", "anna")),
     ("following an unknown user", NotFoundError, lambda c: c.follows.follow(ANNA, "anna", "x")),
@@ -243,7 +247,7 @@ async def test_like_counts_once_and_publishes_increasing_versions(context: Conte
         await context.likes.like(ANNA, "next")
     await context.likes.like(BRUNO, "next")
     await context.likes.unlike(ANNA, "next", "anna")
-    result = await context.likes.of_event("next", ALL)
+    result = await context.likes.list_for_event("next", ALL)
     assert (result.total, [item.id for item in result.items]) == (1, ["bruno"])
     assert context.outbox.types == [
         ("interactions.like.created", 1),
@@ -266,9 +270,11 @@ async def test_lists_apply_current_privacy_settings_to_stale_entries(
 ) -> None:
     await context.likes.like(ANNA, "past")
     # Simulate a privacy change that missed a concurrent like.
-    await context.stores.privacy.hide("anna", likes=True, attendance=True, shows_future=True)
-    liked = await context.likes.of_event("past", ALL)
-    participants = await context.attendance.of_event(None, "past", ALL)
+    await context.stores.privacy.set_visibility(
+        "anna", likes=True, attendance=True, shows_future=True
+    )
+    liked = await context.likes.list_for_event("past", ALL)
+    participants = await context.attendance.list_for_event(None, "past", ALL)
     assert [(item.total, item.hidden) for item in (liked, participants)] == [(1, 1), (2, 1)]
     assert [[item.id for item in result.items] for result in (liked, participants)] == [
         [],
@@ -341,7 +347,7 @@ async def test_attendees_review_once_and_only_organizers_reply(
         "interactions.review.answered",
     ]
     assert await context.reviews.statistics("band") == {"3": 1}
-    await context.reviews.withdraw_answer(CLUB, "past", "anna")
+    await context.reviews.delete_reply(CLUB, "past", "anna")
     await context.reviews.remove(ANNA, "past", "anna")
     assert await context.reviews.statistics("club") == {}
     assert [kind for kind, _ in context.outbox.types][2:] == [
@@ -356,22 +362,22 @@ async def test_hidden_activity_is_counted_but_anonymous(context: Context) -> Non
     context.clock.advance(seconds=1)
     await context.likes.like(ANNA, "past")
     for event_id in ("next", "past"):
-        result = await context.likes.of_event(event_id, ALL)
+        result = await context.likes.list_for_event(event_id, ALL)
         assert (result.items, result.total, result.hidden) == ([], 1, 1)
         assert not await context.likes.has_liked(BRUNO, event_id, "anna")
         assert await context.likes.has_liked(ANNA, event_id, "anna")
-    assert await context.likes.of_user(BRUNO, "anna", ALL) == ([], 2, 2)
-    assert await context.likes.of_user(ANNA, "anna", ALL) == (["past", "next"], 2, 0)
-    guests = await context.attendance.of_event(BRUNO, "past", ALL)
+    assert await context.likes.list_for_user(BRUNO, "anna", ALL) == ([], 2, 2)
+    assert await context.likes.list_for_user(ANNA, "anna", ALL) == (["past", "next"], 2, 0)
+    guests = await context.attendance.list_for_event(BRUNO, "past", ALL)
     assert ([item.id for item in guests.items], guests.total, guests.hidden) == (["bruno"], 2, 1)
-    assert await context.attendance.of_user(None, "anna", ALL) == ([], 1, 1)
+    assert await context.attendance.list_for_user(None, "anna", ALL) == ([], 1, 1)
     assert await context.attendance.participation_status(None, "anna", "past") == (False, False)
 
 
 async def test_participant_list_starts_with_followed_users(context: Context) -> None:
     await context.follows.follow(CLUB, "club", "anna")
     for visitor, expected in ((CLUB, ["anna", "bruno"]), (None, ["bruno", "anna"])):
-        guests = await context.attendance.of_event(visitor, "past", ALL)
+        guests = await context.attendance.list_for_event(visitor, "past", ALL)
         assert [item.id for item in guests.items] == expected
         assert [item.followed for item in guests.items] == [visitor is CLUB, False]
 
@@ -394,7 +400,7 @@ async def test_participation_filter_returns_matching_events(
 ) -> None:
     await context.bought("next", "anna")
     await context.reviews.create(ANNA, "past", "anna", REVIEW)
-    items, total, hidden = await context.attendance.of_user(ANNA, "anna", ALL, filters)
+    items, total, hidden = await context.attendance.list_for_user(ANNA, "anna", ALL, filters)
     assert ([item.event_id for item in items], total, hidden) == (expected, len(expected), 0)
 
 
@@ -413,7 +419,7 @@ async def test_out_of_order_event_messages_converge(context: Context) -> None:
     event = await context.data.events.get("e")
     assert event is not None
     assert (event.creator_id, event.status, event.name) == ("club", "COMPLETED", "Nuova")
-    assert (await context.attendance.of_event(None, "e", ALL)).total == 1
+    assert (await context.attendance.list_for_event(None, "e", ALL)).total == 1
 
 
 async def test_duplicate_or_late_order_does_not_restore_deleted_event(context: Context) -> None:
@@ -422,8 +428,8 @@ async def test_duplicate_or_late_order_does_not_restore_deleted_event(context: C
     await context.bought("past", "anna")
     await context.consume(EventCancelled(event_id="past"), 9)
     with pytest.raises(NotFoundError):
-        await context.attendance.of_event(None, "past", ALL)
-    assert await context.attendance.of_user(None, "anna", ALL) == ([], 0, 0)
+        await context.attendance.list_for_event(None, "past", ALL)
+    assert await context.attendance.list_for_user(None, "anna", ALL) == ([], 0, 0)
 
 
 async def test_deleted_user_is_removed_from_lists_and_counts(context: Context) -> None:
@@ -436,7 +442,7 @@ async def test_deleted_user_is_removed_from_lists_and_counts(context: Context) -
     exported = [line async for line in context.data.export("anna") if isinstance(line, Item)]
     assert len(exported) == 6
     await context.consume(UserDeleted(id="anna"))
-    assert (await context.likes.of_event("next", ALL)).total == 0
+    assert (await context.likes.list_for_event("next", ALL)).total == 0
     assert (await context.follows.followers("club", ALL)).total == 0
     assert (await context.follows.following("club", ALL)).total == 0
     assert await context.reviews.statistics("club") == {"5": 1}
@@ -452,7 +458,7 @@ async def test_deleted_user_is_removed_from_lists_and_counts(context: Context) -
 
 async def test_concurrent_likes_are_all_counted(context: Context) -> None:
     await asyncio.gather(*(context.likes.like(as_caller(item), "next") for item in USER_IDS))
-    assert (await context.likes.of_event("next", ALL)).total == len(USER_IDS)
+    assert (await context.likes.list_for_event("next", ALL)).total == len(USER_IDS)
 
 
 async def test_daily_insights_exclude_undone_actions(context: Context) -> None:
@@ -466,7 +472,7 @@ async def test_daily_insights_exclude_undone_actions(context: Context) -> None:
     await context.likes.like(ANNA, "next")
     await context.reviews.edit(ANNA, "past", "anna", ReviewContent(3, None, None))
     period = days(first.isoformat(), (first + timedelta(2)).isoformat())
-    result, events, total = await context.insights.of_organization(
+    result, events, total = await context.insights.get_statistics(
         CLUB, "club", period, Window(1, 0)
     )
     assert result == [
@@ -476,7 +482,7 @@ async def test_daily_insights_exclude_undone_actions(context: Context) -> None:
     ]
     assert ([event_id for event_id, _ in events], total) == (["past"], 2)
     # An event counts only for its creator, not for collaborators.
-    result, events, total = await context.insights.of_organization(BAND, "band", period, ALL)
+    result, events, total = await context.insights.get_statistics(BAND, "band", period, ALL)
     assert ([day for _, day in result], events, total) == ([Day()] * 3, [], 0)
 
 

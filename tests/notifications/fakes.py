@@ -61,7 +61,7 @@ class Notifications:
         matches = self._listed(user_id, version, unread_only=unread_only)
         return matches[window.offset : window.offset + window.limit]
 
-    async def before(
+    async def list_before(
         self, user_id: str, number: int | None, limit: int, *, with_blocked: bool = False
     ) -> Sequence[Notification]:
         del with_blocked  # Blocks are applied by the query, which the storage tests cover.
@@ -120,16 +120,16 @@ class Notifications:
     async def lock(self, kind: Kind) -> None:
         """Transactions on fakes never overlap."""
 
-    async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
+    async def delete_by_kind(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
         for row in list(self.rows.values()):
             is_match = row.type == kind and set(about) <= set(row.about)
             if is_match and user_id in {None, row.user_id}:
                 del self.rows[row.id]
 
     async def remove(self, about: str) -> None:
-        await self.forget_user(about)
+        await self.erase_user(about)
 
-    async def forget_user(self, user_id: str) -> int:
+    async def erase_user(self, user_id: str) -> int:
         ids = [row.id for row in self.rows.values() if user_id in {row.user_id, *row.about}]
         for key in ids:
             del self.rows[key]
@@ -144,7 +144,7 @@ class Subscriptions:
     async def put(self, user_id: str, session: str, subscription: Subscription) -> None:
         self.rows[subscription.endpoint] = user_id, session, subscription, 0
 
-    async def of_user(self, user_id: str) -> Mapping[Subscription, int]:
+    async def list_for_user(self, user_id: str) -> Mapping[Subscription, int]:
         return {
             device: number for owner, _, device, number in self.rows.values() if owner == user_id
         }
@@ -157,7 +157,7 @@ class Subscriptions:
         if endpoint in self.rows and user_id in {None, self.rows[endpoint][0]}:
             del self.rows[endpoint]
 
-    async def forget(self, user_id: str) -> int:
+    async def delete_all_for(self, user_id: str) -> int:
         endpoints = [endpoint for endpoint, (owner, *_) in self.rows.items() if owner == user_id]
         for endpoint in endpoints:
             del self.rows[endpoint]
@@ -165,9 +165,11 @@ class Subscriptions:
 
 
 class Interests(Replica[Interest]):
-    async def lapsed(self, user_id: str, subject_ids: Collection[str]) -> Collection[str]:
+    async def inactive_subject_ids(
+        self, user_id: str, subject_ids: Collection[str]
+    ) -> Collection[str]:
         known = {interest.subject_id for _, interest in self.items() if interest.user_id == user_id}
-        return known.intersection(subject_ids).difference(await self.subjects(user_id))
+        return known.intersection(subject_ids).difference(await self.list_subject_ids(user_id))
 
     async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
         active = [
@@ -191,7 +193,7 @@ class Interests(Replica[Interest]):
         orders = [row for _, row in self.items() if row.is_order and row.subject_id == event_id]
         return {row.user_id for row in orders if row.active and row.user_id in among}
 
-    async def subjects(self, user_id: str) -> Sequence[str]:
+    async def list_subject_ids(self, user_id: str) -> Sequence[str]:
         matches = [
             interest
             for _, interest in self.items()
@@ -199,13 +201,13 @@ class Interests(Replica[Interest]):
         ]
         return [interest.subject_id for interest in matches]
 
-    async def forget(self, entity_id: str) -> int:
+    async def delete_all_for(self, entity_id: str) -> int:
         keys = [key for key, _ in self.items() if entity_id in key.split(":")]
         return len([await self.delete(key) for key in keys])
 
 
 class Events(Replica[Event]):
-    async def starting(self, first: str, last: str) -> Mapping[str, Event]:
+    async def starting_between(self, first: str, last: str) -> Mapping[str, Event]:
         return {
             key: event
             for key, event in self.items()
@@ -286,7 +288,7 @@ class EmailQueue:
                 self.rows[item.id] = item
                 self._due[item.id] = item.created_at
 
-    async def known(self, notification_ids: Collection[str]) -> Collection[str]:
+    async def existing_ids(self, notification_ids: Collection[str]) -> Collection[str]:
         return [key for key in notification_ids if key in self.rows]
 
     async def claim(self, now: datetime) -> Notification | None:
@@ -298,7 +300,7 @@ class EmailQueue:
     async def finish(self, notification_id: str) -> None:
         del self._due[notification_id]
 
-    async def forget_user(self, user_id: str) -> None:
+    async def erase_user(self, user_id: str) -> None:
         for key in [key for key, item in self.rows.items() if item.user_id == user_id]:
             del self.rows[key]
             self._due.pop(key, None)

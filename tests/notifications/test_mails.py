@@ -346,12 +346,12 @@ async def test_withdrawn_notification_is_neither_listed_nor_emailed(harness: Mai
     await harness.stored.set_preferences("anna", Preferences(mailed=frozenset({"review-answered"})))
     for event_id in ("e", "other"):
         await harness.notify("review-answered", "club", event_id)
-    await harness.stored.withdraw("review-answered", "club", "e", user_id="bruno")
+    await harness.stored.delete_by_kind("review-answered", "club", "e", user_id="bruno")
     assert await harness.stored.count("anna", "v2") == 2
-    await harness.stored.withdraw("review-answered", "e", user_id="anna")
-    (left,) = await harness.stored.before("anna", None, 9)
+    await harness.stored.delete_by_kind("review-answered", "e", user_id="anna")
+    (left,) = await harness.stored.list_before("anna", None, 9)
     assert left.metadata["eventId"] == "other"
-    await harness.stored.withdraw("review-answered", "club")
+    await harness.stored.delete_by_kind("review-answered", "club")
     assert await harness.send(minutes=6) == []
 
 

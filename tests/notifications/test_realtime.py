@@ -82,10 +82,10 @@ class FakeStore:
         self.pushes[user_id].append(Push(number, "like", {"text": str(number)}))
         return self.pushes[user_id][-1]
 
-    async def newest(self, user_ids: Collection[str]) -> Mapping[str, int]:
+    async def latest_sequence_numbers(self, user_ids: Collection[str]) -> Mapping[str, int]:
         return {user_id: len(self.pushes[user_id]) for user_id in user_ids if self.pushes[user_id]}
 
-    async def after(self, user_id: str, number: int, limit: int) -> Sequence[Push]:
+    async def pushes_after(self, user_id: str, number: int, limit: int) -> Sequence[Push]:
         return self.pushes[user_id][number : number + limit]
 
     async def is_signed_out(self, user_id: str, session: str) -> bool:
@@ -562,7 +562,7 @@ async def test_database_failure_during_handshake_preserves_bookmark(
         monkeypatch.undo()
         raise AutoReconnect
 
-    monkeypatch.setattr(store, "newest", fail_once)
+    monkeypatch.setattr(store, "latest_sequence_numbers", fail_once)
     async with replicas(store, redis_url, 1) as (replica,):
         async with raw_websocket(replica) as first:
             await first.send_str('40{"token": "anna"}')
@@ -849,7 +849,7 @@ async def test_connection_limits_apply_during_database_outage(
 async def test_failed_handshake_leaves_no_state(
     auth: object, expected_text: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(FakeStore, "newest", AsyncMock(side_effect=RuntimeError))
+    monkeypatch.setattr(FakeStore, "latest_sequence_numbers", AsyncMock(side_effect=RuntimeError))
     async with Replica(FakeStore(), None).running() as replica, raw_websocket(replica) as client:
         await client.send_str(f"40{json.dumps(auth)}")
         assert expected_text in await client.receive_str(timeout=5)

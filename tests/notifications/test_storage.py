@@ -96,10 +96,10 @@ async def test_concurrent_notifications_get_consecutive_sequence_numbers(
     await asyncio.gather(notify(0, range(20)), notify(1, range(20, 40)))
     stored = await database["notifications"].find({"userId": "anna"}).sort("number").to_list()
     assert [row["number"] for row in stored] == list(range(1, 41))
-    assert await MongoNotifications(database).newest(["anna", "x"]) == {"anna": 40}
+    assert await MongoNotifications(database).latest_sequence_numbers(["anna", "x"]) == {"anna": 40}
     pushes = [push for fake in sockets for push in fake.of("anna")]
     assert sorted(push.number for push in pushes) == list(range(1, 41))
-    after = await MongoNotifications(database).after("anna", 37, 10)
+    after = await MongoNotifications(database).pushes_after("anna", 37, 10)
     assert [push.number for push in after] == [38, 39, 40]
 
 
@@ -142,7 +142,7 @@ async def test_large_deletion_finishes_in_background(
     if kind is None:
         await database.transaction(partial(stored.remove, "bruno"))
     else:
-        await database.transaction(partial(stored.withdraw, kind, "bruno"))
+        await database.transaction(partial(stored.delete_by_kind, kind, "bruno"))
     assert await stored.count("anna", "v1") == 8
     rest = asyncio.create_task(stored.run_pending_deletions())
 
@@ -193,12 +193,12 @@ async def test_like_batch_is_deduplicated_and_numbered_consecutively(
     batch: list[tuple[LikeCreated | LikeDeleted, int]] = [(like("anna"), 1), (like("bruno"), 2)]
     batch += [(unlike, 4), (like("anna"), 3)]
     batch += [(like("bruno", other), 1) for other in ("second", "third")]
-    await database.transaction(lambda: wire(stores).likes.changed(batch))
-    pushes = await MongoNotifications(database).after("club", 0, 9)
+    await database.transaction(lambda: wire(stores).likes.apply_batch(batch))
+    pushes = await MongoNotifications(database).pushes_after("club", 0, 9)
     assert [push.number for push in pushes] == [1, 2, 3, 4]
-    assert await MongoNotifications(database).newest(["club"]) == {"club": 4}
+    assert await MongoNotifications(database).latest_sequence_numbers(["club"]) == {"club": 4}
     assert await stores.interests.users("night", "", 9) == ["bruno"]
-    (suggested,) = await MongoNotifications(database).after("bruno", 0, 9)
+    (suggested,) = await MongoNotifications(database).pushes_after("bruno", 0, 9)
     assert suggested.data["type"] == "follow-suggestion"
 
 
@@ -233,7 +233,7 @@ async def test_lock_prevents_like_notification_after_concurrent_hide_or_delete(
     monkeypatch.setattr(likes.notifications, "append", paused)
     if guard == "off":
         monkeypatch.setattr(MongoNotifications, "lock", AsyncMock())
-    task = asyncio.create_task(database.transaction(lambda: likes.changed([(like("anna"), 1)])))
+    task = asyncio.create_task(database.transaction(lambda: likes.apply_batch([(like("anna"), 1)])))
     await has_read.wait()
     await replicas[1].transaction(actions[how])
     is_gone.set()
@@ -257,12 +257,12 @@ async def test_unlike_during_event_deletion_leaves_no_interest(
 
     monkeypatch.setattr(likes.interests, "replace_many", paused)
     batch = [(LikeDeleted(event_id="night", user_id="anna"), 2)]
-    task = asyncio.create_task(replicas[0].transaction(lambda: likes.changed(batch)))
+    task = asyncio.create_task(replicas[0].transaction(lambda: likes.apply_batch(batch)))
     await has_read.wait()
     await events.transaction(partial(events.event_deleted, "night"))
     is_gone.set()
     await task
-    assert await likes.interests.forget("night") == 0
+    assert await likes.interests.delete_all_for("night") == 0
 
 
 async def test_v1_read_all_leaves_v2_only_kinds_unread(
@@ -295,7 +295,7 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
     assert await announcer.deliver_batch()
     event = Event(status="PUBLISHED", name="Notte", date="2026-05-01T20:00:00")
     await announcer.event_changed("e", event, 1)
-    assert list(await stores.events.starting("2026-05-01T18", "2026-05-02")) == ["e"]
+    assert list(await stores.events.starting_between("2026-05-01T18", "2026-05-02")) == ["e"]
     await announcer.event_cancelled("e", 2)
     await stores.notifications.update_metadata("f", {"text": "Ciao"})
     result = await use_cases.page(ANNA, Window(1, 0), unread_only=True)
@@ -303,11 +303,11 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
     assert await use_cases.unread(ANNA) == 1
     await use_cases.read_all(ANNA)
     assert len((await use_cases.page(ANNA, Window(9, 0), unread_only=False)).page.items) == 2
-    await MongoNotifications(database).after("anna", 0, 9)
-    await MongoNotifications(database).newest(["anna"])
+    await MongoNotifications(database).pushes_after("anna", 0, 9)
+    await MongoNotifications(database).latest_sequence_numbers(["anna"])
     assert len([line async for line in data.export("anna")]) == 10
     assert len((await use_cases.page_v2(ANNA, 9, 1)).items) == 1
-    await database.transaction(lambda: wire(stores).likes.changed([(like("anna"), 1)]))
+    await database.transaction(lambda: wire(stores).likes.apply_batch([(like("anna"), 1)]))
     stored = MongoNotifications(database)
     assert await stored.unread_after("anna", 0, ["like"], 9) == []
     assert not await stored.are_partners("anna", "bruno")
@@ -379,7 +379,7 @@ async def test_event_deletion_during_final_announcement_batch_leaves_no_interest
     await announcer.event_cancelled("e", 1)
     deletion = database.transaction(partial(announcer.event_deleted, "e"))
     await run_with_concurrent_write(database, announcer.deliver_batch, by=deletion)
-    assert not await announcer.interests.subjects("anna")
+    assert not await announcer.interests.list_subject_ids("anna")
 
 
 async def test_blocked_follower_gets_no_attendance_notification(
@@ -405,8 +405,8 @@ async def test_unknown_notification_kind_is_skipped(database: Mongo) -> None:
     follows = [notification("follow", "zoe", {}, [item], now) for item in "ab"]
     await database.transaction(partial(store.append, follows))
     await database["notifications"].update_one({"_id": follows[0].id}, {"$set": {"type": "new"}})
-    assert [item.number for item in await store.before("zoe", None, 10)] == [2]
-    assert [item.number for item in await store.after("zoe", 0, 10)] == [2]
+    assert [item.number for item in await store.list_before("zoe", None, 10)] == [2]
+    assert [item.number for item in await store.pushes_after("zoe", 0, 10)] == [2]
 
 
 async def test_block_suspends_partnership_in_both_directions(

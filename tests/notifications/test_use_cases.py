@@ -461,7 +461,7 @@ async def test_buyer_interest_lasts_until_last_order_is_refunded(context: Contex
         await context.consume(
             OrderRefunded(**ids, order_id=order_id, keeps_tickets=keeps, is_whole=True), 2
         )
-        assert bool(await context.notifications.interests.subjects("anna")) is keeps
+        assert bool(await context.notifications.interests.list_subject_ids("anna")) is keeps
 
 
 async def test_cancellation_and_order_notifications_survive_event_deletion(
@@ -482,7 +482,7 @@ async def test_cancellation_and_order_notifications_survive_event_deletion(
     ]
     liked = await context.notifications.page_v2(ANNA, None, 9)
     assert [item.type for item, _ in liked.items] == ["event-cancelled"]
-    assert await context.notifications.interests.subjects("anna") == []
+    assert await context.notifications.interests.list_subject_ids("anna") == []
 
 
 async def test_user_deletion_erases_data_and_ignores_late_messages(context: Context) -> None:

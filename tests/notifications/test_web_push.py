@@ -193,9 +193,9 @@ async def test_subscription_belongs_to_last_user_and_ends_with_session(
     await harness.use_cases.unsubscribe(ANNA, shared.endpoint)
     await harness.notify("e")
     assert await harness.push() == ["own"]
-    assert list(await harness.use_cases.subscriptions.of_user("bruno")) == [shared]
+    assert list(await harness.use_cases.subscriptions.list_for_user("bruno")) == [shared]
     await harness.stored.end_session("of anna")
-    assert not await harness.use_cases.subscriptions.of_user("anna")
+    assert not await harness.use_cases.subscriptions.list_for_user("anna")
     with pytest.raises(UnauthenticatedError):
         await harness.subscribe("late")
     await harness.stored.end_session("of carla")
@@ -203,7 +203,7 @@ async def test_subscription_belongs_to_last_user_and_ends_with_session(
     with pytest.raises(UnauthenticatedError):
         await harness.use_cases.subscribe(carla, shared)
     # Bruno keeps the subscription, and Carla's rejected request stored nothing.
-    assert list(await harness.use_cases.subscriptions.of_user("bruno")) == [shared]
+    assert list(await harness.use_cases.subscriptions.list_for_user("bruno")) == [shared]
     assert await harness.database["recipients"].find_one({"_id": "carla"}) is None
     await harness.notify("f")
     assert await harness.push() == []
@@ -251,7 +251,7 @@ async def test_chat_message_in_quiet_hours_is_pushed_later_only_if_user_was_offl
 
 async def test_subscriptions_per_user_are_limited(harness: PushHarness) -> None:
     await harness.subscribe(*map(str, range(MAX_DEVICES + 2)))
-    assert await harness.use_cases.subscriptions.forget("anna") == MAX_DEVICES
+    assert await harness.use_cases.subscriptions.delete_all_for("anna") == MAX_DEVICES
 
 
 async def test_concurrent_preference_updates_are_all_saved(database: Mongo) -> None:
@@ -269,7 +269,7 @@ async def test_subscription_with_invalid_host_is_deleted(harness: PushHarness) -
     await harness.use_cases.subscribe(ANNA, odd)
     await harness.notify("e")
     assert await harness.push() == []
-    assert not await harness.use_cases.subscriptions.of_user("anna")
+    assert not await harness.use_cases.subscriptions.list_for_user("anna")
 
 
 async def test_unexpected_error_is_retried_without_stopping_worker(

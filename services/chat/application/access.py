@@ -20,7 +20,7 @@ class ConversationAccess:
     contacts: Contacts
     conversations: Conversations
 
-    async def parties(self, *ids: str) -> Sequence[Party]:
+    async def load_parties(self, *ids: str) -> Sequence[Party]:
         """Load participants by user ID. A deleted or unknown user gets an empty profile."""
         users = await self.users.get_many(ids)
         return [
@@ -61,12 +61,14 @@ class ConversationAccess:
     async def sender_and_recipient(self, user_id: str, other_id: str) -> tuple[Party, Party]:
         """Load a sender and a recipient. A recipient who blocks the sender appears as deleted.
 
+        An organization's block of one of its ticket buyers is ignored.
+
         Raises:
             InvalidError: the sender is unknown.
             ForbiddenError: the sender blocks the recipient.
         """
         parties, blocks = await asyncio.gather(
-            self.parties(user_id, other_id), self.blocks.between(user_id, other_id)
+            self.load_parties(user_id, other_id), self.blocks.between(user_id, other_id)
         )
         sender, recipient = parties
         if not sender.user.role:
@@ -81,12 +83,15 @@ class ConversationAccess:
         return sender, Party(other_id) if blocks else recipient
 
     async def hidden_partners(self, user_id: str) -> Collection[str]:
-        """Return the users whose conversations and messages are hidden by this user's blocks."""
-        blocks = await self.blocks.of(user_id)
+        """Return the IDs of the users that this user blocks, whose conversations are hidden.
+
+        Blocked users who ordered tickets from this user are excluded, so they can ask for support.
+        """
+        blocks = await self.blocks.list_for_user(user_id)
         blocked_ids = {block.blocked_id for block in blocks if block.blocker_id == user_id}
         return await self._except_buyers(user_id, blocked_ids) if blocked_ids else ()
 
     async def _except_buyers(self, blocker_id: str, blocked_ids: set[str]) -> set[str]:
         """Remove the blocker's buyers from the blocked IDs, as buyers may ask for support."""
-        contacts = await self.contacts.of_organization(blocker_id, blocked_ids)
+        contacts = await self.contacts.list_for_organization(blocker_id, blocked_ids)
         return blocked_ids - {contact.user_id for contact in contacts if contact.kind == "buyer"}

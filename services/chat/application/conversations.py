@@ -43,6 +43,8 @@ class ConversationUseCases:
     async def page(self, caller: Identity, user_id: str, window: Window) -> Page[Summary]:
         """Return a page of a user's conversations, most recently active first.
 
+        Conversations with blocked users are omitted, unless they are the user's ticket buyers.
+
         Raises:
             ForbiddenError: the caller is not the given user.
         """
@@ -77,7 +79,7 @@ class ConversationUseCases:
         conversation = await self.conversations.between(organization_id, user_id)
         if conversation is None:
             raise NotFoundError("no such conversation")
-        return conversation, await self.access.parties(*conversation.parties)
+        return conversation, await self.access.load_parties(*conversation.parties)
 
     async def unread(self, caller: Identity, user_id: str) -> int:
         """Count a user's unread messages, except those from blocked users.
@@ -127,28 +129,43 @@ class ConversationUseCases:
     async def _suggestions(
         self, user_id: str, name: str, prefix: str, partners: Collection[str], limit: int
     ) -> Sequence[Summary]:
-        """Suggest organizations to a member, and its followers and buyers to an organization."""
+        """Suggest users to start a conversation with, excluding blocked users.
+
+        Members get organizations. An organization gets its followers and ticket buyers.
+        """
         search_name = texts.folded(name)
         if name.strip() and not search_name:
             return ()
-        user = (await self.access.parties(user_id))[0]
-        blocks = await self.blocks.of(user_id)
+        user = (await self.access.load_parties(user_id))[0]
+        blocks = await self.blocks.list_for_user(user_id)
         exclude = {user_id, *partners, *(block.other(user_id) for block in blocks)}
         role = MEMBER if user.user.role == ORGANIZATION else ORGANIZATION
         among = None
         if role == MEMBER:
-            among = {contact.user_id for contact in await self.contacts.of_organization(user_id)}
+            among = {
+                contact.user_id for contact in await self.contacts.list_for_organization(user_id)
+            }
         candidates = await self.users.find(
             role, search_name, prefix, exclude=exclude, limit=limit, among=among
         )
-        older = await self._older(user_id, candidates) if len(partners) > MAX_SEARCHED.limit else {}
+        older = (
+            await self._load_older_summaries(user_id, candidates)
+            if len(partners) > MAX_SEARCHED.limit
+            else {}
+        )
         new = [party for party in candidates if party.id not in older]
         pairs = [(user, party) if role == MEMBER else (party, user) for party in new]
         suggested = [Summary(id=None, organization=party, member=other) for party, other in pairs]
         return [*older.values(), *suggested]
 
-    async def _older(self, user_id: str, others: Sequence[Party]) -> Mapping[str, Summary]:
-        """Load conversations with these users that are too old for the search, by partner ID."""
+    async def _load_older_summaries(
+        self, user_id: str, others: Sequence[Party]
+    ) -> Mapping[str, Summary]:
+        """Return summaries of the user's conversations with `others`, keyed by partner ID.
+
+        This finds conversations that are older than the 5,000 most recent ones that a search
+        covers.
+        """
         conversations = [await self.conversations.between(user_id, party.id) for party in others]
         by_partner = {item.partner(user_id): item for item in conversations if item is not None}
         return dict(
@@ -159,10 +176,10 @@ class ConversationUseCases:
         self, user_id: str, conversations: Sequence[Conversation]
     ) -> Sequence[Summary]:
         ids = [conversation.id for conversation in conversations]
-        newest = await self.conversations.newest(ids)
-        unread = await self.messages.unread(user_id, ids)
+        newest = await self.conversations.latest_messages(ids)
+        unread = await self.messages.count_unread_by_conversation(user_id, ids)
         user_ids = {user_id for conversation in conversations for user_id in conversation.parties}
-        parties = {party.id: party for party in await self.access.parties(*user_ids)}
+        parties = {party.id: party for party in await self.access.load_parties(*user_ids)}
         return [
             Summary(
                 id=conversation.id,

@@ -71,11 +71,14 @@ class MessageUseCases:
         Concurrent first messages from either user end up in the same conversation.
 
         Raises:
-            ForbiddenError: the caller is not the given user, or the recipient is a member who is
-                neither a follower nor a buyer.
+            ForbiddenError: the caller is not the given user or blocks the recipient, or the
+                recipient is a member who is neither a follower nor a buyer.
             InvalidError: the content or key is invalid, the recipient is unknown or blocks the
-                sender, or a conversation with the receiving organization already exists.
+                sender, both are the same user, neither is an organization, or a conversation with
+                the receiving organization already exists.
             KeyReusedError: the idempotency key was used for a different message.
+            ConflictError: the request retries a message that has since been deleted.
+            TooManyRequestsError: the sender exceeded a rate limit.
         """
         caller.check_self(user_id)
         draft = _draft(user_id, content, event_id, key)
@@ -100,7 +103,9 @@ class MessageUseCases:
 
     async def _check_may_write_first(self, user_id: str, recipient: Party) -> None:
         is_open_to_all = recipient.user.role == domain.ORGANIZATION
-        if not is_open_to_all and not await self.contacts.of_organization(user_id, [recipient.id]):
+        if not is_open_to_all and not await self.contacts.list_for_organization(
+            user_id, [recipient.id]
+        ):
             message = "recipientId: organizations can start chats only with followers and buyers"
             raise ForbiddenError(message, code="not-a-contact", field="recipientId")
         await self.rate_limits.count_conversation(user_id)
@@ -120,9 +125,11 @@ class MessageUseCases:
         Raises:
             ForbiddenError: the caller is not a participant, the recipient's account was deleted, or
                 one of the two blocks the other.
-            InvalidError: the content or key is invalid.
+            InvalidError: the content, key or an ID is invalid.
             KeyReusedError: the idempotency key was used for a different message.
             NotFoundError: the conversation does not exist.
+            ConflictError: the request retries a message that has since been deleted.
+            TooManyRequestsError: the sender exceeded a rate limit.
         """
         caller.check_self(user_id)
         conversation_id = domain.conversation_id(conversation_id)
@@ -184,9 +191,10 @@ class MessageUseCases:
 
         Raises:
             ForbiddenError: the caller is not the sender, or the recipient is deleted or blocked.
-            InvalidError: the content is invalid.
+            InvalidError: the content or conversation ID is invalid.
             NotFoundError: the conversation or message does not exist.
             ConflictError: the message is older than 15 minutes.
+            TooManyRequestsError: the sender exceeded a rate limit.
         """
         caller.check_self(user_id)
         conversation_id = domain.conversation_id(conversation_id)
@@ -202,7 +210,7 @@ class MessageUseCases:
 
         return await self.transaction(work)
 
-    async def withdraw(
+    async def delete_message(
         self, caller: Identity, user_id: str, conversation_id: str, message_id: str
     ) -> None:
         """Delete the caller's message within 15 minutes of sending, and publish the deletion.
@@ -211,6 +219,7 @@ class MessageUseCases:
             ForbiddenError: the caller did not send the message.
             NotFoundError: the message does not exist.
             ConflictError: the message is older than 15 minutes.
+            InvalidError: the conversation ID is not a UUID.
         """
         caller.check_self(user_id)
         conversation_id = domain.conversation_id(conversation_id)
@@ -245,11 +254,13 @@ class MessageUseCases:
         )
         if page.items:
             await self.messages.mark_read(user_id, conversation.id, page.items[0].number)
-        parties = {party.id: party for party in await self.access.parties(*conversation.parties)}
+        parties = {
+            party.id: party for party in await self.access.load_parties(*conversation.parties)
+        }
         return Thread(page, parties, user_id)
 
     async def read(self, caller: Identity, user_id: str, conversation_id: str) -> None:
-        """Mark a conversation as read. An invalid or foreign conversation ID has no effect.
+        """Mark a conversation as read. Do nothing unless the user participates in it.
 
         Raises:
             ForbiddenError: the caller is not the given user.

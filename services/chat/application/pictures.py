@@ -72,6 +72,7 @@ class PictureUseCases:
         Raises:
             ForbiddenError: the caller is not a participant.
             NotFoundError: no such message, or it has no picture.
+            InvalidError: the conversation ID is not a UUID.
         """
         caller.check_self(user_id)
         conversation = await self.access.conversation(conversation_id)

@@ -42,15 +42,18 @@ class Contacts(Protocol):
 
     async def record(self, contact: Contact, version: int) -> None: ...
 
-    async def of_organization(
+    async def list_for_organization(
         self, organization_id: str, among: Collection[str] | None = None
     ) -> Sequence[Contact]:
-        """Return an organization's active contacts, optionally only for the users in `among`."""
+        """Return the active follow and order records that link users to an organization.
+
+        If `among` is given, only the records of those user IDs are returned.
+        """
         ...
 
-    async def of_user(self, user_id: str) -> Sequence[Contact]: ...
+    async def list_for_user(self, user_id: str) -> Sequence[Contact]: ...
 
-    async def forget_user(self, user_id: str) -> int: ...
+    async def erase_user(self, user_id: str) -> int: ...
 
 
 class RateCounters(Protocol):
@@ -59,7 +62,7 @@ class RateCounters(Protocol):
     async def increment(
         self, key: str, now: datetime, window: timedelta, owner: str = ""
     ) -> tuple[int, datetime]:
-        """Count one use, and return the count and the end of its window.
+        """Increment a rate limit counter, and return its value and the end of its time window.
 
         A new window starts when the last one has ended, or when `owner` differs from the last call.
         """
@@ -76,7 +79,7 @@ class Conversations(Protocol):
 
     async def between(self, user_id: str, other_id: str) -> Conversation | None: ...
     async def open(self, parties: tuple[str, str], at: datetime) -> Conversation:
-        """Increment the revision of a pair's conversation, creating it if needed, and return it."""
+        """Get or create the conversation between two users, and increment its revision."""
         ...
 
     async def advance(self, conversation_id: str, at: datetime | None = None) -> Conversation:
@@ -92,15 +95,21 @@ class Conversations(Protocol):
     async def page(
         self, user_id: str, window: Window, hidden_partners: Collection[str] = ()
     ) -> Sequence[Conversation]:
-        """Return up to `limit + 1` of a user's conversations, most recently active first."""
+        """Return up to `limit + 1` of a user's conversations, most recently active first.
+
+        The extra item signals a next page. Conversations with `hidden_partners` are omitted.
+        """
         ...
 
-    async def newest(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
+    async def latest_messages(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
         """Return the newest message of each conversation that has one."""
         ...
 
-    async def forget_user(self, user_id: str) -> tuple[int, int]:
-        """Delete a user's empty conversations and anonymize the rest. Return both counts."""
+    async def erase_user(self, user_id: str) -> tuple[int, int]:
+        """Delete a user's empty conversations and anonymize the rest. Return both counts.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         ...
 
 
@@ -120,32 +129,46 @@ class Messages(Protocol):
     ) -> Sequence[Message]:
         """Return up to `limit + 1` messages of a conversation, newest first.
 
+        The extra item signals a next page.
+
         If `before` is given, only messages with a lower number are returned.
         """
         ...
 
-    async def unread(self, user_id: str, conversation_ids: Sequence[str]) -> Mapping[str, int]:
+    async def count_unread_by_conversation(
+        self, user_id: str, conversation_ids: Sequence[str]
+    ) -> Mapping[str, int]:
         """Count a user's unread messages per conversation, omitting counts of zero."""
         ...
 
     async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
-        """Count a user's unread messages across all conversations."""
+        """Count a user's unread messages in all conversations, except from `hidden_senders`."""
         ...
 
     async def mark_read(
         self, user_id: str, conversation_id: str, newest: int | None = None
     ) -> None:
-        """Mark a conversation as read by a user, optionally only up to a message number."""
+        """Mark the messages that a user received in a conversation as read.
+
+        If `newest` is given, messages with a higher sequence number stay unread.
+        """
         ...
 
-    def sent(self, user_id: str) -> AsyncIterator[Message]:
+    def iter_sent_by(self, user_id: str) -> AsyncIterator[Message]:
         """Yield the messages that a user sent, oldest first."""
         ...
 
-    async def with_pictures(self, user_id: str) -> Sequence[Message]:
-        """Return a user's messages that have a picture, as many as the write budget allows."""
+    async def list_with_pictures(self, user_id: str) -> Sequence[Message]:
+        """Return a batch of the messages with a picture that a user sent.
+
+        The batch is small enough to be deleted within the transaction's write budget.
+        """
         ...
 
-    async def forget_user(self, user_id: str) -> int:
-        """Delete a user's messages and unread markers. Return the number of deleted messages."""
+    async def erase_user(self, user_id: str) -> int:
+        """Delete the messages that a user sent, and mark the received ones as read.
+
+        Return the number of deleted messages. One call handles only as many documents as the
+        transaction's write budget allows.
+        """
         ...

@@ -31,15 +31,27 @@ class RateLimits:
     clock: Clock = utc_now
 
     async def count_message(self, sender_id: str) -> None:
-        """Count a sent or edited message."""
+        """Count a sent or edited message against the sender's limit per 10 seconds.
+
+        Raises:
+            TooManyRequestsError: the sender exceeded a rate limit.
+        """
         await self._count("message-rate", sender_id, self.limits.messages_per_10_seconds)
 
     async def count_conversation(self, sender_id: str) -> None:
-        """Count a new conversation."""
+        """Count a new conversation against the sender's hourly limit.
+
+        Raises:
+            TooManyRequestsError: the sender exceeded a rate limit.
+        """
         await self._count("conversation-rate", sender_id, self.limits.conversations_per_hour)
 
     async def count_unanswered(self, conversation_id: str, sender_id: str) -> None:
-        """Count a message in a conversation. A reply resets the count."""
+        """Count a message against the daily limit of unanswered messages. A reply resets it.
+
+        Raises:
+            TooManyRequestsError: the sender exceeded a rate limit.
+        """
         limit = self.limits.unanswered_messages_per_day
         await self._count("unanswered", conversation_id, limit, owner=sender_id)
 

@@ -29,19 +29,22 @@ class UserData:
     messages: Messages
 
     async def erase(self, user_id: str) -> Erased:
-        """Delete a user's messages, and anonymize the user in the conversations that remain."""
-        with_picture = await self.messages.with_pictures(user_id)
+        """Delete a user's messages, and anonymize the user in the conversations that remain.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
+        with_picture = await self.messages.list_with_pictures(user_id)
         for message in with_picture:
             await self.messages.remove(message)
             await self.changes.publish_deletion(message)  # Makes media delete the picture.
-        messages = len(with_picture) + await self.messages.forget_user(user_id)
-        removed, retained = await self.conversations.forget_user(user_id)
+        messages = len(with_picture) + await self.messages.erase_user(user_id)
+        removed, retained = await self.conversations.erase_user(user_id)
         return Erased(
             removed={
                 "messages": messages,
                 "conversations": removed,
-                "blocks": await self.blocks.forget_user(user_id),
-                "contacts": await self.contacts.forget_user(user_id),
+                "blocks": await self.blocks.delete_for_user(user_id),
+                "contacts": await self.contacts.erase_user(user_id),
                 "profile copies": await self.users.delete(user_id),
             },
             kept=[RetainedData(kind="conversations", count=retained, reason=RETENTION_REASON)]
@@ -65,7 +68,7 @@ class UserData:
                     }
                 )
         yield Section(name="messages", about="What you wrote, oldest first.")
-        async for message in self.messages.sent(user_id):
+        async for message in self.messages.iter_sent_by(user_id):
             sent_at = {"createdAt": instant_text(message.created_at)}
             ids = {"messageId": message.id, "conversationId": message.conversation_id}
             body = {"content": message.content, "eventId": message.event_id}
@@ -74,11 +77,11 @@ class UserData:
                 key = f"messages/{message.id}/{NAMES['messages']}.jpg"
                 yield File(key=key, about="a picture that you sent")
         yield Section(name="blocks", about="Whom you block.")
-        for block in await self.blocks.of(user_id):
+        for block in await self.blocks.list_for_user(user_id):
             if block.blocker_id == user_id:
                 yield Item({"userId": block.blocked_id})
         yield Section(name="contacts", about="Organizations that may write to you first, and why.")
-        for contact in await self.contacts.of_user(user_id):
+        for contact in await self.contacts.list_for_user(user_id):
             yield Item({"organizationId": contact.organization_id, "kind": contact.kind})
         yield Section(name="profile copies", about="Your name and picture as others see them here.")
         user = await self.users.get(user_id)

@@ -191,7 +191,7 @@ class UserController(Controller):
         operation_id="deleteMessage",
         summary="Delete a message",
     )
-    async def withdraw(
+    async def delete_message(
         self,
         user_id: FromPath[str],
         conversation_id: FromPath[str],
@@ -200,7 +200,7 @@ class UserController(Controller):
         messages: Messages,
     ) -> None:
         """Delete the caller's message for both participants, within 15 minutes of sending."""
-        await messages.withdraw(caller, user_id, conversation_id, message_id)
+        await messages.delete_message(caller, user_id, conversation_id, message_id)
 
     @patch(
         "/conversations/{conversation_id:str}/read",

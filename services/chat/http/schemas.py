@@ -160,7 +160,10 @@ def conversation(summary: Summary) -> ConversationView:
 
 
 def listed(summary: Summary) -> ConversationView:
-    """Build a list entry. Clients need a last message, so an empty chat gets a placeholder."""
+    """Build the API representation of a conversation for the conversation list.
+
+    Clients require a last message, so a conversation without messages gets a placeholder.
+    """
     view = conversation(summary)
     if view.last_message or view.id is None:
         return view

@@ -16,7 +16,7 @@ INDEXES: Indexes = {COLLECTION: [IndexModel(["organizationId", "userId"]), Index
 
 
 class MongoContacts(MongoReplica[Contact]):
-    """Stores one document per follow and per order."""
+    """Stores organizations' followers and buyers, with one document per follow or order."""
 
     def __init__(self, database: Mongo) -> None:
         super().__init__(database, COLLECTION, Contact)
@@ -26,14 +26,17 @@ class MongoContacts(MongoReplica[Contact]):
         if not await self.deleted(contact.organization_id, contact.user_id):
             await self.put(contact.key, contact, version)
 
-    async def of_organization(
+    async def list_for_organization(
         self, organization_id: str, among: Collection[str] | None = None
     ) -> Sequence[Contact]:
-        """Return an organization's active contacts, optionally only for the users in `among`."""
+        """Return the active follow and order records that link users to an organization.
+
+        If `among` is given, only the records of those user IDs are returned.
+        """
         users = {} if among is None else {"userId": {"$in": list(among)}}
         return await self._find_active({"organizationId": organization_id, **users})
 
-    async def of_user(self, user_id: str) -> Sequence[Contact]:
+    async def list_for_user(self, user_id: str) -> Sequence[Contact]:
         """Return the active contacts in which a user is the follower or buyer."""
         return await self._find_active({"userId": user_id})
 
@@ -41,7 +44,10 @@ class MongoContacts(MongoReplica[Contact]):
         rows = self._rows.find({**query, "active": True}).limit(MAX_CONTACTS)
         return [msgspec.convert(row, Contact) async for row in rows]
 
-    async def forget_user(self, user_id: str) -> int:
-        """Delete every contact that names a user, and return their number."""
+    async def erase_user(self, user_id: str) -> int:
+        """Delete the follow and order records that refer to a user, and return the count.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         query = {"$or": [{"organizationId": user_id}, {"userId": user_id}]}
         return await mongo.delete_within_budget(self._rows, query)

@@ -68,7 +68,7 @@ class MongoConversations:
         return None if row is None else from_document(row, Conversation)
 
     async def open(self, parties: tuple[str, str], at: datetime) -> Conversation:
-        """Increment the revision of a pair's conversation, creating it if needed, and return it."""
+        """Get or create the conversation between two users, and increment its revision."""
         on_insert = {"_id": str(uuid.uuid4()), "parties": list(parties), "createdAt": at}
         return await self._advance({"pair": _pair(*parties)}, at, on_insert=on_insert)
 
@@ -104,14 +104,17 @@ class MongoConversations:
     async def page(
         self, user_id: str, window: Window, hidden_partners: Collection[str] = ()
     ) -> Sequence[Conversation]:
-        """Return up to `limit + 1` of a user's conversations, most recently active first."""
+        """Return up to `limit + 1` of a user's conversations, most recently active first.
+
+        The extra item signals a next page. Conversations with `hidden_partners` are omitted.
+        """
         query: Document = {"parties": user_id}
         if hidden_partners:
             query["$nor"] = [{"parties": {"$in": list(hidden_partners)}}]
         rows = self._rows.find(query).sort(NEWEST).skip(window.offset)
         return [from_document(row, Conversation) async for row in rows.limit(window.limit + 1)]
 
-    async def newest(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
+    async def latest_messages(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
         """Return the newest message of each conversation that has one."""
         stages = [{"$match": {"_id": {"$in": list(conversation_ids)}}}, NEWEST_MESSAGE]
         return {
@@ -120,8 +123,11 @@ class MongoConversations:
             for message in row["newest"]
         }
 
-    async def forget_user(self, user_id: str) -> tuple[int, int]:
-        """Delete a user's empty conversations and anonymize the rest. Return both counts."""
+    async def erase_user(self, user_id: str) -> tuple[int, int]:
+        """Delete a user's empty conversations and anonymize the rest. Return both counts.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         session = mongo.session()
         of_user = {"parties": user_id}
         batch = await mongo.within_budget(self._rows, of_user)

@@ -73,14 +73,19 @@ class MongoMessages:
     async def page(
         self, conversation_id: str, window: Window, before: int | None
     ) -> Sequence[Message]:
-        """Return up to `limit + 1` messages of a conversation, newest first."""
+        """Return up to `limit + 1` messages of a conversation, newest first.
+
+        The extra item signals a next page.
+        """
         query: Document = {"conversationId": conversation_id}
         if before is not None:
             query["number"] = {"$lt": before}
         rows = self._rows.find(query).sort("number", DESCENDING).skip(window.offset)
         return [from_document(row, Message) async for row in rows.limit(window.limit + 1)]
 
-    async def unread(self, user_id: str, conversation_ids: Sequence[str]) -> Mapping[str, int]:
+    async def count_unread_by_conversation(
+        self, user_id: str, conversation_ids: Sequence[str]
+    ) -> Mapping[str, int]:
         """Count a user's unread messages per conversation, omitting counts of zero."""
         query = {"unreadBy": user_id, "conversationId": {"$in": list(conversation_ids)}}
         count = {"_id": "$conversationId", "unread": {"$sum": 1}}
@@ -88,7 +93,7 @@ class MongoMessages:
         return {row["_id"]: row["unread"] async for row in rows}
 
     async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
-        """Count a user's unread messages across all conversations."""
+        """Count a user's unread messages in all conversations, except from `hidden_senders`."""
         query: Document = {"unreadBy": user_id}
         if hidden_senders:
             query["senderId"] = {"$nin": list(hidden_senders)}
@@ -97,26 +102,36 @@ class MongoMessages:
     async def mark_read(
         self, user_id: str, conversation_id: str, newest: int | None = None
     ) -> None:
-        """Mark a conversation as read by a user, optionally only up to a message number."""
+        """Mark the messages that a user received in a conversation as read.
+
+        If `newest` is given, messages with a higher sequence number stay unread.
+        """
         query: Document = {"unreadBy": user_id, "conversationId": conversation_id}
         if newest is not None:
             query["number"] = {"$lte": newest}
         await self._rows.update_many(query, MARK_READ, session=mongo.session())
 
-    async def sent(self, user_id: str) -> AsyncIterator[Message]:
+    async def iter_sent_by(self, user_id: str) -> AsyncIterator[Message]:
         """Yield the messages that a user sent, oldest first."""
         order = [("createdAt", ASCENDING), ("_id", ASCENDING)]
         async for row in self._rows.find({"senderId": user_id}).sort(order).batch_size(BATCH):
             yield from_document(row, Message)
 
-    async def with_pictures(self, user_id: str) -> Sequence[Message]:
-        """Return a user's messages that have a picture, as many as the write budget allows."""
+    async def list_with_pictures(self, user_id: str) -> Sequence[Message]:
+        """Return a batch of the messages with a picture that a user sent.
+
+        The batch is small enough to be deleted within the transaction's write budget.
+        """
         query = {"senderId": user_id, "hasPicture": True}
         batch = await mongo.within_budget(self._rows, query, write_budget.ROUND_TRIPS)
         rows = self._rows.find(batch, session=mongo.session())
         return [from_document(row, Message) async for row in rows]
 
-    async def forget_user(self, user_id: str) -> int:
-        """Delete a user's messages and unread markers. Return the number of deleted messages."""
+    async def erase_user(self, user_id: str) -> int:
+        """Delete the messages that a user sent, and mark the received ones as read.
+
+        Return the number of deleted messages. One call handles only as many documents as the
+        transaction's write budget allows.
+        """
         await mongo.update_within_budget(self._rows, {"unreadBy": user_id}, MARK_READ)
         return await mongo.delete_within_budget(self._rows, {"senderId": user_id})

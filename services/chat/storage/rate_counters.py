@@ -1,4 +1,4 @@
-"""Fixed-window counters that all replicas share."""
+"""Stores the chat rate limit counters in MongoDB, so that all pods share them."""
 
 import hashlib
 from datetime import datetime, timedelta
@@ -13,7 +13,7 @@ INDEXES: Indexes = {COLLECTION: [IndexModel("expiresAt", expireAfterSeconds=0)]}
 
 
 class MongoRateCounters:
-    """Stores one document per counter. Keys are hashed, so no user ID is stored."""
+    """Stores one document per rate limit counter. Keys are hashed to avoid storing user IDs."""
 
     def __init__(self, database: Mongo) -> None:
         # Losing a count in a failover is harmless, so a request does not wait for replication.
@@ -22,7 +22,7 @@ class MongoRateCounters:
     async def increment(
         self, key: str, now: datetime, window: timedelta, owner: str = ""
     ) -> tuple[int, datetime]:
-        """Count one use, and return the count and the end of its window.
+        """Increment a rate limit counter, and return its value and the end of its time window.
 
         A new window starts when the last one has ended, or when `owner` differs from the last call.
         """

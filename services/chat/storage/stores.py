@@ -22,7 +22,7 @@ INDEXES: Indexes = {
 
 @dataclass(frozen=True, kw_only=True)
 class Stores:
-    """The repositories of one database, with its outbox and group commit."""
+    """The chat repositories, the outbox, and the runner that batches concurrent transactions."""
 
     users: ports.Users
     blocks: Blocks

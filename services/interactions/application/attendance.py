@@ -20,7 +20,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Outbox, Replica
 
-# Limits on the follows used to rank participants, and on the events that a filter searches.
+# Maximum follows read to sort a participant list, and maximum attended events read to filter them.
 MAX_FOLLOWED = Window(1_000, 0)
 MAX_FILTERED = Window(5_000, 0)
 
@@ -65,8 +65,10 @@ class AttendanceUseCases:
     purchase_times: PurchaseTimes
     outbox: Outbox
 
-    async def confirmed(self, event_id: str, user_id: str, at: str) -> None:
+    async def record_order(self, event_id: str, user_id: str, at: str) -> None:
         """Record a buyer as a participant, unless a later refund was already processed.
+
+        If the event is upcoming and the buyer shows future attendance, publish `AttendanceCreated`.
 
         Further orders for the same event have no effect.
         """
@@ -99,8 +101,12 @@ class AttendanceUseCases:
         )
         await self.outbox.append(message, key=event_id, version=revision)
 
-    async def refunded(self, event_id: str, user_id: str, at: str) -> None:
-        """Remove a refunded buyer's attendance, unless a later order was already processed."""
+    async def record_refund(self, event_id: str, user_id: str, at: str) -> None:
+        """Remove a refunded buyer's attendance, unless a later order was already processed.
+
+        A refund after the event's start leaves the attendance, so the buyer can still write a
+        review.
+        """
         if await self._is_deleted(event_id, user_id):
             return
         event = await self.events.get(event_id)
@@ -112,26 +118,30 @@ class AttendanceUseCases:
     async def _is_deleted(self, event_id: str, user_id: str) -> bool:
         return await self.events.is_deleted(event_id) or await self.users.is_deleted(user_id)
 
-    async def of_event(self, visitor: Identity | None, event_id: str, window: Window) -> UserPage:
+    async def list_for_event(
+        self, visitor: Identity | None, event_id: str, window: Window
+    ) -> UserPage:
         """Return a page of an event's participants, starting with users the visitor follows.
 
+        Participants hidden by their privacy settings are counted but not listed.
+
         Raises:
-            NotFoundError: the event does not exist.
+            NotFoundError: the event is unknown or a draft.
         """
         event = domain.check_visible(await self.events.get(event_id))
         friends: set[str] = set()
         if visitor is not None and visitor.user_id is not None:
-            entries = await self.follows.entries(visitor.user_id, MAX_FOLLOWED)
+            entries = await self.follows.list_entries(visitor.user_id, MAX_FOLLOWED)
             friends = {entry.target for entry in entries}
         needs_opt_in = event.status != domain.COMPLETED
         ids = await self.attendance.users(
             event_id, window, first=friends, needs_opt_in=needs_opt_in
         )
-        hidden = await self.attendance.hidden(event_id, needs_opt_in=needs_opt_in)
+        hidden = await self.attendance.count_hidden(event_id, needs_opt_in=needs_opt_in)
         page = UserPage(await load_users(self.users, ids, friends), event.participants, hidden)
         return page.without(lambda user: not user.shows_attendance_at(event))
 
-    async def of_user(
+    async def list_for_user(
         self,
         visitor: Identity | None,
         user_id: str,
@@ -142,6 +152,9 @@ class AttendanceUseCases:
     ) -> tuple[Sequence[Participation], int, int]:
         """Return a page of the events a user attends, the total count and the hidden count.
 
+        Hidden events are those that the user's privacy settings conceal from the visitor. The
+        newest purchase comes first, unless `oldest` is set.
+
         Raises:
             NotFoundError: the user is unknown.
         """
@@ -151,13 +164,13 @@ class AttendanceUseCases:
             return [], total, total
         sees_all = is_self(visitor, user_id) or user.shows_future_attendance
         if filters == NO_FILTER and sees_all:
-            entries = await self.attendance.entries(user_id, window, oldest=oldest)
+            entries = await self.attendance.list_entries(user_id, window, oldest=oldest)
             total = await self.attendance.count(user_id)
             participations = await self._participations(
                 user_id, [entry.target for entry in entries]
             )
             return participations, total, 0
-        entries = await self.attendance.entries(user_id, MAX_FILTERED, oldest=oldest)
+        entries = await self.attendance.list_entries(user_id, MAX_FILTERED, oldest=oldest)
         participations = await self._participations(user_id, [entry.target for entry in entries])
         events = await self.events.get_many(
             [participation.event_id for participation in participations]
@@ -177,7 +190,7 @@ class AttendanceUseCases:
         return visible[window.offset : window.offset + window.limit], len(visible) + hidden, hidden
 
     async def _participations(self, user_id: str, event_ids: Sequence[str]) -> list[Participation]:
-        reviewed = await self.reviews.reviewed(event_ids, user_id)
+        reviewed = await self.reviews.reviewed_event_ids(event_ids, user_id)
         return [Participation(event_id, event_id in reviewed) for event_id in event_ids]
 
     async def participation_status(
@@ -195,4 +208,4 @@ class AttendanceUseCases:
         if not user.shows_attendance_at(event) and not is_self(visitor, user_id):
             return False, False
         has_ticket = await self.attendance.exists(event_id, user_id)
-        return has_ticket, bool(await self.reviews.reviewed([event_id], user_id))
+        return has_ticket, bool(await self.reviews.reviewed_event_ids([event_id], user_id))

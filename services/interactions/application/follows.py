@@ -94,7 +94,7 @@ class FollowUseCases:
 
         async def remove_batch() -> bool:
             followers = await self.follows.users(user_id, BATCH)
-            followed = [entry.target for entry in await self.follows.entries(user_id, BATCH)]
+            followed = [entry.target for entry in await self.follows.list_entries(user_id, BATCH)]
             pairs = [(user_id, other_id) for other_id in followers] + [
                 (other_id, user_id) for other_id in followed
             ]
@@ -121,7 +121,7 @@ class FollowUseCases:
             NotFoundError: the user is unknown.
         """
         await require_user(self.users, user_id)
-        ids = [entry.target for entry in await self.follows.entries(user_id, window)]
+        ids = [entry.target for entry in await self.follows.list_entries(user_id, window)]
         return UserPage(await load_users(self.users, ids), await self.follows.count(user_id))
 
     async def is_following(self, user_id: str, followed_id: str) -> bool:
@@ -190,7 +190,7 @@ class FollowUseCases:
             ForbiddenError: the caller is not the given user.
         """
         caller.check_self(user_id)
-        ids = [entry.target for entry in await self.blocks.entries(user_id, window)]
+        ids = [entry.target for entry in await self.blocks.list_entries(user_id, window)]
         return UserPage(await load_users(self.users, ids), await self.blocks.count(user_id))
 
     async def is_blocking(self, caller: Identity, user_id: str, blocked_id: str) -> bool:

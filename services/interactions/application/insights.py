@@ -28,7 +28,11 @@ class InsightUseCases:
     insights: Insights
 
     async def event_changed(self, event_id: str, event: Event, version: int) -> None:
-        """Update the local copy of an event, and credit earlier activity to its creator."""
+        """Update the local copy of an event.
+
+        Likes and attendance recorded before the creator was known are added to the creator's daily
+        statistics.
+        """
         collaborator_ids = event.collaborator_ids
         # A delayed message may refer to accounts that have since been deleted.
         deleted_ids = await self.users.deleted(
@@ -44,10 +48,10 @@ class InsightUseCases:
             await self.insights.credit_creator(event_id, event.creator_id)
         await self.events.put(event_id, event, version)
 
-    async def of_organization(
+    async def get_statistics(
         self, caller: Identity, organization_id: str, days: Sequence[date], window: Window
     ) -> tuple[Sequence[tuple[date, Day]], Sequence[tuple[str, Event]], int]:
-        """Return an organization's counts per day, a page of its events, and the event total.
+        """Return an organization's daily activity, a page of its events, and its event count.
 
         Raises:
             ForbiddenError: the caller is not the given user.

@@ -36,8 +36,10 @@ class LikeUseCases:
         """Like an event and publish `LikeCreated`.
 
         Raises:
-            NotFoundError: the event or caller is unknown, or the creator blocks the caller.
+            NotFoundError: the event or caller is unknown, the event is a draft, or the creator
+                blocks the caller.
             ConflictError: the caller already likes the event.
+            ForbiddenError: the caller is a service account.
         """
         event = domain.check_visible(await self.events.get(event_id))
         user_id = caller.as_user()
@@ -87,21 +89,26 @@ class LikeUseCases:
         if not await self.transactions.grouped(work):
             raise NotFoundError("you have not liked this event", code="no-change")
 
-    async def of_event(self, event_id: str, window: Window) -> UserPage:
+    async def list_for_event(self, event_id: str, window: Window) -> UserPage:
         """Return a page of the users who like an event.
 
+        Users who hide their likes are counted but not listed.
+
         Raises:
-            NotFoundError: the event does not exist.
+            NotFoundError: the event is unknown or a draft.
         """
         event = domain.check_visible(await self.events.get(event_id))
         items = await load_users(self.users, await self.likes.users(event_id, window))
-        page = UserPage(items, event.likes, await self.likes.hidden(event_id))
+        page = UserPage(items, event.likes, await self.likes.count_hidden(event_id))
         return page.without(lambda user: user.hides_likes)
 
-    async def of_user(
+    async def list_for_user(
         self, visitor: Identity | None, user_id: str, window: Window
     ) -> tuple[Sequence[str], int, int]:
         """Return a page of a user's liked event IDs, the total count and the hidden count.
+
+        If the user hides their likes, other visitors get an empty page and all likes count as
+        hidden.
 
         Raises:
             NotFoundError: the user does not exist.
@@ -110,7 +117,7 @@ class LikeUseCases:
         total = await self.likes.count(user_id)
         if user.hides_likes and not is_self(visitor, user_id):
             return [], total, total
-        return [entry.target for entry in await self.likes.entries(user_id, window)], total, 0
+        return [entry.target for entry in await self.likes.list_entries(user_id, window)], total, 0
 
     async def has_liked(self, visitor: Identity | None, event_id: str, user_id: str) -> bool:
         """Return whether a user likes an event. A like hidden from the visitor gives False."""

@@ -33,7 +33,10 @@ class Relation(Protocol[Name_co]):
         create_target: bool = False,
         opted_in: bool = False,
     ) -> int | None:
-        """Store a pair, and return the target's new revision or None if it does not exist.
+        """Store a like, attendance, follow or block, and return the target's new revision.
+
+        The target is the liked or attended event, or the followed or blocked user. Return None if
+        the target does not exist.
 
         Set `create_target` if the pair can arrive before its target. Set `opted_in` if the user
         agreed to appear in lists that require an opt-in.
@@ -41,11 +44,18 @@ class Relation(Protocol[Name_co]):
         ...
 
     async def touch(self, target: str) -> int | None:
-        """Increment and return a target's revision, so that concurrent changes conflict."""
+        """Increment and return the revision of an event or user, or None if it is unknown.
+
+        The write makes concurrent transactions on that document conflict and retry.
+        """
         ...
 
     async def remove(self, target: str, user_id: str) -> int | None:
-        """Delete a pair, and return the target's new revision or None if there was no pair."""
+        """Delete a like, attendance, follow or block, and return the target's new revision.
+
+        The target is the liked or attended event, or the followed or blocked user. Return None if
+        there was nothing to delete.
+        """
         ...
 
     async def users(
@@ -56,17 +66,24 @@ class Relation(Protocol[Name_co]):
         first: Collection[str] = (),
         needs_opt_in: bool = False,
     ) -> Sequence[str]:
-        """Return the user IDs of a target's visible pairs, newest first.
+        """Return a page of the IDs of users who like, attend, follow or block `target`.
+
+        The newest entry comes first, and hidden entries are omitted. With `needs_opt_in`, only
+        users who agreed to show their future attendance are listed.
 
         Users in `first` are listed before all others.
         """
         ...
 
-    async def hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
-        """Count the pairs of a target that are hidden by privacy settings."""
+    async def count_hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
+        """Count an event's likes or participants that are hidden by privacy settings.
+
+        With `needs_opt_in`, users who have not agreed to show future attendance also count as
+        hidden.
+        """
         ...
 
-    async def entries(
+    async def list_entries(
         self, user_id: str, window: Window, *, oldest: bool = False
     ) -> Sequence[RelationEntry]:
         """Return a page of a user's likes, attendance, follows or blocks.
@@ -76,19 +93,27 @@ class Relation(Protocol[Name_co]):
         ...
 
     async def count(self, user_id: str) -> int:
-        """Count a user's entries in this relation."""
+        """Count a user's likes, attended events, follows or blocks, including hidden ones."""
         ...
 
-    async def hide(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
-        """Set the visibility of all of a user's entries in this relation."""
+    async def set_visibility(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
+        """Apply a user's privacy settings to all of their stored likes or attendance."""
         ...
 
-    async def forget_user(self, user_id: str) -> int:
-        """Delete a user's entries in this relation, and return the count."""
+    async def erase_user(self, user_id: str) -> int:
+        """Delete a user's likes, attendance, follows or blocks, and return the count.
+
+        The affected totals and daily statistics are decremented. One call handles only as many
+        documents as the transaction's write budget allows.
+        """
         ...
 
-    async def forget_target(self, target: str) -> int:
-        """Delete the entries that point to an event or user, and return the count."""
+    async def delete_for_target(self, target: str) -> int:
+        """Delete the likes, attendance, follows or blocks that an event or user received.
+
+        Return the count. One call handles only as many documents as the transaction's write budget
+        allows.
+        """
         ...
 
 
@@ -113,12 +138,17 @@ class Reviews(Protocol):
 
     async def page(self, review_filter: ReviewFilter, window: Window) -> Sequence[Review]: ...
     async def ratings(self, review_filter: ReviewFilter) -> Ratings: ...
-    async def reviewed(self, event_ids: Sequence[str], user_id: str) -> Collection[str]: ...
-    async def forget_event(self, event_id: str) -> None: ...
-    async def forget_user(self, user_id: str) -> int: ...
-    async def forget_answers(self, user_id: str) -> int: ...
+    async def reviewed_event_ids(
+        self, event_ids: Sequence[str], user_id: str
+    ) -> Collection[str]: ...
+    async def erase_event(self, event_id: str) -> None: ...
+    async def erase_user(self, user_id: str) -> int: ...
+    async def delete_replies_by(self, user_id: str) -> int: ...
     async def anonymize_organizer(self, user_id: str) -> int:
-        """Remove an organizer's ID from events and reviews. Return the number of reviews."""
+        """Remove an organizer's ID from events and reviews. Return the number of reviews.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         ...
 
 
@@ -133,18 +163,28 @@ class Insights(Protocol):
     async def events(
         self, organization_id: str, window: Window
     ) -> tuple[Sequence[tuple[str, Event]], int]:
-        """Return a page of an organization's non-draft events by attendance, and their total."""
+        """Return a page of the non-draft events an organization created, and their total count.
+
+        The event with the most participants comes first.
+        """
         ...
 
     async def credit_creator(self, event_id: str, creator_id: str) -> None:
-        """Credit an event's earlier activity to its creator when the creator becomes known."""
+        """Add an event's existing likes and attendance to its creator's daily statistics.
+
+        This applies only while the local copy of the event has no creator, such as when an order
+        arrives before the event itself.
+        """
         ...
 
-    async def forget_event(self, event_id: str) -> None:
-        """Subtract an event's activity from the daily counts. Call this before deleting it."""
+    async def erase_event(self, event_id: str) -> None:
+        """Subtract an event's likes and participants from its creator's daily statistics.
+
+        Call this before deleting the event.
+        """
         ...
 
-    async def forget_organization(self, organization_id: str) -> int:
+    async def delete_daily_counts(self, organization_id: str) -> int:
         """Delete an organization's daily counts, and return the number of days."""
         ...
 
@@ -156,15 +196,19 @@ class PurchaseTimes(Protocol):
         """Record a confirmation or refund time. Return whether the buyer still has tickets."""
         ...
 
-    async def forget_user(self, user_id: str) -> None: ...
-    async def forget_event(self, event_id: str) -> None: ...
+    async def erase_user(self, user_id: str) -> None: ...
+    async def erase_event(self, event_id: str) -> None: ...
 
 
 class Privacy(Protocol):
     """Repository of users' privacy settings."""
 
-    async def hide(
+    async def set_visibility(
         self, user_id: str, *, likes: bool, attendance: bool, shows_future: bool
     ) -> bool:
-        """Store a user's privacy settings. Return False if the user is unknown."""
+        """Store a user's privacy settings. Return False if the user is unknown.
+
+        `likes` and `attendance` are True to hide that activity. `shows_future` is True to show
+        attendance at upcoming events.
+        """
         ...

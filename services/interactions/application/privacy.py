@@ -51,6 +51,9 @@ class PrivacyUseCases:
     ) -> None:
         """Replace a user's privacy settings. They also apply to existing likes and tickets.
 
+        `likes` and `attendance` are True to hide that activity. `shows_future` is True to show
+        attendance at upcoming events.
+
         Raises:
             ForbiddenError: the caller is not the given user.
             NotFoundError: the user is unknown.
@@ -64,12 +67,12 @@ class PrivacyUseCases:
         )
 
         async def work() -> None:
-            if not await self.privacy.hide(
+            if not await self.privacy.set_visibility(
                 user_id, likes=likes, attendance=attendance, shows_future=shows_future
             ):
                 raise NotFoundError("no such user")
-            await self.likes.hide(user_id, hidden=likes)
-            await self.attendance.hide(user_id, hidden=attendance, opted_in=shows_future)
+            await self.likes.set_visibility(user_id, hidden=likes)
+            await self.attendance.set_visibility(user_id, hidden=attendance, opted_in=shows_future)
             revision = await self.follows.touch(user_id)
             await self.outbox.append(changed, key=user_id, version=revision or 0)
 

@@ -66,7 +66,8 @@ class ReviewUseCases:
         Raises:
             ForbiddenError: the caller is not the given user.
             InvalidError: a field is invalid, or the event is the user's own or not completed.
-            NotFoundError: the user or event is unknown, or the user did not attend.
+            NotFoundError: the user or event is unknown, the event is a draft, or the user did not
+                attend.
             ConflictError: the user has already reviewed the event.
         """
         caller.check_self(user_id)
@@ -199,7 +200,7 @@ class ReviewUseCases:
 
         await self.transactions.grouped(work)
 
-    async def withdraw_answer(self, caller: Identity, event_id: str, user_id: str) -> None:
+    async def delete_reply(self, caller: Identity, event_id: str, user_id: str) -> None:
         """Delete the reply to a review and publish `ReviewAnswerDeleted`.
 
         Raises:
@@ -219,19 +220,22 @@ class ReviewUseCases:
 
         await self.transactions.grouped(work)
 
-    async def of_event(self, event_id: str, rating: int | None, window: Window) -> ReviewPage:
-        """Return the reviews of an event, newest first.
+    async def list_for_event(self, event_id: str, rating: int | None, window: Window) -> ReviewPage:
+        """Return a page of an event's reviews, newest first, optionally for one rating.
 
         Raises:
-            NotFoundError: the event does not exist.
+            NotFoundError: the event is unknown or a draft.
         """
         domain.check_visible(await self.events.get(event_id))
         return await self._page(ReviewFilter("eventId", event_id, rating), window)
 
-    async def of_organization(
+    async def list_for_organization(
         self, user_id: str, role: str | None, rating: int | None, window: Window
     ) -> ReviewPage:
         """Return the reviews of events that an organization created or collaborated on.
+
+        `role` can limit the events to "creator" or "collaborator". `rating` selects one star
+        rating.
 
         Raises:
             NotFoundError: the user is unknown.
@@ -248,7 +252,7 @@ class ReviewUseCases:
         await require_user(self.users, user_id)
         return await self.reviews.ratings(ReviewFilter(ROLES["all"], user_id))
 
-    async def of_user(
+    async def list_for_user(
         self, user_id: str, search: str, rating: int | None, window: Window
     ) -> ReviewPage:
         """Return a user's reviews, optionally filtered by event or organizer name.

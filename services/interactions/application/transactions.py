@@ -24,7 +24,7 @@ class Transactions:
     async def add_once(
         self, relation: Relation[str], target: str, user_id: str, add: Callable[[], Awaitable[None]]
     ) -> bool:
-        """Commit work that adds a like or follow. Return False if it is already durably stored."""
+        """Run `add` in a transaction to store a like or follow. Return False for a duplicate."""
         if await relation.exists(target, user_id):
             return False
         try:

@@ -50,19 +50,22 @@ class UserData:
     purchase_times: PurchaseTimes
 
     async def erase(self, user_id: str) -> Erased:
-        """Delete a user's activity, and remove the user's ID from reviews of their events."""
+        """Delete a user's activity, and remove the user's ID from reviews of their events.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         removed = {
-            "likes": await self.likes.forget_user(user_id),
-            "attendance": await self.attendance.forget_user(user_id),
-            "follows": await self.follows.forget_user(user_id)
-            + await self.follows.forget_target(user_id),
-            "blocks": await self.blocks.forget_user(user_id)
-            + await self.blocks.forget_target(user_id),
-            "reviews": await self.reviews.forget_user(user_id),
-            "answers": await self.reviews.forget_answers(user_id),
-            "days": await self.insights.forget_organization(user_id),
+            "likes": await self.likes.erase_user(user_id),
+            "attendance": await self.attendance.erase_user(user_id),
+            "follows": await self.follows.erase_user(user_id)
+            + await self.follows.delete_for_target(user_id),
+            "blocks": await self.blocks.erase_user(user_id)
+            + await self.blocks.delete_for_target(user_id),
+            "reviews": await self.reviews.erase_user(user_id),
+            "answers": await self.reviews.delete_replies_by(user_id),
+            "days": await self.insights.delete_daily_counts(user_id),
         }
-        await self.purchase_times.forget_user(user_id)
+        await self.purchase_times.erase_user(user_id)
         retained = await self.reviews.anonymize_organizer(user_id)
         removed["profile copies"] = await self.users.delete(user_id)
         return Erased(
@@ -77,11 +80,11 @@ class UserData:
 
         Only the first call finds the event document, so daily counts are not decremented twice.
         """
-        await self.insights.forget_event(event_id)
-        await self.reviews.forget_event(event_id)
-        await self.likes.forget_target(event_id)
-        await self.attendance.forget_target(event_id)
-        await self.purchase_times.forget_event(event_id)
+        await self.insights.erase_event(event_id)
+        await self.reviews.erase_event(event_id)
+        await self.likes.delete_for_target(event_id)
+        await self.attendance.delete_for_target(event_id)
+        await self.purchase_times.erase_event(event_id)
         await self.events.delete(event_id)
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
@@ -130,7 +133,7 @@ class UserData:
         self, relation: Relation[str], id_field: str, user_id: str
     ) -> AsyncIterator[Item]:
         offset = 0
-        while page := await relation.entries(user_id, Window(PAGE, offset)):
+        while page := await relation.list_entries(user_id, Window(PAGE, offset)):
             offset += len(page)
             for entry in page:
                 yield Item({id_field: entry.target, "createdAt": instant_text(entry.created_at)})

@@ -83,10 +83,10 @@ class EventController(Controller):
     ) -> PersonList:
         """Return the users who like the event, newest like first."""
         window = parse_window(limit, offset)
-        page = await likes.of_event(event_id, window)
+        page = await likes.list_for_event(event_id, window)
         # Any user's privacy change can alter this response, even if the user is not listed.
         mark_public(Public(source_ids=None, is_writer=lambda _: True))
-        return schemas.people(page, window, limit)
+        return schemas.user_list(page, window, limit)
 
     @get(
         "/participants",
@@ -104,7 +104,9 @@ class EventController(Controller):
     ) -> PersonList:
         """Return the ticket holders, newest first, starting with users the caller follows."""
         window = parse_window(limit, offset)
-        return schemas.people(await attendance.of_event(visitor, event_id, window), window, limit)
+        return schemas.user_list(
+            await attendance.list_for_event(visitor, event_id, window), window, limit
+        )
 
     @post(
         "/reviews",
@@ -191,7 +193,7 @@ class EventController(Controller):
         operation_id="deleteReviewReply",
         summary="Delete a review's reply",
     )
-    async def withdraw_answer(
+    async def delete_reply(
         self,
         event_id: FromPath[str],
         user_id: FromPath[str],
@@ -199,7 +201,7 @@ class EventController(Controller):
         reviews: NamedDependency[ReviewUseCases],
     ) -> Done:
         """Delete the reply. Only the event's creator and collaborators may do so."""
-        await reviews.withdraw_answer(caller, event_id, user_id)
+        await reviews.delete_reply(caller, event_id, user_id)
         return Done(message="Answer deleted", status_code=200)
 
     @get(
@@ -217,7 +219,9 @@ class EventController(Controller):
         offset: Limit = None,
     ) -> ReviewList:
         """Return the event's reviews, newest first, with rating statistics."""
-        page = await reviews.of_event(event_id, parse_rating(rating), parse_window(limit, offset))
+        page = await reviews.list_for_event(
+            event_id, parse_rating(rating), parse_window(limit, offset)
+        )
         return schemas.reviews(page, limit)
 
 
@@ -243,7 +247,7 @@ class OrganizationController(Controller):
         offset: Limit = None,
     ) -> ReviewList:
         """Return reviews of events the organization created or collaborated on, newest first."""
-        page = await reviews.of_organization(
+        page = await reviews.list_for_organization(
             organization_id,
             choice("role", role, ROLES),
             parse_rating(rating),
@@ -286,7 +290,7 @@ class OrganizationController(Controller):
     ) -> InsightsView:
         """Return daily and per-event statistics. Only the organization itself has access."""
         window = parse_window(limit, offset)
-        daily_counts, events, total = await insights.of_organization(
+        daily_counts, events, total = await insights.get_statistics(
             caller, organization_id, days(first, last), window
         )
         return InsightsView(

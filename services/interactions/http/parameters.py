@@ -13,7 +13,7 @@ from services.interactions import domain
 from services.kit.http import paging
 
 MAX_LIMIT = 100
-# Two years, also with a leap day.
+# The longest statistics period is two years, including a leap day.
 MAX_PERIOD = timedelta(days=731)
 STATUSES: tuple[str, ...] = get_args(EventStatus)
 Limit = FromQuery[str | None]

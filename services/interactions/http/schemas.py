@@ -244,7 +244,10 @@ def page_fields(
     total: int,
     hidden: int = 0,
 ) -> dict[str, Any]:
-    """Build the fields of a paginated response. Without a limit, `limit` is the item count."""
+    """Build the fields of a paginated response.
+
+    If the request had no `limit` parameter, the response's `limit` is the number of returned items.
+    """
     return {
         "items": [view(item) for item in items],
         "total_items": total,
@@ -267,7 +270,7 @@ def person(item: ListedUser) -> PersonView:
     )
 
 
-def people(page: UserPage, window: Window, limit: str | None) -> PersonList:
+def user_list(page: UserPage, window: Window, limit: str | None) -> PersonList:
     """Build the response body for a page of users."""
     return PersonList(**page_fields(page.items, person, window, limit, page.total, page.hidden))
 

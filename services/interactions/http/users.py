@@ -111,7 +111,7 @@ class UserController(Controller):
     ) -> PersonList:
         """Return the accounts that the user follows, newest follow first."""
         window = parse_window(limit, offset)
-        return schemas.people(await follows.following(user_id, window), window, limit)
+        return schemas.user_list(await follows.following(user_id, window), window, limit)
 
     @get(
         "/followers",
@@ -128,7 +128,7 @@ class UserController(Controller):
     ) -> PersonList:
         """Return the user's followers, newest first."""
         window = parse_window(limit, offset)
-        return schemas.people(await follows.followers(user_id, window), window, limit)
+        return schemas.user_list(await follows.followers(user_id, window), window, limit)
 
     @get(
         "/following/{other_id:str}",
@@ -181,7 +181,7 @@ class UserController(Controller):
     ) -> PersonList:
         """Return the accounts that the caller blocks, newest block first."""
         window = parse_window(limit, offset)
-        return schemas.people(await follows.blocked(caller, user_id, window), window, limit)
+        return schemas.user_list(await follows.blocked(caller, user_id, window), window, limit)
 
     @get(
         "/blocks/{other_id:str}",
@@ -290,7 +290,7 @@ class UserController(Controller):
     ) -> EventList:
         """Return the IDs of the events that the user likes, newest like first."""
         window = parse_window(limit, offset)
-        items, total, hidden = await likes.of_user(visitor, user_id, window)
+        items, total, hidden = await likes.list_for_user(visitor, user_id, window)
         return EventList(**schemas.page_fields(items, str, window, limit, total, hidden))
 
     @get(
@@ -326,7 +326,7 @@ class UserController(Controller):
     ) -> ReviewList:
         """Return the reviews that the user wrote, newest first."""
         window = parse_window(limit, offset)
-        page = await reviews.of_user(user_id, search, parse_rating(rating), window)
+        page = await reviews.list_for_user(user_id, search, parse_rating(rating), window)
         return schemas.reviews(page, limit)
 
     @get(
@@ -373,7 +373,7 @@ class UserController(Controller):
             title=title.strip() or None,
         )
         oldest = choice("order", order, ("asc", "desc")) == "asc"
-        items, total, hidden = await attendance.of_user(
+        items, total, hidden = await attendance.list_for_user(
             visitor, user_id, window, filters, oldest=oldest
         )
         return ParticipationList(

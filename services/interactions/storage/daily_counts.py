@@ -43,9 +43,10 @@ async def count(days: Collection, changes: Iterable[Change]) -> None:
 
 
 async def _lock_days(days: Collection, totals: dict[str, Counter[str]]) -> None:
-    """In a group commit, write each day's first increment immediately to lock its document.
+    """Lock the daily counter documents early when several requests share a transaction.
 
-    A write conflict at the end of the group would force the whole group to retry.
+    Each day's first increment is written immediately and removed from `totals`. A write conflict at
+    the end of the transaction would force all of its requests to retry.
     """
     locked = mongo.group_state()
     if locked is None:

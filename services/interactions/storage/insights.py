@@ -37,7 +37,10 @@ class MongoInsights:
     async def events(
         self, organization_id: str, window: Window
     ) -> tuple[Sequence[tuple[str, Event]], int]:
-        """Return a page of an organization's non-draft events by attendance, and their total."""
+        """Return a page of the non-draft events an organization created, and their total count.
+
+        The event with the most participants comes first.
+        """
         query = {"creatorId": organization_id, "status": {"$nin": [None, DRAFT]}}
         rows = self._events.find(query).sort([("participants", DESCENDING), ("_id", DESCENDING)])
         rows = rows.skip(window.offset).limit(window.limit)
@@ -45,12 +48,16 @@ class MongoInsights:
         return events, await self._events.count_documents(query)
 
     async def credit_creator(self, event_id: str, creator_id: str) -> None:
-        """Credit an event's earlier activity to its creator when the creator becomes known."""
+        """Add an event's existing likes and attendance to its creator's daily statistics.
+
+        This applies only while the local copy of the event has no creator, such as when an order
+        arrives before the event itself.
+        """
         query = {"_id": event_id, "creatorId": None}
         if await self._events.find_one(query, {"_id": 1}, session=mongo.session()):
             await self._count_event(event_id, creator_id, 1)
 
-    async def forget_event(self, event_id: str) -> None:
+    async def erase_event(self, event_id: str) -> None:
         """Subtract an event's likes and participants from the daily counts, before its deletion."""
         row = await self._events.find_one({"_id": event_id}, session=mongo.session())
         if row is not None:
@@ -58,7 +65,11 @@ class MongoInsights:
             await self._count_event(event_id, row.get("creatorId"), -1)
 
     async def _lock_last_day(self, organization_id: str) -> None:
-        """Lock the busy latest day first, so that a conflict cannot abort a long aggregation."""
+        """Lock an organization's most recent daily statistics document.
+
+        That document is written most often. Locking it first prevents a write conflict from
+        aborting the transaction after a long aggregation.
+        """
         await self._days.find_one_and_update(
             _between(organization_id, date.min, date.max),
             mongo.LOCK,
@@ -78,7 +89,7 @@ class MongoInsights:
             ]
             await daily_counts.count(self._days, changes)
 
-    async def forget_organization(self, organization_id: str) -> int:
+    async def delete_daily_counts(self, organization_id: str) -> int:
         """Delete an organization's daily counts, and return the number of days."""
         all_days = _between(organization_id, date.min, date.max)
         return (await self._days.delete_many(all_days, session=mongo.session())).deleted_count

@@ -11,10 +11,14 @@ class MongoPrivacy:
     def __init__(self, database: Mongo) -> None:
         self._users = database[USERS]
 
-    async def hide(
+    async def set_visibility(
         self, user_id: str, *, likes: bool, attendance: bool, shows_future: bool
     ) -> bool:
-        """Store a user's privacy settings. Return False if the user is unknown."""
+        """Store a user's privacy settings. Return False if the user is unknown.
+
+        `likes` and `attendance` are True to hide that activity. `shows_future` is True to show
+        attendance at upcoming events.
+        """
         change = {
             "$set": {
                 "hidesLikes": likes,

@@ -38,10 +38,16 @@ class MongoPurchaseTimes:
         refunded = times.get("refundedAt")
         return confirmed is not None and (refunded is None or confirmed > refunded)
 
-    async def forget_user(self, user_id: str) -> None:
-        """Delete a user's purchase times."""
+    async def erase_user(self, user_id: str) -> None:
+        """Delete a user's order confirmation and refund timestamps.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         await mongo.delete_within_budget(self._rows, {"userId": user_id})
 
-    async def forget_event(self, event_id: str) -> None:
-        """Delete the purchase times of an event."""
+    async def erase_event(self, event_id: str) -> None:
+        """Delete the order confirmation and refund timestamps of an event's buyers.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         await mongo.delete_within_budget(self._rows, {"eventId": event_id})

@@ -21,7 +21,7 @@ from services.kit.storage.mongo import Document, Mongo
 
 EVENTS = "events"
 USERS = "users"
-# Per counter, the target's field that names the organization credited in the daily counts.
+# Maps each counter to the event or user field that identifies whose daily statistics to update.
 OWNERS = {"likes": "creatorId", "participants": "creatorId", "followers": "_id"}
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 _INDEXES = [
@@ -53,7 +53,10 @@ class MongoRelation(Generic[Name]):
         self._exists = mongo.SharedRead(self._exist)
 
     async def exists(self, target: str, user_id: str) -> bool:
-        """Return whether a pair exists. Concurrent calls outside a transaction share one query."""
+        """Return whether a user likes, attends, follows or blocks `target`.
+
+        Concurrent calls outside a transaction share one query.
+        """
         return await self._exists(_id(target, user_id))
 
     async def _exist(self, pairs: Sequence[str]) -> Sequence[bool]:
@@ -72,7 +75,10 @@ class MongoRelation(Generic[Name]):
         create_target: bool = False,
         opted_in: bool = False,
     ) -> int | None:
-        """Store a pair, and return the target's new revision or None if it does not exist.
+        """Store a like, attendance, follow or block, and return the target's new revision.
+
+        The target is the liked or attended event, or the followed or blocked user. Return None if
+        the target does not exist.
 
         Raises:
             ConflictError: the pair exists. A group commit reruns the call alone to raise this.
@@ -89,13 +95,20 @@ class MongoRelation(Generic[Name]):
         return revision
 
     async def remove(self, target: str, user_id: str) -> int | None:
-        """Delete a pair, and return the target's new revision or None if there was no pair."""
+        """Delete a like, attendance, follow or block, and return the target's new revision.
+
+        The target is the liked or attended event, or the followed or blocked user. Return None if
+        there was nothing to delete.
+        """
         query = {"_id": _id(target, user_id)}
         row = await self._rows.find_one_and_delete(query, session=mongo.session())
         return None if row is None else await self._count(target, -1, row["createdAt"])
 
     async def touch(self, target: str) -> int | None:
-        """Increment and return a target's revision."""
+        """Increment and return the revision of an event or user, or None if it is unknown.
+
+        The write makes concurrent transactions on that document conflict and retry.
+        """
         return await self._count(target, 0)
 
     async def _count(
@@ -118,7 +131,10 @@ class MongoRelation(Generic[Name]):
         first: Collection[str] = (),
         needs_opt_in: bool = False,
     ) -> Sequence[str]:
-        """Return the user IDs of a target's visible pairs, newest first.
+        """Return a page of the IDs of users who like, attend, follow or block `target`.
+
+        The newest entry comes first, and hidden entries are omitted. With `needs_opt_in`, only
+        users who agreed to show their future attendance are listed.
 
         Users in `first` are listed before all others.
         """
@@ -140,14 +156,18 @@ class MongoRelation(Generic[Name]):
         rows = self._rows.find(query, {"userId": 1}, session=mongo.session()).sort(NEWEST)
         return [row["userId"] async for row in rows.skip(window.offset).limit(window.limit)]
 
-    async def hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
-        """Count the pairs of a target that are hidden by privacy settings."""
+    async def count_hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
+        """Count an event's likes or participants that are hidden by privacy settings.
+
+        With `needs_opt_in`, users who have not agreed to show future attendance also count as
+        hidden.
+        """
         query: Document = {"hidden": True}
         if needs_opt_in:
             query = {"$or": [query, {"optedIn": {"$ne": True}}]}
         return await self._rows.count_documents({"target": target, **query})
 
-    async def entries(
+    async def list_entries(
         self, user_id: str, window: Window, *, oldest: bool = False
     ) -> Sequence[RelationEntry]:
         """Return a page of a user's likes, attendance, follows or blocks.
@@ -160,16 +180,20 @@ class MongoRelation(Generic[Name]):
         return [RelationEntry(row["target"], row["createdAt"]) async for row in rows]
 
     async def count(self, user_id: str) -> int:
-        """Count a user's entries in this relation."""
+        """Count a user's likes, attended events, follows or blocks, including hidden ones."""
         return await self._rows.count_documents({"userId": user_id}, session=mongo.session())
 
-    async def hide(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
-        """Set the visibility of all of a user's entries in this relation."""
+    async def set_visibility(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
+        """Apply a user's privacy settings to all of their stored likes or attendance."""
         change = {"$set": {"hidden": hidden, "optedIn": opted_in}}
         await self._rows.update_many({"userId": user_id}, change, session=mongo.session())
 
-    async def forget_user(self, user_id: str) -> int:
-        """Delete a user's entries in this relation, and return the count."""
+    async def erase_user(self, user_id: str) -> int:
+        """Delete a user's likes, attendance, follows or blocks, and return the count.
+
+        The affected totals and daily statistics are decremented. One call handles only as many
+        documents as the transaction's write budget allows.
+        """
         session = mongo.session()
         batch = await mongo.within_budget(self._rows, {"userId": user_id})
         rows = await self._rows.find(batch, session=session).to_list()
@@ -187,8 +211,12 @@ class MongoRelation(Generic[Name]):
         await daily_counts.count(self._days, changes)
         return len(rows)
 
-    async def forget_target(self, target: str) -> int:
-        """Delete the entries that point to an event or user, and return the count."""
+    async def delete_for_target(self, target: str) -> int:
+        """Delete the likes, attendance, follows or blocks that an event or user received.
+
+        Return the count. One call handles only as many documents as the transaction's write budget
+        allows.
+        """
         return await mongo.delete_within_budget(self._rows, {"target": target})
 
 

@@ -20,7 +20,8 @@ from services.kit.storage.mongo import Document, Mongo
 
 COLLECTION = "reviews"
 REPLY_AUTHOR = "answer.userId"
-# Where each filter's rating counts are stored. An author's few reviews are counted on demand.
+# Maps a review filter field to the collection and fields that store its rating counts. Counts by
+# author are not stored, but computed on demand.
 RATING_COUNTERS = {
     "eventId": (EVENTS, ["ratings"]),
     "creatorId": (USERS, ["ratings"]),
@@ -97,7 +98,7 @@ class MongoReviews:
         return 0 if row is None else int(row["revision"])
 
     async def page(self, review_filter: ReviewFilter, window: Window) -> Sequence[Review]:
-        """Return reviews, newest first."""
+        """Return a page of the reviews that match a filter, newest first."""
         rows = self._rows.find(_query(review_filter), session=mongo.session()).sort(NEWEST)
         documents = await rows.skip(window.offset).limit(window.limit).to_list()
         return [from_document(row, Review) for row in documents]
@@ -111,18 +112,22 @@ class MongoReviews:
         row: Document = (
             await self._database[collection].find_one({"_id": review_filter.value}) or {}
         )
-        wanted = RATINGS if review_filter.rating is None else [str(review_filter.rating)]
+        selected = RATINGS if review_filter.rating is None else [str(review_filter.rating)]
         return {
-            rating: sum(row.get(field, {}).get(rating, 0) for field in fields) for rating in wanted
+            rating: sum(row.get(field, {}).get(rating, 0) for field in fields)
+            for rating in selected
         }
 
-    async def reviewed(self, event_ids: Sequence[str], user_id: str) -> Collection[str]:
+    async def reviewed_event_ids(self, event_ids: Sequence[str], user_id: str) -> Collection[str]:
         """Return the given event IDs that the user has reviewed."""
         query = {"_id": {"$in": [f"{event_id}:{user_id}" for event_id in event_ids]}}
         return {row["eventId"] async for row in self._rows.find(query, {"eventId": 1})}
 
-    async def forget_event(self, event_id: str) -> None:
-        """Delete an event's reviews within the write budget, and subtract their ratings."""
+    async def erase_event(self, event_id: str) -> None:
+        """Delete an event's reviews, and subtract their ratings from the statistics.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         batch = await mongo.within_budget(self._rows, {"eventId": event_id})
         rows = self._rows.find(batch, session=mongo.session())
         reviews = [from_document(row, Review) async for row in rows]
@@ -135,22 +140,31 @@ class MongoReviews:
         await self._count(reviews[0], {rating: -number for rating, number in ratings.items()})
         await self._rows.delete_many(batch, session=mongo.session())
 
-    async def forget_user(self, user_id: str) -> int:
-        """Delete the reviews that a user wrote, and return the count."""
+    async def erase_user(self, user_id: str) -> int:
+        """Delete the reviews that a user wrote, and return the count.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         own = await mongo.within_budget(self._rows, {"userId": user_id}, write_budget.ROUND_TRIPS)
         rows = await self._rows.find(own, session=mongo.session()).to_list()
         for row in rows:
             await self.remove(from_document(row, Review))
         return len(rows)
 
-    async def forget_answers(self, user_id: str) -> int:
-        """Delete an organizer's replies to reviews, and return the count."""
+    async def delete_replies_by(self, user_id: str) -> int:
+        """Delete an organizer's replies to reviews, and return the count.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         query = {REPLY_AUTHOR: user_id}
         change = {"$set": {"answer": None}}
         return await mongo.update_within_budget(self._rows, query, change)
 
     async def anonymize_organizer(self, user_id: str) -> int:
-        """Remove an organizer's ID from events and reviews. Return the number of reviews."""
+        """Remove an organizer's ID from events and reviews. Return the number of reviews.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         clear_creator: Document = {"$set": {"creatorId": DELETED_USER_ID}}
         events = self._database[EVENTS]
         as_collaborator = {"collaboratorIds": user_id}

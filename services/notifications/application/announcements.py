@@ -58,7 +58,10 @@ class AnnouncementUseCases:
         *about: str,
         key: str = "",
     ) -> None:
-        """Queue a notification for all users interested in an account or event.
+        """Queue a notification for an account's followers, or an event's likers and buyers.
+
+        `subject_id` is that account or event. `about` holds the IDs that the notification refers
+        to. Nothing is queued if one of those was deleted.
 
         A repeated call with the same `kind`, `about` and `key` has no effect.
         """
@@ -121,7 +124,7 @@ class AnnouncementUseCases:
         await self.announcements.remove(event_id)
         await self.notifications.remove(event_id)
         if not await self.announcements.is_pending(event_id):
-            await self.interests.forget(event_id)
+            await self.interests.delete_all_for(event_id)
 
     async def remind(self) -> None:
         """Queue event reminders every minute, until cancelled."""
@@ -132,13 +135,15 @@ class AnnouncementUseCases:
     async def remind_once(self) -> None:
         """Queue a reminder for each event that starts within six hours, once per event date."""
         now = self.clock()
-        upcoming = await self.events.starting(local_text(now), local_text(now + REMINDER_LEAD_TIME))
+        upcoming = await self.events.starting_between(
+            local_text(now), local_text(now + REMINDER_LEAD_TIME)
+        )
         for event_id, event in upcoming.items():
             metadata = {"eventId": event_id, "eventName": event.name, **event.when_and_where()}
             await self.announce("reminder", event_id, metadata, event_id, key=str(event.date))
 
     async def run(self) -> None:
-        """Deliver pending announcements until cancelled."""
+        """Send the queued bulk notifications in batches, until cancelled."""
         while True:
             if not await self.transaction(self.deliver_batch):
                 await asyncio.sleep(POLL_SECONDS)
@@ -178,7 +183,7 @@ class AnnouncementUseCases:
             and await self.events.get(announcement.subject_id) is None
         ):
             with write_budget.limited() as budget:
-                await self.interests.forget(announcement.subject_id)
+                await self.interests.delete_all_for(announcement.subject_id)
             is_last = not budget.is_exceeded
         position = user_ids[-1] if user_ids else announcement.position
         await self.announcements.advance(announcement, None if is_last else position)
@@ -187,7 +192,7 @@ class AnnouncementUseCases:
     async def _deliver_unless_blocked(
         self, notifications: Sequence[Notification], friend_id: str
     ) -> None:
-        """Deliver a friend's attendance to followers, except where either blocks the other.
+        """Notify a user's followers that the user attends an event, unless a block applies.
 
         The follow may still be stored, because its deletion arrives after the block.
         """

@@ -106,14 +106,20 @@ class PendingNotifications:
     blocks: Blocks
 
     async def load(self, recipient: Recipient, kinds: Collection[PushedKind]) -> Sequence[Item]:
-        """Return a recipient's unread notifications that are not outdated, newest first."""
+        """Return a recipient's unread notifications that are not outdated, newest first.
+
+        Only undelivered notifications of the given kinds are included. Notifications that involve a
+        blocked user, or a like, follow or order that was undone, are omitted.
+        """
         unread = await self._unread(recipient, frozenset(kinds))
         event_ids = {
             notification.id: notification.metadata["eventId"]
             for notification in unread
             if notification.type in KINDS_REQUIRING_INTEREST
         }
-        lapsed = await self.interests.lapsed(recipient.user_id, set(event_ids.values()))
+        lapsed = await self.interests.inactive_subject_ids(
+            recipient.user_id, set(event_ids.values())
+        )
         unread = [
             notification for notification in unread if event_ids.get(notification.id) not in lapsed
         ]
@@ -127,7 +133,7 @@ class PendingNotifications:
         events = await self.events.get_many(ids)
         interests = await self.interests.get_many([*filter(None, map(_interest_id, unread))])
         ended = {key for key, interest in interests.items() if not interest.active}
-        blocks = await self.blocks.of(recipient.user_id) if unread else ()
+        blocks = await self.blocks.list_for_user(recipient.user_id) if unread else ()
         blocked_ids = {block.other(recipient.user_id) for block in blocks}
         items: dict[tuple[str, ...], Item] = {}
         for notification in unread:
@@ -146,7 +152,11 @@ class PendingNotifications:
     async def _unread(
         self, recipient: Recipient, kinds: frozenset[PushedKind]
     ) -> Sequence[Notification]:
-        """Load undelivered notifications without letting likes or sales crowd out other kinds."""
+        """Load a recipient's newest 500 unread and undelivered notifications.
+
+        If that limit is reached, older notifications of infrequent kinds are added, so that many
+        likes or sales cannot displace a cancellation.
+        """
         read = partial(
             self.notifications.unread_after, recipient.user_id, recipient.delivered_up_to
         )

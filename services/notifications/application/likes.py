@@ -1,4 +1,4 @@
-"""Handles likes: records the interest, notifies the event's creator and suggests a follow.
+"""Stores likes, notifies event creators, and suggests organizations to follow.
 
 Likes arrive in batches. A batch needs the same number of database commands as a single like.
 """
@@ -31,7 +31,7 @@ class LikeUseCases:
     notifier: Notifier
     clock: Clock = utc_now
 
-    async def changed(self, batch: Sequence[tuple[LikeCreated | LikeDeleted, int]]) -> None:
+    async def apply_batch(self, batch: Sequence[tuple[LikeCreated | LikeDeleted, int]]) -> None:
         """Apply a batch of (like message, version) pairs, and notify creators of new likes."""
         referenced_ids = {
             entity_id for message, _ in batch for entity_id in (message.user_id, message.event_id)
@@ -68,7 +68,7 @@ class LikeUseCases:
         """Delete the notifications that creators received about a user's likes."""
         # Force a concurrent batch of likes to retry, so that it sees the new privacy setting.
         await self.notifications.lock("like")
-        await self.notifications.withdraw("like", user_id)
+        await self.notifications.delete_by_kind("like", user_id)
 
     async def _for_creators(self, likes: Sequence[LikeCreated]) -> list[Notification]:
         """Build notifications for event creators, skipping likes hidden by privacy settings."""

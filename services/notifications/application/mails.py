@@ -34,9 +34,15 @@ class MailUseCases:
         return False
 
     async def send(self, recipient: Recipient) -> bool:
-        """Email a recipient's pending notifications. Return False if nothing was sent."""
+        """Email a recipient's pending notifications. Return False if nothing was sent.
+
+        Unverified addresses are skipped, and so are notifications that have a transactional email.
+
+        Raises:
+            UnavailableError: the users service or the mail server failed.
+        """
         items = await self.pending.load(recipient, recipient.preferences.mailed)
-        sent_separately = await self.email_queue.known([item.id for item in items])
+        sent_separately = await self.email_queue.existing_ids([item.id for item in items])
         items = [item for item in items if item.id not in sent_separately]
         if not items:
             return False

@@ -83,7 +83,7 @@ class NotificationUseCases:
         unread = await self.notifications.count(user_id, "v2", unread_only=True)
         if grouped:
             return ListPageV2(*await self._grouped_page(user_id, before, limit), unread)
-        notifications = await self.notifications.before(user_id, before, limit + 1)
+        notifications = await self.notifications.list_before(user_id, before, limit + 1)
         items = [(notification, 0) for notification in notifications[:limit]]
         return ListPageV2(
             items, len(notifications) > limit, items[-1][0].number if items else 0, unread
@@ -92,11 +92,14 @@ class NotificationUseCases:
     async def _grouped_page(
         self, user_id: str, before: int | None, limit: int
     ) -> tuple[Sequence[tuple[Notification, int]], bool, int]:
-        """Return a page of notification groups, whether more follow, and the next cursor."""
-        notifications = await self.notifications.before(user_id, None, MAX_GROUPED + 1)
+        """Return a page of notification groups, whether more follow, and the next cursor.
+
+        A group is a set of similar notifications, such as the likes of one event.
+        """
+        notifications = await self.notifications.list_before(user_id, None, MAX_GROUPED + 1)
         window = notifications[:MAX_GROUPED]
         if before is not None and window and before <= window[-1].number:
-            notifications = await self.notifications.before(user_id, before, MAX_GROUPED + 1)
+            notifications = await self.notifications.list_before(user_id, before, MAX_GROUPED + 1)
             window = _first_groups(notifications[:MAX_GROUPED], limit)
         groups = [group for group in _grouped(window) if before is None or group[0].number < before]
         if len(groups) > limit:
@@ -116,6 +119,7 @@ class NotificationUseCases:
 
         Raises:
             NotFoundError: the caller's account was deleted.
+            ForbiddenError: the caller is a service account.
         """
         user_id = caller.as_user()
         if await self.interests.is_deleted(user_id):
@@ -146,7 +150,11 @@ class NotificationUseCases:
         await self.realtime.end_session(session)
 
     async def is_online(self, caller: Identity, user_id: str) -> bool:
-        """Return whether a user is connected. It is False unless the two have a conversation."""
+        """Return whether a user is online, as visible to the caller.
+
+        Other users appear offline unless they have a conversation with the caller and no block
+        applies.
+        """
         caller_id = caller.as_user()
         if caller_id != user_id and not await self.notifications.are_partners(caller_id, user_id):
             return False
@@ -154,13 +162,19 @@ class NotificationUseCases:
 
 
 def _first_groups(notifications: Sequence[Notification], limit: int) -> Sequence[Notification]:
-    """Return the longest prefix of the notifications that forms at most `limit` groups."""
+    """Return the longest prefix of the notifications that forms at most `limit` groups.
+
+    A group is a set of similar notifications, such as the likes of one event.
+    """
     beyond = _grouped(notifications)[limit:]
     return notifications[: notifications.index(beyond[0][0])] if beyond else notifications
 
 
 def _grouped(notifications: Sequence[Notification]) -> Sequence[tuple[Notification, int]]:
-    """Return the newest notification of each group, with the number of others in the group."""
+    """Return the newest notification of each group, with the number of others in the group.
+
+    A group is a set of similar notifications, such as the likes of one event.
+    """
     sizes = Counter(notification.group for notification in notifications)
     newest = dict[str, Notification]()
     for notification in notifications:

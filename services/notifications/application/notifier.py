@@ -65,7 +65,7 @@ class Notifier:
     async def deliver(self, notifications: Sequence[Notification]) -> None:
         """Store notifications, and push the new ones to their users' sockets after the commit."""
         if notifications and (stored := await self.notifications.append(notifications)):
-            # Only each user's last push is broadcast. Replicas read earlier ones from the database.
+            # Broadcast only each user's newest notification. Pods read earlier ones from MongoDB.
             self.realtime.push({item.user_id: to_push(item) for item in stored})
 
 

@@ -39,17 +39,27 @@ class Notifications(Protocol):
     async def page(
         self, user_id: str, version: ListVersion, window: Window, *, unread_only: bool = False
     ) -> Sequence[Notification]:
-        """Return a page of a user's notifications, newest first."""
+        """Return a page of a user's notifications, newest first.
+
+        Notifications about accounts that the user blocks are excluded.
+        """
         ...
 
-    async def before(
+    async def list_before(
         self, user_id: str, number: int | None, limit: int, *, with_blocked: bool = False
     ) -> Sequence[Notification]:
-        """Return a user's v2 notifications below a sequence number, newest first."""
+        """Return a user's v2 notifications below a sequence number, newest first.
+
+        If `number` is None, start at the newest. Notifications about blocked accounts are omitted
+        unless `with_blocked` is set.
+        """
         ...
 
     async def count(self, user_id: str, version: ListVersion, *, unread_only: bool = False) -> int:
-        """Count the notifications in a user's v1 or v2 list."""
+        """Count the notifications that version 1 or 2 of the API lists for a user.
+
+        Notifications about accounts that the user blocks are excluded.
+        """
         ...
 
     async def mark_read(
@@ -104,7 +114,7 @@ class Notifications(Protocol):
         """Update the metadata of all notifications that refer to the given ID."""
         ...
 
-    async def forget_user(self, user_id: str) -> int:
+    async def erase_user(self, user_id: str) -> int:
         """Delete notifications sent to or about a user, and return the count.
 
         One call deletes no more than the current write budget allows.
@@ -116,10 +126,10 @@ class Notifications(Protocol):
         ...
 
     async def lock(self, kind: Kind) -> None:
-        """Force a write conflict with concurrent transactions that lock the same kind."""
+        """Lock a notification kind, so that concurrent transactions that also lock it retry."""
         ...
 
-    async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
+    async def delete_by_kind(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
         """Delete the notifications of one kind that refer to all the IDs in `about`.
 
         If `user_id` is given, only that user's notifications are deleted. Large sets finish in the
@@ -136,34 +146,47 @@ class Interests(Replica[Interest], Protocol):
     """Local copy of the follows, likes and orders that subscribe users to announcements."""
 
     async def users(self, subject_id: str, after: str, limit: int) -> Sequence[str]:
-        """Return the sorted IDs of users interested in a subject, starting after the ID `after`."""
+        """Return the sorted IDs of an account's followers, or of an event's likers and buyers.
+
+        The result starts after the user ID `after`. A user appears once per like, follow or order.
+        """
         ...
 
     async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
         """Return the user IDs in `among` that have tickets for an event."""
         ...
 
-    async def subjects(self, user_id: str) -> Sequence[str]:
+    async def list_subject_ids(self, user_id: str) -> Sequence[str]:
         """Return the IDs of the accounts and events that a user follows, likes or has booked."""
         ...
 
-    async def lapsed(self, user_id: str, subject_ids: Collection[str]) -> Collection[str]:
-        """Return the given subject IDs for which all of the user's interests have ended."""
+    async def inactive_subject_ids(
+        self, user_id: str, subject_ids: Collection[str]
+    ) -> Collection[str]:
+        """Return the given event or account IDs in which the user has only inactive interests.
+
+        An interest is a follow of an account, or a like of or order for an event. It becomes
+        inactive when it is undone or refunded.
+        """
         ...
 
     async def count_liked(self, user_ids: Collection[str]) -> Mapping[tuple[str, str], int]:
         """Count the events that these users like, keyed by (user ID, event creator ID)."""
         ...
 
-    async def forget(self, entity_id: str) -> int:
-        """Delete the interests that have this ID as user or subject, and return the count."""
+    async def delete_all_for(self, entity_id: str) -> int:
+        """Delete the local copies of follows, likes and orders that refer to a user or event.
+
+        Return the count. One call handles only as many documents as the transaction's write budget
+        allows.
+        """
         ...
 
 
 class Events(Replica[Event], Protocol):
     """Local copy of the events owned by the events service."""
 
-    async def starting(self, first: str, last: str) -> Mapping[str, Event]:
+    async def starting_between(self, first: str, last: str) -> Mapping[str, Event]:
         """Return the published events that start between two UTC times, keyed by event ID."""
         ...
 
@@ -184,15 +207,21 @@ class Announcements(Protocol):
         ...
 
     async def stop(self, kind: Kind, *about: str) -> None:
-        """Stop matching announcements. They stay stored, so they cannot be queued again."""
+        """Stop sending the bulk notifications of one kind that refer to exactly these IDs.
+
+        The announcements stay stored, so they cannot be queued again.
+        """
         ...
 
     async def is_pending(self, subject_id: str) -> bool:
-        """Return whether an announcement about a subject is still being delivered."""
+        """Return whether a bulk notification about an account or event is still being sent."""
         ...
 
     async def remove(self, about: str, kind: Kind | None = None) -> int:
-        """Delete the announcements that refer to an ID, and return the count."""
+        """Delete the queued bulk notifications about a user or event, and return the count.
+
+        If `kind` is given, only announcements of that kind are deleted.
+        """
         ...
 
 
@@ -234,7 +263,11 @@ class Recipients(Protocol):
         ...
 
     async def finish(self, recipient: Recipient, *, is_sent: bool) -> None:
-        """Complete a claimed delivery and record the last sequence number it covered."""
+        """Mark a user's email or web push delivery as done, and release the worker's lease.
+
+        The sequence number of the last covered notification is stored. If `is_sent` is True, the
+        time of sending is stored too.
+        """
         ...
 
 
@@ -245,7 +278,7 @@ class Subscriptions(Protocol):
         """Store a push subscription, replacing any other with the same endpoint."""
         ...
 
-    async def of_user(self, user_id: str) -> Mapping[Subscription, int]:
+    async def list_for_user(self, user_id: str) -> Mapping[Subscription, int]:
         """Return a user's push subscriptions, each with its last delivered sequence number."""
         ...
 
@@ -257,7 +290,7 @@ class Subscriptions(Protocol):
         """Delete a push subscription. If `user_id` is given, that user must own it."""
         ...
 
-    async def forget(self, user_id: str) -> int:
+    async def delete_all_for(self, user_id: str) -> int:
         """Delete a user's push subscriptions, and return the count."""
         ...
 
@@ -307,7 +340,7 @@ class EmailQueue(Protocol):
         """Queue an email for each notification that has none yet, in the caller's transaction."""
         ...
 
-    async def known(self, notification_ids: Collection[str]) -> Collection[str]:
+    async def existing_ids(self, notification_ids: Collection[str]) -> Collection[str]:
         """Return the given notification IDs that have a queued or sent transactional email."""
         ...
 
@@ -319,7 +352,7 @@ class EmailQueue(Protocol):
 
     async def finish(self, notification_id: str) -> None: ...
 
-    async def forget_user(self, user_id: str) -> None: ...
+    async def erase_user(self, user_id: str) -> None: ...
 
 
 class TicketDocuments(Protocol):
@@ -374,7 +407,7 @@ class Realtime(Protocol):
     """Access to the Socket.IO connections of all replicas."""
 
     def push(self, pushes: Mapping[str, Push]) -> None:
-        """Send pushes, keyed by user ID, after the current transaction commits."""
+        """Send Socket.IO notifications, keyed by user ID, after the transaction commits."""
         ...
 
     async def end_session(self, session: str) -> None:
@@ -394,11 +427,16 @@ class BookmarkStore(Protocol):
     """Stores the resume positions of legacy Socket.IO clients for 30 seconds."""
 
     async def save_bookmarks(self, changes: BookmarkChanges) -> None:
-        """Store or delete bookmarks, keyed by socket ID."""
+        """Store bookmarks by socket ID. A value of None deletes the socket's bookmark.
+
+        A bookmark is the stored resume position of a Socket.IO client that sends no cursor.
+        """
         ...
 
     async def take_bookmark(self, session: str, replica: str) -> Bookmark | None:
-        """Remove and return a bookmark of a session, ignoring sockets still open on `replica`.
+        """Remove and return a login session's bookmark, skipping sockets open on pod `replica`.
+
+        A bookmark is the stored resume position of a Socket.IO client that sends no cursor.
 
         Bookmarks of lost connections are taken first, starting with the lowest sequence number.
         """
@@ -408,12 +446,15 @@ class BookmarkStore(Protocol):
 class RealtimeStore(BookmarkStore, Protocol):
     """The stored data that the Socket.IO server needs."""
 
-    async def newest(self, user_ids: Collection[str]) -> Mapping[str, int]:
-        """Return each user's latest sequence number. Users without one are omitted."""
+    async def latest_sequence_numbers(self, user_ids: Collection[str]) -> Mapping[str, int]:
+        """Return the sequence number of each user's latest notification, if they have one."""
         ...
 
-    async def after(self, user_id: str, number: int, limit: int) -> Sequence[Push]:
-        """Return a user's pushes after a sequence number, in order. Deletions leave gaps."""
+    async def pushes_after(self, user_id: str, number: int, limit: int) -> Sequence[Push]:
+        """Return a user's pushes after a sequence number, in order. Deletions leave gaps.
+
+        A push is a notification in the form of a Socket.IO event.
+        """
         ...
 
     async def is_signed_out(self, user_id: str, session: str) -> bool:

@@ -37,20 +37,23 @@ class UserData:
     realtime: Realtime
 
     async def erase(self, user_id: str) -> Erased:
-        """Delete a user's data, including other users' notifications that mention the user."""
+        """Delete a user's data, including other users' notifications that mention the user.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         self.realtime.disconnect_user(user_id)
         # Force a concurrent batch of likes to retry, so that it sees the deletion.
         await self.notifications.lock("like")
         await self.announcements.remove(user_id)
-        await self.email_queue.forget_user(user_id)
+        await self.email_queue.erase_user(user_id)
         return Erased(
             removed={
-                "interests": await self.interests.forget(user_id),
-                "blocks": await self.blocks.forget_user(user_id),
+                "interests": await self.interests.delete_all_for(user_id),
+                "blocks": await self.blocks.delete_for_user(user_id),
                 "privacy": await self.privacy.delete(user_id),
                 "profile copies": await self.profiles.delete(user_id),
-                "devices": await self.subscriptions.forget(user_id),
-                "notifications": await self.notifications.forget_user(user_id),
+                "devices": await self.subscriptions.delete_all_for(user_id),
+                "notifications": await self.notifications.erase_user(user_id),
             }
         )
 
@@ -58,7 +61,9 @@ class UserData:
         """Yield the sections and items of a user's personal data export."""
         yield Section(name="notifications", about="What you were told, newest first.")
         number = None
-        while page := await self.notifications.before(user_id, number, PAGE, with_blocked=True):
+        while page := await self.notifications.list_before(
+            user_id, number, PAGE, with_blocked=True
+        ):
             number = page[-1].number
             for notification in page:
                 status = {
@@ -67,10 +72,10 @@ class UserData:
                 }
                 yield Item({"type": notification.type, **notification.metadata, **status})
         yield Section(name="interests", about="Organizations and events of which you are told.")
-        for subject_id in await self.interests.subjects(user_id):
+        for subject_id in await self.interests.list_subject_ids(user_id):
             yield Item({"id": subject_id})
         yield Section(name="blocks", about="Who does not see when you are here.")
-        for block in await self.blocks.of(user_id):
+        for block in await self.blocks.list_for_user(user_id):
             if block.blocker_id == user_id:
                 yield Item({"userId": block.blocked_id})
         yield Section(name="privacy", about="What others are not told of you.")
@@ -80,7 +85,7 @@ class UserData:
         if profile := await self.profiles.get(user_id):
             yield Item(msgspec.to_builtins(profile))
         yield Section(name="devices", about="Where news is pushed to.")
-        for device in await self.subscriptions.of_user(user_id):
+        for device in await self.subscriptions.list_for_user(user_id):
             yield Item({"endpoint": device.endpoint})
         yield Section(name="preferences", about="What you want to be told, and how.")
         yield Item(msgspec.to_builtins(await self.notifications.preferences(user_id)))

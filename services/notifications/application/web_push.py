@@ -51,7 +51,8 @@ class WebPushUseCases:
 
         Raises:
             InvalidError: the endpoint is not a known push service.
-            UnauthenticatedError: the account was deleted or the session has ended.
+            UnauthenticatedError: the account was deleted or the login session has ended.
+            ForbiddenError: the caller is a service account.
         """
         user_id = caller.as_user()
         self.push_service.check(subscription.endpoint)
@@ -69,6 +70,7 @@ class WebPushUseCases:
 
         Raises:
             InvalidError: the endpoint is not a known push service.
+            ForbiddenError: the caller is a service account.
         """
         self.push_service.check(endpoint)
         await self.subscriptions.remove(endpoint, caller.as_user())
@@ -80,9 +82,12 @@ class WebPushUseCases:
     async def send(self, recipient: Recipient) -> bool:
         """Push pending notifications to each of the user's devices.
 
-        Return False if none had any.
+        Return False if no device had pending notifications.
+
+        Raises:
+            UnavailableError: a push service failed, and the delivery can be retried.
         """
-        devices = await self.subscriptions.of_user(recipient.user_id)
+        devices = await self.subscriptions.list_for_user(recipient.user_id)
         pushes = [
             self._push(
                 device, replace(recipient, delivered_up_to=max(number, recipient.delivered_up_to))

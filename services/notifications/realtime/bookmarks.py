@@ -18,14 +18,14 @@ from services.notifications.application.ports import BookmarkStore
 from services.notifications.domain import Bookmark, BookmarkChanges
 
 MAX_BATCH_SIZE = 1_000
-# Longer than any database write, so that bookmark updates cannot be applied out of order.
+# This timeout outlasts any database write, so resume positions are never saved out of order.
 TIMEOUT_SECONDS = 30.0
 PONG_TIMEOUT_SECONDS = 0.5
 _PUSH = re.compile(r'2\[.*"number":(\d+)\}\]', re.DOTALL)
 
 
 class Bookmarks:
-    """Writes one replica's bookmark changes to the store, in ordered batches."""
+    """Saves the resume positions of this pod's legacy Socket.IO clients, in ordered batches."""
 
     def __init__(self, store: BookmarkStore) -> None:
         self.replica = uuid.uuid4().hex
@@ -33,7 +33,7 @@ class Bookmarks:
         self.save = Batcher(self._write, max_size=MAX_BATCH_SIZE, max_wait=TIMEOUT_SECONDS)
 
     async def take(self, session: str) -> Bookmark | None:
-        """Remove and return a bookmark from which a connecting tab of the session can resume."""
+        """Remove and return a stored resume position for a reconnecting tab of a login session."""
         await self.save({})  # Flush pending writes, which may include this tab's bookmark.
         return await self._store.take_bookmark(session, self.replica)
 
@@ -68,7 +68,7 @@ class Acknowledgements:
         self._pong_received = asyncio.Event()
 
     def reset(self, number: int) -> None:
-        """Restart tracking with all pushes up to a sequence number counted as confirmed."""
+        """Treat all notifications up to a sequence number as sent and confirmed by the client."""
         self._sent = self.confirmed = number
         self._pings = [(number, is_ours) for _, is_ours in self._pings]
 

@@ -31,7 +31,7 @@ log = logs.get(__name__)
 
 
 class PushBatch(msgspec.Struct, frozen=True, tag=True):
-    """New pushes to deliver, keyed by user ID."""
+    """New notifications to send over Socket.IO, keyed by user ID."""
 
     pushes: Mapping[str, Push]
 

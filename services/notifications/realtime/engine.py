@@ -92,7 +92,10 @@ class Engine(socketio.AsyncServer):  # type: ignore[misc]
         return asyncio.Queue() if socket is None else socket.queue
 
     def acknowledgements(self, engine_id: str, number: int) -> Acknowledgements | None:
-        """Start tracking delivery after a sequence number. Return None if the client is gone."""
+        """Start tracking which notifications after sequence number `number` reach a client.
+
+        Return the tracker, or None if the client has disconnected.
+        """
         socket = self.eio.sockets.get(engine_id)
         environ = self.environ.get(engine_id)
         if socket is None or environ is None:

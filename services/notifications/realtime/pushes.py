@@ -1,4 +1,4 @@
-"""Delivers each user's pushes once and in sequence number order.
+"""Delivers each user's Socket.IO notifications (pushes) once and in sequence number order.
 
 MongoDB is the source of truth. A broadcast push is forwarded directly only if it has the next
 sequence number. Otherwise the missing pushes are read from the database.
@@ -79,7 +79,7 @@ class PushDispatcher:
             return state.number
 
     async def _find_newest(self, user_ids: Sequence[str]) -> Sequence[int]:
-        numbers = await self._store.newest(user_ids)
+        numbers = await self._store.latest_sequence_numbers(user_ids)
         return [numbers.get(user_id, 0) for user_id in user_ids]
 
     def remove(self, user_id: str, socket: str) -> None:
@@ -90,13 +90,16 @@ class PushDispatcher:
             del self._users[user_id]
 
     async def resume(self, user_id: str, socket: str, number: int) -> Position:
-        """Replay one page of missed pushes to a socket. After the last page, send it new pushes."""
+        """Send a socket one page of the notifications it missed after a sequence number.
+
+        After the last page, the socket is subscribed to new notifications.
+        """
         state = self._users.get(user_id)
         if state is None:  # The user has disconnected in the meantime.
             return Position(number, has_more=False)
         async with state.lock:
             is_behind = number < state.number
-            pushes = await self._store.after(user_id, number, PAGE + 1) if is_behind else ()
+            pushes = await self._store.pushes_after(user_id, number, PAGE + 1) if is_behind else ()
             # Newer pushes will be sent to the user's room, so they are not replayed here.
             missed = [push for push in pushes if push.number <= state.number]
             page = _first_page(missed)
@@ -108,7 +111,10 @@ class PushDispatcher:
             return Position(state.number, has_more=False)
 
     async def deliver(self, user_id: str, number: int, push: Push | None = None) -> None:
-        """Send a user all pushes up to a sequence number. `push` is that last push, if known."""
+        """Send a connected user their unsent notifications up to a sequence number.
+
+        `push` is the notification with that number, if known. Passing it can save a database query.
+        """
         state = self._users.get(user_id)
         if state is None:
             return
@@ -122,15 +128,15 @@ class PushDispatcher:
             state.number = max(state.number, number)
 
     async def catch_up(self) -> None:
-        """Send all connected users the stored pushes that no broadcast delivered."""
+        """Poll MongoDB for notifications that connected users have missed, and send them."""
         connected_ids = list(self._users)
         for start in range(0, len(connected_ids), USER_BATCH_SIZE):
             user_ids = connected_ids[start : start + USER_BATCH_SIZE]
-            for user_id, number in (await self._store.newest(user_ids)).items():
+            for user_id, number in (await self._store.latest_sequence_numbers(user_ids)).items():
                 await self.deliver(user_id, number)
 
     async def _send_missing(self, user_id: str, state: _UserState) -> None:
-        while pushes := await self._store.after(user_id, state.number, PAGE):
+        while pushes := await self._store.pushes_after(user_id, state.number, PAGE):
             for push in pushes:
                 await self._push(push, user_id)
                 state.number = push.number

@@ -54,7 +54,7 @@ class SessionAffinity:
         self._client = httpx.AsyncClient(transport=pool, trust_env=False, timeout=TIMEOUT)
 
     def generate_id(self) -> str:
-        """Generate a session ID. For a polling handshake, it embeds this replica's URL."""
+        """Generate an Engine.IO session ID. For long polling, it embeds this pod's signed URL."""
         address = _opened_at.get()
         random = self._random_id()
         if not address:

@@ -42,15 +42,18 @@ class SessionAudit:
         self._unstored: set[str] = set()
 
     def add(self, socket: str, identity: Identity, token: str) -> None:
-        """Schedule a session check for when the token is a minute old or about to expire."""
+        """Schedule a Keycloak check of a socket's login session.
+
+        The check runs when the access token is a minute old or about to expire.
+        """
         self._waiting[socket] = identity, token
 
     def discard(self, socket: str) -> None:
-        """Cancel the pending session check of a socket."""
+        """Cancel the pending login session check of a socket."""
         self._waiting.pop(socket, None)
 
     async def end_session(self, session: str) -> None:
-        """Store that a session has ended. If the write fails, `run` retries it."""
+        """Store that a login session has ended. If the write fails, `run` retries it."""
         if len(self._unstored) < MAX_UNSTORED:
             self._unstored.add(session)
         await self._end_session(session)

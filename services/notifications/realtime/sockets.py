@@ -104,7 +104,7 @@ class _Connection:
 
     @property
     def is_resuming(self) -> bool:
-        """Whether the client took a bookmark and has not yet confirmed the new connection."""
+        """Whether a legacy client resumed from a stored position but has not sent a pong yet."""
         if self.acknowledgements is None:
             return False
         return self.took_bookmark and not self.acknowledgements.has_received_pong
@@ -236,7 +236,7 @@ class Sockets:
         await self._broadcasts.check()
 
     def push(self, pushes: Mapping[str, Push]) -> None:
-        """Send pushes, keyed by user ID, after the current transaction commits."""
+        """Send Socket.IO notifications, keyed by user ID, after the transaction commits."""
         mongo.after_commit(lambda: self._broadcasts.publish(PushBatch(pushes)))
 
     def disconnect_user(self, user_id: str) -> None:
@@ -273,12 +273,12 @@ class Sockets:
         try:
             if await self._store.is_signed_out(user_id, identity.session):
                 raise RefusedConnectionError("you are not signed in any more")
-            # Check again after the await. Nothing may yield between here and `add`.
+            # Recheck the socket limit after the await. Do not await again before registering.
             self._check_socket_limit(user_id)
             self._connections[socket] = connection
             self._audit.add(socket, identity, arguments.token)
             newest = await self._dispatcher.add(user_id, socket, arguments.cursor or 0)
-            # Take the bookmark last, because a failure after this step would lose it.
+            # Read the resume position last. Reading deletes it, so a later failure would lose it.
             cursor = (
                 arguments.cursor
                 if renews_token
@@ -305,7 +305,7 @@ class Sockets:
         """Return the sequence number at which a legacy client resumes, or None for a new tab."""
         if not session:
             return None
-        # A retry can overlap the handshake that it replaces, which still holds the bookmark.
+        # A client can reconnect while its previous handshake still holds the resume position.
         lock = self._handshake_locks.setdefault(session, asyncio.Lock())
         overlaps = lock.locked()
         async with lock:
@@ -320,9 +320,10 @@ class Sockets:
         return min((bookmark.number for bookmark in bookmarks if bookmark), default=None)
 
     async def _release_dead_sockets(self, user_id: str, session: str) -> bool:
-        """Ping a session's legacy sockets and release the bookmarks of unresponsive ones.
+        """Ping a login session's legacy clients to detect lost connections.
 
-        Return whether any socket was unresponsive.
+        The resume position of each unresponsive socket is saved for a reconnecting tab. Return
+        whether any socket was unresponsive.
         """
         connections = {
             socket: self._connections.get(socket) for socket in self._dispatcher.sockets(user_id)
@@ -342,7 +343,7 @@ class Sockets:
                 await self._bookmarks.save({socket: bookmark})
             return True
 
-        return any(await asyncio.gather(*(is_lost(*page) for page in connections.items())))
+        return any(await asyncio.gather(*(is_lost(*entry) for entry in connections.items())))
 
     async def _authenticate(
         self, environ: Mapping[str, Any], auth: object
@@ -482,7 +483,11 @@ class Sockets:
             await asyncio.sleep(SWEEP_SECONDS)
 
     async def _sweep(self) -> None:
-        """Periodically close logged-out sockets, deliver missed pushes and save bookmarks."""
+        """Periodically close logged-out sockets, deliver missed pushes and save bookmarks.
+
+        A push is a notification in the form of a Socket.IO event. A bookmark is the stored resume
+        position of a Socket.IO client that sends no cursor.
+        """
         while True:
             ended = await self._store.ended_sessions()
             for socket, connection in self._connections.items():
@@ -493,7 +498,10 @@ class Sockets:
             await asyncio.sleep(SWEEP_SECONDS)
 
     async def _save_bookmarks(self) -> None:
-        """Save changed bookmarks in case of a crash. Every third sweep refreshes all of them."""
+        """Save legacy clients' changed resume positions, so that they survive a crash.
+
+        Every third call also saves the unchanged positions, to keep them from expiring.
+        """
         replica = self._bookmarks.replica
         bookmarks = (
             (socket, connection.bookmark(replica))
@@ -507,7 +515,7 @@ class Sockets:
         await self._bookmarks.save(dict(self._saved_bookmarks.items() - saved.items()))
 
     async def _save_first_bookmark(self, socket: str) -> None:
-        """Save a new socket's bookmark now, in case the process dies before the next sweep."""
+        """Save a new socket's resume position now, in case of a crash before the periodic save."""
         if connection := self._connections.get(socket):
             await self._bookmarks.save({socket: connection.bookmark(self._bookmarks.replica)})
 

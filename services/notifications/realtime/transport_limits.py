@@ -23,9 +23,9 @@ ABNORMAL_CLOSURE = 1006
 SCOPE_KEY = "guarded_websocket"
 # WebSocket close codes that a browser sends when the user closes or leaves the page.
 NORMAL_CLOSE_CODES = frozenset({1000, 1001})
-# Longer than a long poll and longer than the interval between a client's pongs.
+# The request timeout must exceed a long poll and the interval between a client's pongs.
 MAX_REQUEST_SECONDS = 40.0
-# Shorter than the gateway's response timeout.
+# A POST request must time out before the gateway's response timeout does.
 MAX_POST_SECONDS = 20.0
 # Engine.IO queues its replies without limit, so frames are rate limited. Expected pongs are exempt.
 MAX_FRAMES_PER_SECOND = 200

@@ -1,4 +1,4 @@
-"""Repositories for fan-out: users' interests, event copies and pending announcements."""
+"""Stores queued bulk notifications, and the follows, likes, orders and events they need."""
 
 from collections.abc import Collection, Mapping, Sequence
 from datetime import timedelta
@@ -42,7 +42,10 @@ class MongoInterests(MongoReplica[Interest]):
         super().__init__(database, INTERESTS, Interest)
 
     async def users(self, subject_id: str, after: str, limit: int) -> Sequence[str]:
-        """Return the sorted IDs of users interested in a subject, starting after the ID `after`."""
+        """Return the sorted IDs of an account's followers, or of an event's likers and buyers.
+
+        The result starts after the user ID `after`. A user appears once per like, follow or order.
+        """
         query: Document = {"subjectId": subject_id, "active": True, "userId": {"$gt": after}}
         rows = self._rows.find(query, {"userId": 1}, session=mongo.session())
         return [row["userId"] async for row in rows.sort("userId").limit(limit)]
@@ -57,13 +60,19 @@ class MongoInterests(MongoReplica[Interest]):
         }
         return await self._rows.distinct("userId", query, session=mongo.session())
 
-    async def subjects(self, user_id: str) -> Sequence[str]:
+    async def list_subject_ids(self, user_id: str) -> Sequence[str]:
         """Return the IDs of the accounts and events that a user follows, likes or has booked."""
         rows = self._rows.find({"userId": user_id, "active": True}, {"subjectId": 1})
         return [row["subjectId"] async for row in rows.limit(MAX_SUBJECTS)]
 
-    async def lapsed(self, user_id: str, subject_ids: Collection[str]) -> Collection[str]:
-        """Return the given subject IDs for which all of the user's interests have ended."""
+    async def inactive_subject_ids(
+        self, user_id: str, subject_ids: Collection[str]
+    ) -> Collection[str]:
+        """Return the given event or account IDs in which the user has only inactive interests.
+
+        An interest is a follow of an account, or a like of or order for an event. It becomes
+        inactive when it is undone or refunded.
+        """
         if not subject_ids:
             return ()
         # List both `active` values so that the compound index can seek to `userId`.
@@ -82,8 +91,12 @@ class MongoInterests(MongoReplica[Interest]):
         rows = await self._rows.aggregate(stages, session=mongo.session())
         return {(row["_id"]["user"], row["_id"]["creator"]): row["count"] async for row in rows}
 
-    async def forget(self, entity_id: str) -> int:
-        """Delete the interests that have this ID as user or subject, and return the count."""
+    async def delete_all_for(self, entity_id: str) -> int:
+        """Delete the local copies of follows, likes and orders that refer to a user or event.
+
+        Return the count. One call handles only as many documents as the transaction's write budget
+        allows.
+        """
         query = {"$or": [{"userId": entity_id}, {"subjectId": entity_id}]}
         return await mongo.delete_within_budget(self._rows, query)
 
@@ -94,7 +107,7 @@ class MongoEvents(MongoReplica[Event]):
     def __init__(self, database: Mongo) -> None:
         super().__init__(database, EVENTS, Event)
 
-    async def starting(self, first: str, last: str) -> Mapping[str, Event]:
+    async def starting_between(self, first: str, last: str) -> Mapping[str, Event]:
         """Return the published events that start between two UTC times, keyed by event ID."""
         query = {"status": "PUBLISHED", "date": {"$gt": first, "$lte": last}}
         rows = self._rows.find(query).limit(MAX_STARTING)
@@ -132,13 +145,16 @@ class MongoAnnouncements:
         await self._rows.update_one({"_id": announcement.id}, change, session=mongo.session())
 
     async def stop(self, kind: Kind, *about: str) -> None:
-        """Stop matching announcements. They stay stored, so they cannot be queued again."""
+        """Stop sending the bulk notifications of one kind that refer to exactly these IDs.
+
+        The announcements stay stored, so they cannot be queued again.
+        """
         query = {"about": about, "type": kind}
         change = {"$unset": {"pending": ""}}
         await self._rows.update_many(query, change, session=mongo.session())
 
     async def is_pending(self, subject_id: str) -> bool:
-        """Return whether an announcement about a subject is still being delivered."""
+        """Return whether a bulk notification about an account or event is still being sent."""
         # Write instead of read, so that a concurrent final batch conflicts and retries.
         row = await self._rows.find_one_and_update(
             {"pending": True, "subjectId": subject_id},
@@ -149,7 +165,10 @@ class MongoAnnouncements:
         return row is not None
 
     async def remove(self, about: str, kind: Kind | None = None) -> int:
-        """Delete the announcements that refer to an ID, and return the count."""
+        """Delete the queued bulk notifications about a user or event, and return the count.
+
+        If `kind` is given, only announcements of that kind are deleted.
+        """
         query: Document = {"about": about} if kind is None else {"about": about, "type": kind}
         result = await self._rows.delete_many(query, session=mongo.session())
         return result.deleted_count

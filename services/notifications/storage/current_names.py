@@ -14,14 +14,17 @@ ROLES = ("user", "follower", "creator", "organization", "sender")
 
 
 class CurrentNames:
-    """Looks up user names, avatars and event titles in the replicas."""
+    """Looks up current names, avatars and titles in the local copies of users and events."""
 
     def __init__(self, database: Mongo) -> None:
         self._profiles = MongoReplica(database, USERS_COLLECTION, Profile)
         self._events = MongoEvents(database)
 
     async def apply(self, notifications: Sequence[Notification]) -> Sequence[Notification]:
-        """Return updated copies. No field is added, so an anonymous notification stays so."""
+        """Return copies of notifications with current user names, avatars and event titles.
+
+        Only existing metadata fields are replaced, so anonymous notifications stay anonymous.
+        """
         profiles = await self._profiles.get_many(_named_ids(notifications, ROLES))
         events = await self._events.get_many(_named_ids(notifications, ["event"]))
         updated = []

@@ -26,7 +26,7 @@ from services.notifications.domain import (
 
 RECIPIENTS = "recipients"
 KIND_SETS = ("muted", "mailed", "pushed")
-# Longer than all timeouts of one delivery.
+# A worker's lease on a delivery must outlast all the timeouts of one attempt.
 LEASE = timedelta(minutes=3)
 # A fan-out to 100,000 users can take hours, so single-user kinds go first with priority 0.
 PRIORITIES = {
@@ -106,7 +106,11 @@ class MongoRecipients:
         await self._recipients.update_one({"_id": recipient.user_id}, change)
 
     async def finish(self, recipient: Recipient, *, is_sent: bool) -> None:
-        """Complete a claimed delivery and record the last sequence number it covered."""
+        """Mark a user's email or web push delivery as done, and release the worker's lease.
+
+        The sequence number of the last covered notification is stored. If `is_sent` is True, the
+        time of sending is stored too.
+        """
         progress: Document = {f"{self._channel}.deliveredUpTo": recipient.number}
         if is_sent:
             progress[f"{self._channel}.sentAt"] = self._clock()
@@ -141,9 +145,10 @@ def reschedule_update(document: Document, chosen: Preferences, now: datetime) ->
 
 
 def skip_backlog_update(document: Document) -> Document:
-    """Return the update that marks idle channels as up to date.
+    """Build the MongoDB update that marks a user's existing notifications as delivered.
 
-    Without it, enabling a notification kind would deliver old notifications of that kind.
+    It applies only to channels (email, web push) with no scheduled delivery. Without it, enabling a
+    notification kind would deliver old notifications of that kind.
     """
     idle = [
         channel

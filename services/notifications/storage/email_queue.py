@@ -12,7 +12,7 @@ from services.notifications.domain import Notification
 
 COLLECTION = "email_queue"
 RETENTION = timedelta(days=30)
-# Longer than all the timeouts of one delivery together.
+# A worker's lease on an email must outlast all the timeouts of one attempt.
 LEASE = timedelta(minutes=3)
 INDEXES: Indexes = {
     COLLECTION: [
@@ -42,7 +42,7 @@ class MongoEmailQueue:
         if writes:
             await self._rows.bulk_write(writes, session=mongo.session())
 
-    async def known(self, notification_ids: Collection[str]) -> Collection[str]:
+    async def existing_ids(self, notification_ids: Collection[str]) -> Collection[str]:
         """Return the given notification IDs that have a queued or sent transactional email."""
         return await self._rows.distinct("_id", {"_id": {"$in": list(notification_ids)}})
 
@@ -52,13 +52,16 @@ class MongoEmailQueue:
         return None if row is None else from_document(row, Notification)
 
     async def postpone(self, notification_id: str, until: datetime) -> None:
-        """Schedule the next attempt."""
+        """Schedule the next attempt to send a queued email."""
         await self._rows.update_one({"_id": notification_id}, {"$set": {"dueAt": until}})
 
     async def finish(self, notification_id: str) -> None:
-        """Record that no further attempt is needed."""
+        """Mark a queued email as finished, so that it is not attempted again."""
         await self._rows.update_one({"_id": notification_id}, {"$unset": {"dueAt": ""}})
 
-    async def forget_user(self, user_id: str) -> None:
-        """Delete a user's emails."""
+    async def erase_user(self, user_id: str) -> None:
+        """Delete a user's queued and sent transactional emails.
+
+        One call handles only as many documents as the transaction's write budget allows.
+        """
         await mongo.delete_within_budget(self._rows, {"userId": user_id})

@@ -134,13 +134,16 @@ class MongoNotifications:
         rows = self._recipients.find(query, session=mongo.session()).limit(len(user_ids))
         return {row["_id"]: row async for row in rows}
 
-    async def newest(self, user_ids: Collection[str]) -> Mapping[str, int]:
-        """Return each user's latest sequence number. Users without one are omitted."""
+    async def latest_sequence_numbers(self, user_ids: Collection[str]) -> Mapping[str, int]:
+        """Return the sequence number of each user's latest notification, if they have one."""
         documents = await self._find_recipients(user_ids)
         return {user_id: row["number"] for user_id, row in documents.items() if "number" in row}
 
-    async def after(self, user_id: str, number: int, limit: int) -> Sequence[Push]:
-        """Return a user's pushes after a sequence number, in order."""
+    async def pushes_after(self, user_id: str, number: int, limit: int) -> Sequence[Push]:
+        """Return a user's pushes after a sequence number, in order.
+
+        A push is a notification in the form of a Socket.IO event.
+        """
         query: Document = {"userId": user_id, "number": {"$gt": number}, **KNOWN_KINDS}
         rows = self._rows.find(query).sort("number", ASCENDING).limit(limit)
         stored = [from_document(row, Notification) async for row in rows]
@@ -162,10 +165,13 @@ class MongoNotifications:
         """Record a logout, which ends the session's sockets and push subscriptions."""
         change = {"$set": {"endedAt": self._clock()}}
         await self._ended.update_one({"_id": session}, change, upsert=True)
-        await self._subscriptions.forget_session(session)
+        await self._subscriptions.delete_for_session(session)
 
     async def ended_sessions(self) -> Collection[str]:
-        """Return the sessions that ended since 30 seconds before the last successful call."""
+        """Return the IDs of the login sessions that ended since the last successful call.
+
+        The period starts 30 seconds before that call, so consecutive results overlap.
+        """
         now = self._clock()
         rows = self._ended.find({"endedAt": {"$gt": self._ended_read_at - BOOKMARK_TTL}})
         ended = {row["_id"] async for row in rows.limit(MAX_ENDED)}
@@ -184,7 +190,7 @@ class MongoNotifications:
         """Return the IDs of a user's conversation partners, except where a block applies."""
         rows = self._partners.find({"userIds": user_id}).limit(MAX_PARTNERS)
         user_ids = {partner_id async for row in rows for partner_id in row["userIds"]}
-        blocks = await self._blocks.of(user_id) if user_ids else ()
+        blocks = await self._blocks.list_for_user(user_id) if user_ids else ()
         return sorted(user_ids - {user_id, *(block.other(user_id) for block in blocks)})
 
     async def are_partners(self, user_id: str, other_id: str) -> bool:
@@ -195,12 +201,15 @@ class MongoNotifications:
 
     async def _not_from_blocked(self, user_id: str) -> Document:
         """Return the condition that hides notifications about the users whom a user blocks."""
-        blocks = await self._blocks.of(user_id)
+        blocks = await self._blocks.list_for_user(user_id)
         blocked_ids = [block.blocked_id for block in blocks if block.blocker_id == user_id]
         return {"$nor": [{"about": {"$in": blocked_ids}}]} if blocked_ids else {}
 
     async def save_bookmarks(self, changes: BookmarkChanges) -> None:
-        """Store or delete bookmarks, keyed by socket ID."""
+        """Store bookmarks by socket ID. A value of None deletes the socket's bookmark.
+
+        A bookmark is the stored resume position of a Socket.IO client that sends no cursor.
+        """
         seen = {"seenAt": self._clock()}
         writes = [
             DeleteOne({"_id": socket})
@@ -211,7 +220,11 @@ class MongoNotifications:
         await self._bookmarks.bulk_write(writes, ordered=False)
 
     async def take_bookmark(self, session: str, replica: str) -> Bookmark | None:
-        """Remove and return a recent bookmark of a session. See `BookmarkStore`."""
+        """Remove and return a login session's bookmark that was saved in the last 30 seconds.
+
+        A bookmark is the stored resume position of a Socket.IO client that sends no cursor. Sockets
+        still open on the pod `replica` are skipped.
+        """
         recent = {"$gt": self._clock() - BOOKMARK_TTL}
         query = {"session": session, "replica": {"$ne": replica}, "seenAt": recent}
         first = [("replica", ASCENDING), ("number", ASCENDING)]
@@ -221,15 +234,22 @@ class MongoNotifications:
     async def page(
         self, user_id: str, version: ListVersion, window: Window, *, unread_only: bool = False
     ) -> Sequence[Notification]:
-        """Return a page of a user's notifications, newest first."""
+        """Return a page of a user's notifications, newest first.
+
+        Notifications about accounts that the user blocks are excluded.
+        """
         query = _list_query(user_id, version, unread_only=unread_only)
         query |= await self._not_from_blocked(user_id)
         return await self._newest(query, window.limit, window.offset)
 
-    async def before(
+    async def list_before(
         self, user_id: str, number: int | None, limit: int, *, with_blocked: bool = False
     ) -> Sequence[Notification]:
-        """Return a user's v2 notifications below a sequence number, newest first."""
+        """Return a user's v2 notifications below a sequence number, newest first.
+
+        If `number` is None, start at the newest. Notifications about blocked accounts are omitted
+        unless `with_blocked` is set.
+        """
         query = _list_query(user_id, "v2") | KNOWN_KINDS
         if not with_blocked:
             query |= await self._not_from_blocked(user_id)
@@ -243,7 +263,10 @@ class MongoNotifications:
         return await self._current_names.apply(stored)
 
     async def count(self, user_id: str, version: ListVersion, *, unread_only: bool = False) -> int:
-        """Count the notifications in a user's v1 or v2 list."""
+        """Count the notifications that version 1 or 2 of the API lists for a user.
+
+        Notifications about accounts that the user blocks are excluded.
+        """
         query = _list_query(user_id, version, unread_only=unread_only)
         query |= await self._not_from_blocked(user_id)
         return await self._rows.count_documents(query)
@@ -316,7 +339,7 @@ class MongoNotifications:
         change = {"$set": {f"metadata.{name}": text for name, text in metadata.items()}}
         await self._rows.update_many({"about": about}, change, session=mongo.session())
 
-    async def forget_user(self, user_id: str) -> int:
+    async def erase_user(self, user_id: str) -> int:
         """Delete notifications sent to or about a user, and return the count.
 
         One call deletes no more than the current write budget allows.
@@ -342,7 +365,7 @@ class MongoNotifications:
         """Write a per-kind lock document, so that concurrent transactions conflict and retry."""
         await mongo.increment(self._locks, {kind: {"count": 1}})
 
-    async def withdraw(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
+    async def delete_by_kind(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
         """Delete notifications of a kind that refer to all given IDs, optionally for one user."""
         query: Document = {"about": list(about), "type": kind}
         if user_id is not None:
@@ -371,7 +394,7 @@ def _pair(user_id: str, other_id: str) -> Document:
 
 
 def _deletion_query(about: str | Document) -> Document:
-    """Build the deletion query for an ID, or for a filter created by `withdraw`."""
+    """Build the deletion query for an ID, or for a filter created by `delete_by_kind`."""
     if not isinstance(about, str):
         return {**about, "about": {"$all": about["about"]}}
     return {"$or": [{"about": about}, {"userId": about}]}

@@ -44,7 +44,7 @@ class MongoSubscriptions:
         await self._rows.replace_one({"_id": _id(subscription.endpoint)}, row, upsert=True)
         await mongo.trim_to_newest(self._rows, {"userId": user_id}, "createdAt", MAX_DEVICES)
 
-    async def of_user(self, user_id: str) -> Mapping[Subscription, int]:
+    async def list_for_user(self, user_id: str) -> Mapping[Subscription, int]:
         """Return a user's push subscriptions, each with its last delivered sequence number."""
         rows = self._rows.find({"userId": user_id}).sort("createdAt", DESCENDING)
         return {
@@ -62,12 +62,12 @@ class MongoSubscriptions:
         query: Document = {"_id": _id(endpoint)}
         await self._rows.delete_one(query if user_id is None else {**query, "userId": user_id})
 
-    async def forget(self, user_id: str) -> int:
+    async def delete_all_for(self, user_id: str) -> int:
         """Delete a user's push subscriptions, and return the count."""
         query = {"userId": user_id}
         return (await self._rows.delete_many(query, session=mongo.session())).deleted_count
 
-    async def forget_session(self, session: str) -> None:
+    async def delete_for_session(self, session: str) -> None:
         """Delete the push subscriptions that were created in a login session."""
         await self._rows.delete_many({"session": session})
 
