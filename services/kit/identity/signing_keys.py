@@ -1,7 +1,7 @@
 """A cache of Keycloak's signing keys (JWKS), so that tokens can be verified during an outage.
 
 Requests trigger at most one fetch every 30 seconds, and wait for it for less than a second. Until
-the first fetch succeeds, a background job retries every few seconds (docs/adr/0010-signing-keys.md).
+the first fetch succeeds, a background job retries every few seconds (ADR 10).
 """
 
 import asyncio
