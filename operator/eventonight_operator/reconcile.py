@@ -16,9 +16,9 @@ from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import (
     InMemoryInventory,
     Inventory,
+    entries_for_system,
     entry,
     key_of,
-    of_system,
 )
 from eventonight_operator.engine.ownership import Ownership, OwnershipResult, all_markers_readable
 from eventonight_operator.engine.plan import Action, Objects
@@ -38,7 +38,7 @@ SYSTEM_SECONDS = 120.0
 MAX_LISTED = 5
 MAX_MESSAGE = 30_000
 OnStep = Callable[[Action], None]
-Forget = Callable[[frozenset[str]], Awaitable[None]]
+OnDeleted = Callable[[frozenset[str]], Awaitable[None]]
 
 
 async def noop(_: object) -> None:
@@ -90,7 +90,7 @@ class ReconcileContext(msgspec.Struct, frozen=True):
         policy: Whether pre-existing objects may be adopted.
         others: The resource's other systems. A conflict in any of them prevents adoption.
         on_step: Called for each applied or rejected action.
-        forget: Called with the entries of deleted objects before they leave the inventory.
+        on_deleted: Called with the entries of deleted objects before they leave the inventory.
         has_moved: Returns whether a system's inventory was recorded for different servers.
         confirm_servers: Called after a system's inventory was verified on the current servers.
     """
@@ -100,7 +100,7 @@ class ReconcileContext(msgspec.Struct, frozen=True):
     policy: AdoptionPolicy = "Always"
     others: Collection[System] = ()
     on_step: OnStep = lambda _: None
-    forget: Forget = noop
+    on_deleted: OnDeleted = noop
     has_moved: Callable[[str], bool] = lambda _: False
     confirm_servers: Callable[[str], Awaitable[None]] = noop
 
@@ -138,7 +138,11 @@ async def reconcile(
     only: Collection[str] = (),
     inventory: Inventory | None = None,
 ) -> list[Outcome]:
-    """Reconcile all external systems, or those in ``only``, and return their outcomes."""
+    """Reconcile MongoDB, RabbitMQ and Keycloak without Kubernetes and return the outcomes.
+
+    Missing Secrets are generated first. Each system is tried up to `TRIES` times until it is ready.
+    If ``only`` is not empty, only the systems that it names are reconciled.
+    """
     await ensure_secrets(resource.spec, secrets)
     context = ReconcileContext(inventory or InMemoryInventory(), local_ownership(resource))
     selected = [system for system in systems(resource, secrets) if not only or system.name in only]
@@ -260,7 +264,10 @@ class _Attempt:
             await self._prune_inventory()
 
     async def remove(self) -> None:
-        """Delete created objects, release adopted ones, and clear the system's inventory."""
+        """Delete the objects that the resource created in the system and stop tracking all.
+
+        Adopted (pre-existing) objects stay in place and only lose their owner marker.
+        """
         for number in range(ROUNDS):
             observed = await self.system.observe()
             made = await self._created(observed)
@@ -277,7 +284,7 @@ class _Attempt:
             self.remaining = [
                 Action(name, "notice", *key, message) for key in units if key in observed
             ]
-            await self._context.forget(made)
+            await self._context.on_deleted(made)
             await self._apply(self._ownership.release(self.system, observed))
             await self._write(frozenset(), frozenset())
 
@@ -320,7 +327,8 @@ class _Attempt:
         unmanaged = system.unmanaged(observed, owned | resolved.reclaimed)
         steps = system.plan(desired, observed, resolved.made)
         if self._is_unconfirmed(observed):
-            # Postpone objects that cannot get an owner marker yet: they would appear unmanaged.
+            # Postpone changes to objects whose owner cannot be recorded on the server yet. A later
+            # pass would mistake them for objects that the operator did not create.
             steps = [step for step in steps if self._can_be_marked(step, observed)]
         if system.uses_markers:
             adoption.check(self._context.policy, steps, unmanaged, system.owning_entry)
@@ -379,7 +387,11 @@ class _Attempt:
                 raise SystemFaultError(reason, f"{message}: {error.message}") from error
 
     async def _verified_inventory(self, observed: Objects) -> tuple[frozenset[str], frozenset[str]]:
-        """Return the owned and adopted inventory entries, re-verified if the server changed."""
+        """Return the IDs of the system's managed objects, and the subset that was adopted.
+
+        If the spec now points to a different server, both sets are first checked against the owner
+        markers on that server and, except in a dry run, saved.
+        """
         system = self.system
         owned = await self._owned()
         adopted = await self._adopted()
@@ -393,7 +405,7 @@ class _Attempt:
         return owned, adopted
 
     def _is_unconfirmed(self, observed: Objects) -> bool:
-        """Return whether some inventory entries may still refer to a previous server."""
+        """Return whether the spec points to a new server where ownership is not verified yet."""
         return self._context.has_moved(self.system.name) and not all_markers_readable(
             self.system, observed
         )
@@ -407,13 +419,13 @@ class _Attempt:
         )
 
     async def _owned(self) -> frozenset[str]:
-        return of_system(await self._inventory.entries(), self.system.name)
+        return entries_for_system(await self._inventory.entries(), self.system.name)
 
     async def _adopted(self) -> frozenset[str]:
         return frozenset(filter(adoption.is_adoptable, await self._inventory.adopted()))
 
     async def _record_inventory(self) -> None:
-        adopted = of_system(await self._adopted(), self.system.name)
+        adopted = entries_for_system(await self._adopted(), self.system.name)
         await self._write(
             await self._owned() | self.system.declared_entries(), adopted | self._preexisting
         )
@@ -422,12 +434,12 @@ class _Attempt:
         """Drop undeclared objects from the inventory after all actions have been applied."""
         entries = self.system.declared_entries()
         adopted = await self._adopted()
-        await self._context.forget(await self._owned() - entries - adopted)
+        await self._context.on_deleted(await self._owned() - entries - adopted)
         await self._write(entries, (adopted | self._preexisting) & entries)
 
     async def _write(self, own: frozenset[str], adopted: frozenset[str]) -> None:
         name = self.system.name
-        known = of_system(await self._inventory.adopted(), name)
+        known = entries_for_system(await self._inventory.adopted(), name)
         if (own, adopted) != (await self._owned(), known):
             await self._inventory.replace(name, own, adopted)
 

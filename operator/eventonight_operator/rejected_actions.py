@@ -60,10 +60,12 @@ class RejectedActions:
 
     @contextmanager
     def dependent_failures(self) -> Iterator[None]:
-        """Treat a failure as a rejection if an earlier rejected creation may have caused it.
+        """Let reconciliation continue after an error that an earlier rejection may have caused.
+
+        For example, creating a binding fails if the broker has rejected its exchange.
 
         Raises:
-            ObjectRejectedError: For example, for a binding whose exchange was rejected.
+            ObjectRejectedError: Replaces a retryable error if an earlier creation was rejected.
         """
         try:
             yield

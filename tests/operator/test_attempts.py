@@ -54,7 +54,7 @@ def installation(*hashes: str) -> Any:
     policies = SimpleNamespace(adoption_policy="Always")
     return SimpleNamespace(
         resource=SimpleNamespace(spec=SimpleNamespace(reconciliation=policies)),
-        credentials=SimpleNamespace(forget=noop),
+        credentials=SimpleNamespace(delete_secrets=noop),
         credentials_hash=AsyncMock(side_effect=hashes),
         ownership=Ownership("default/test"),
         others=lambda _: [],

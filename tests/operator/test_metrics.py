@@ -34,7 +34,7 @@ async def test_metrics_are_exported_even_if_status_is_unchanged() -> None:
         return
 
     store = cast("StatusStore", UnchangedStatusStore())
-    await StatusReporter("0", cast("Any", emit_event)).invalid(
+    await StatusReporter("0", cast("Any", emit_event)).report_invalid(
         NAME, 1, store, "spec.services: wrong"
     )
     assert condition("Ready", "True") == 0
@@ -43,6 +43,6 @@ async def test_metrics_are_exported_even_if_status_is_unchanged() -> None:
     labels = {"name": NAME, "system": "mongodb"}
     gauges = [f"eventonight_operator_{name}" for name in ("parts_working", "quorum_critical")]
     assert [REGISTRY.get_sample_value(gauge, labels) for gauge in gauges] == [2, 1]
-    metrics.forget(NAME)
+    metrics.remove_series(NAME)
     assert condition("Ready", "True") is None
     assert [REGISTRY.get_sample_value(gauge, labels) for gauge in gauges] == [None, None]

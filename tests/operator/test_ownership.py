@@ -478,7 +478,7 @@ def test_equivalent_urls_identify_same_server(url: str, other_url: str, expected
 
 
 def test_declared_entries_cover_all_exclusively_owned_kinds() -> None:
-    entries = declared.of_resource(spec.decode(DOCUMENT))
+    entries = declared.servers_by_object(spec.decode(DOCUMENT))
     kinds = {entry.rpartition("/")[0] for entry in entries}
     assert {"keycloak/realm", "rabbitmq/vhost", "rabbitmq/user", "mongodb/database/rs0"} <= kinds
     assert {"secrets/secret", "workloads/Deployment"} <= kinds

@@ -55,6 +55,9 @@ async def inspect(name: str) -> Snapshot:
 
     Raises:
         NoResourceError: The resource does not exist.
+        ResourceError: The resource is invalid.
+        AccessError: Kubernetes credentials could not be loaded.
+        KubeError: The resource could not be read.
     """
     FENCE.set_fence(_reject_write)
     async with Kube(await find()) as kube:

@@ -81,7 +81,7 @@ class Cluster:
         """Return the named EvenToNight, or the namespace's only one if the name is empty.
 
         Raises:
-            PluginError: No resource or several resources match.
+            PluginError: kubectl failed, or not exactly one resource matches.
         """
         if name:
             return self.get("eventonights.eventonight.io", name)
@@ -100,6 +100,7 @@ class Cluster:
 
         Raises:
             NoOperatorError: No operator pod is ready.
+            PluginError: kubectl failed.
         """
         deployments = self.get("deployments", "-l", OPERATOR_SELECTOR)["items"]
         if not deployments:
@@ -126,7 +127,10 @@ class Cluster:
         return document
 
     def overview(self, name: str, operator: str) -> Document:
-        """Fetch queue depths and replica set member states from the running operator."""
+        """Fetch queue depths and MongoDB member states from the running operator.
+
+        Falls back to the slower `inspect` if the request fails.
+        """
         command = (*EXEC, f"deployment/{operator}", "--", *OVERVIEW_COMMAND, name)
         try:
             document: Document = json.loads(self.call(*command, seconds=EXEC_SECONDS))
@@ -144,12 +148,15 @@ def tonight(cluster: Cluster) -> int:
         *EXEC, "deployment/frontend", "--", *SALE_HEALTH_COMMAND, seconds=EXEC_SECONDS
     )
     document = json.loads(result)
-    _print(render.of_tonight(document, **_terminal_options()))
+    _print(render.format_sales_health(document, **_terminal_options()))
     return 0 if document["state"] == "green" else 1
 
 
 def status(cluster: Cluster, args: argparse.Namespace) -> int:
-    """Print an installation's status. Return 0 only if it is Ready and an operator is running."""
+    """Print an installation's status. Return 0 only if it is Ready and an operator is running.
+
+    With ``--tonight``, report the health of ticket sales instead.
+    """
     if args.tonight:
         return tonight(cluster)
     with ThreadPoolExecutor() as threads:
@@ -164,7 +171,7 @@ def status(cluster: Cluster, args: argparse.Namespace) -> int:
         sys.stderr.write(f"{error}; showing the last recorded status\n")
     except PluginError as error:
         sys.stderr.write(f"cannot query the operator: {error}\n")
-    _print(render.of_installation(resource, snapshot, **_terminal_options()))
+    _print(render.format_installation(resource, snapshot, **_terminal_options()))
     return 0 if running and render.is_ready(resource) else 1
 
 

@@ -27,7 +27,7 @@ def is_ready(resource: Document) -> bool:
     )
 
 
-def of_installation(
+def format_installation(
     resource: Document, overview: Document | None, *, width: int = 80, colored: bool = False
 ) -> str:
     """Format an installation's status for the terminal.
@@ -41,7 +41,7 @@ def of_installation(
     return _text(_lines(resource, overview), width, colored=colored)
 
 
-def of_tonight(report: Document, *, width: int = 80, colored: bool = False) -> str:
+def format_sales_health(report: Document, *, width: int = 80, colored: bool = False) -> str:
     """Format the sales health report of `python -m services tonight` for the terminal."""
     return _text(_tonight(report), width, colored=colored)
 

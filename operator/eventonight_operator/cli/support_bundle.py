@@ -50,7 +50,10 @@ def write(path: Path, files: Mapping[str, str], secrets: list[Document]) -> None
 
 
 def values(secrets: list[Document]) -> list[str]:
-    """Return the Secret values to redact, both decoded and in base64, longest first."""
+    """Return the Secret values to redact, both decoded and in base64, longest first.
+
+    Usernames, client IDs and values shorter than `MIN_CHARACTERS` are left out.
+    """
     sensitive = set()
     for secret in secrets:
         for key, encoded in (secret.get("data") or {}).items():

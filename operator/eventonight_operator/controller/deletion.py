@@ -8,15 +8,15 @@ import msgspec
 from eventonight_operator import reconcile
 from eventonight_operator.controller.installation import Installation
 from eventonight_operator.controller.system_runs import build_context
-from eventonight_operator.engine.inventory import Inventory, of_system
+from eventonight_operator.engine.inventory import Inventory, entries_for_system
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.events import Kind
 from eventonight_operator.reconcile import Outcome
 from eventonight_operator.runtime.timestamps import age
 from eventonight_operator.status.status_store import StatusStore
 
-# Objects on a backend that stays unreachable this long are orphaned, so that deletion finishes
-# within 150 s including the last attempt.
+# If MongoDB, RabbitMQ or Keycloak is still unreachable this long after the resource's deletion was
+# requested, its objects are left behind. Deletion then finishes within 150 s.
 ORPHAN_AFTER_SECONDS = 100.0
 ATTEMPT_TIMEOUT_SECONDS = 30.0
 
@@ -28,14 +28,14 @@ class Progress(msgspec.Struct, frozen=True):
         blocked: Reason why an administrator must intervene, or empty.
         waiting: Description of the removals still in progress, or empty.
         orphans: Inventory entries of objects that could not be removed.
-        parts: Human-readable deletion state of each system processed so far.
+        system_states: Human-readable deletion state of each system processed so far.
         retained: Operator-created objects that are deliberately retained, with the reason.
     """
 
     blocked: str = ""
     waiting: str = ""
     orphans: tuple[str, ...] = ()
-    parts: Mapping[str, str] = {}
+    system_states: Mapping[str, str] = {}
     retained: tuple[str, ...] = ()
 
     @property
@@ -61,19 +61,22 @@ async def advance(
     can_wait = elapsed < ORPHAN_AFTER_SECONDS and not no_wait
     services = await _remove(installation, installation.workloads, inventory)
     if not services.settled and can_wait:
-        return Progress(waiting=services.message, parts=_parts(installation, [services]))
+        return Progress(
+            waiting=services.message, system_states=_deletion_states(installation, [services])
+        )
     names = installation.to_delete()
     outcomes = await asyncio.gather(
         *(_remove(installation, installation.outside[name], inventory) for name in names)
     )
-    # Restart the timeout after a blocked deletion, or one failed request would orphan objects.
+    # Restart the timeout when a deletion stops being blocked by non-empty queues. Otherwise the
+    # timeout would have expired, and one failed request would leave objects behind.
     can_wait = can_wait or (_was_blocked_lately(inventory) and not no_wait)
     progress = await _classify(list(outcomes), inventory, can_wait=can_wait, no_wait=no_wait)
-    parts = _parts(installation, [services, *outcomes])
+    system_states = _deletion_states(installation, [services, *outcomes])
     retained = tuple(
         action.subject for outcome in outcomes if outcome.settled for action in outcome.remaining
     )
-    return msgspec.structs.replace(progress, parts=parts, retained=retained)
+    return msgspec.structs.replace(progress, system_states=system_states, retained=retained)
 
 
 def _was_blocked_lately(store: StatusStore) -> bool:
@@ -90,7 +93,7 @@ async def _remove(installation: Installation, system: System, store: StatusStore
     )
 
 
-def _parts(installation: Installation, outcomes: Sequence[Outcome]) -> dict[str, str]:
+def _deletion_states(installation: Installation, outcomes: Sequence[Outcome]) -> dict[str, str]:
     """Return each system's deletion state: removed, retained, blocked or waiting."""
     names = installation.to_delete()
     states = {name: "retained" for name in installation.outside if name not in names}
@@ -119,7 +122,7 @@ async def _classify(
         elif can_wait or (not outcome.fault and not is_blocked and not no_wait):
             waiting.append(outcome.message or outcome.system)
         else:
-            orphans += sorted(of_system(entries, outcome.system)) or [outcome.system]
+            orphans += sorted(entries_for_system(entries, outcome.system)) or [outcome.system]
     return Progress("; ".join(blocked), "; ".join(waiting), tuple(orphans))
 
 

@@ -30,12 +30,13 @@ class Installation:
 
     def __init__(self, resource: EvenToNight, kube: Kube) -> None:
         self.resource = resource
-        # Set when a newer generation is seen, which may need objects that this one would delete.
+        # Set when the spec has changed again. Pending actions of this generation are then skipped,
+        # because they could delete objects that the new spec needs.
         self.is_superseded = False
         self.secrets = KubeSecrets(kube, selector(resource.metadata.name))
         spec = resource.spec
         self.references = frozenset(references(spec))
-        self._declared = declared.of_resource(resource)
+        self._declared = declared.servers_by_object(resource)
         self.servers = declared.servers(self._declared)
         self._lister = KubeInstallationLister(kube)
         pods = PodCredentials(resource, kube, self.secrets)
@@ -68,7 +69,11 @@ class Installation:
 
     @property
     def ownership(self) -> Ownership:
-        """The resource's ownership resolver, using its current owner-gone annotation."""
+        """The helper that decides whether an object belongs to this resource or to another.
+
+        Built on each access to pick up the ``owner-gone`` annotation, in which an administrator
+        lists former owners that no longer exist.
+        """
         metadata = self.resource.metadata
         return Ownership(
             f"{metadata.namespace}/{metadata.name}",

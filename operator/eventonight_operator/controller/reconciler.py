@@ -116,12 +116,12 @@ class Reconciler:
             return SOON_SECONDS
         if installation.paused:
             await self._runs.invalidate()
-            await self._reports.paused(installation, store)
+            await self._reports.report_paused(installation, store)
             return MAX_DELAY_SECONDS
         await self._sync_finalizer(installation, document)
         await self._rotate(installation, store)
         await self._runs.run_due(installation, store)
-        await self._reports.working(installation, store, self._runs)
+        await self._reports.report_results(installation, store, self._runs)
         return self._runs.next_in(installation)
 
     async def _read(self, document: Document) -> tuple[Installation, StatusStore]:
@@ -134,7 +134,7 @@ class Reconciler:
             or store is None
             or installation.resource.metadata.uid != resource.metadata.uid
         ):
-            await self._runs.forget()
+            await self._runs.reset()
             store = StatusStore(self._kube, self.name, document)
             installation = None
         if installation is not None:
@@ -154,7 +154,7 @@ class Reconciler:
         metadata = document["metadata"]
         store = self._store or StatusStore(self._kube, self.name, document)
         if "deletionTimestamp" not in metadata:
-            await self._reports.invalid(self.name, metadata["generation"], store, message)
+            await self._reports.report_invalid(self.name, metadata["generation"], store, message)
         elif age(metadata["deletionTimestamp"]) > deletion.ORPHAN_AFTER_SECONDS:
             orphans = tuple(store.status.inventory)
             await self._release(store, deletion.Progress(orphans=orphans))
@@ -191,7 +191,7 @@ class Reconciler:
             if rotation.new:
                 # Reset Ready before removing the annotation, so `kubectl wait` covers the rotation.
                 await self._runs.invalidate()
-                await self._reports.rotated(installation, store)
+                await self._reports.report_rotation(installation, store)
                 await self._record_event(
                     "Normal", "CredentialsRotated", f"rotated: {', '.join(rotation.new)}"
                 )
@@ -215,7 +215,7 @@ class Reconciler:
             await self._release(store, progress)
         else:
             log.info("deletion in progress", blocked=progress.blocked, waiting=progress.waiting)
-            await self._reports.deleting(installation, store, progress)
+            await self._reports.report_deletion(installation, store, progress)
 
     async def _release(self, store: StatusStore, progress: deletion.Progress) -> None:
         retained = [
@@ -239,7 +239,10 @@ class Reconciler:
         log.info("finalizer removed")
 
     async def _report_retained(self) -> None:
-        """Emit the Retained event for a deleted resource that had no finalizer."""
+        """Emit a Kubernetes event listing the objects left in place after a resource's deletion.
+
+        Applies only if every deletion policy is Retain, in which case no finalizer reports them.
+        """
         if self._installation is None or self._store is None or self._installation.to_delete():
             return
         for kind, reason, note in deletion.final_events(

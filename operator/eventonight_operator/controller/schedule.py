@@ -14,7 +14,13 @@ TRANSIENT_REASONS = frozenset({"ScalingInProgress", "NoPrimary", "MemberNotSynce
 
 
 class NextRun(msgspec.Struct):
-    """A system's next due time, consecutive failure count, and pending wake-up flag."""
+    """Scheduling state of one managed system, such as MongoDB or Keycloak.
+
+    Args:
+        due: Monotonic time of the next reconcile run, in seconds.
+        failures: Number of consecutive failed runs, which determines the backoff.
+        woken: Whether another run was requested since the last one started.
+    """
 
     due: float = -math.inf
     failures: int = 0

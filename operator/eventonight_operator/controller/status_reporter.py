@@ -28,7 +28,7 @@ class StatusReporter:
         self._version = version
         self._record_event = record_event
 
-    async def working(
+    async def report_results(
         self, installation: Installation, store: StatusStore, runs: SystemRuns
     ) -> None:
         """Write the resource status from the latest reconcile results."""
@@ -43,27 +43,31 @@ class StatusReporter:
         )
         await self._write(installation, store, drafts, runs)
 
-    async def paused(self, installation: Installation, store: StatusStore) -> None:
+    async def report_paused(self, installation: Installation, store: StatusStore) -> None:
         """Report that reconciliation is paused, preserving the last per-system conditions."""
         drafts = conditions.conditions_for(
             installation.generation, {}, store.status.conditions, paused=True
         )
         await self._write(installation, store, drafts)
 
-    async def rotated(self, installation: Installation, store: StatusStore) -> None:
+    async def report_rotation(self, installation: Installation, store: StatusStore) -> None:
         """Report that credentials were rotated and have not been applied to the systems yet."""
         old = store.status.conditions
         drafts = conditions.conditions_for(installation.generation, {}, old, rotated=True)
         await self._write(installation, store, drafts)
 
-    async def deleting(
+    async def report_deletion(
         self, installation: Installation, store: StatusStore, progress: Progress
     ) -> None:
         """Report an installation that is being deleted."""
-        drafts = conditions.for_deletion(installation.generation, progress.parts, progress.blocked)
-        await self._write(installation, store, drafts, parts=progress.parts)
+        drafts = conditions.for_deletion(
+            installation.generation, progress.system_states, progress.blocked
+        )
+        await self._write(installation, store, drafts, system_states=progress.system_states)
 
-    async def invalid(self, name: str, generation: int, store: StatusStore, message: str) -> None:
+    async def report_invalid(
+        self, name: str, generation: int, store: StatusStore, message: str
+    ) -> None:
         """Set Ready to False for a resource that fails validation."""
         old = store.status
         drafts = conditions.for_invalid_resource(generation, old.conditions, message)
@@ -77,7 +81,7 @@ class StatusReporter:
         store: StatusStore,
         drafts: Sequence[ConditionDraft],
         runs: SystemRuns | None = None,
-        parts: Mapping[str, str] | None = None,
+        system_states: Mapping[str, str] | None = None,
     ) -> None:
         old = store.status
         merged = conditions.merged(old.conditions, drafts, timestamp())
@@ -94,8 +98,8 @@ class StatusReporter:
             summary=status_fields.summary(
                 results, old.summary, installation.resource.spec.identity.realm.name
             )
-            if parts is None
-            else status_fields.summary_of_deletion(parts),
+            if system_states is None
+            else status_fields.summary_of_deletion(system_states),
             services=status_fields.services(results.get("workloads"), old.services),
             converged=old.converged,
             drift=old.drift,

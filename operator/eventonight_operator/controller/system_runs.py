@@ -71,7 +71,7 @@ class SystemRuns:
             [name for name in installation.systems if name not in self._runs]
         )
 
-    async def forget(self) -> None:
+    async def reset(self) -> None:
         """Cancel all attempts and discard all state, because the resource was re-created."""
         await self.invalidate()
         self.reported.clear()
@@ -144,7 +144,8 @@ class SystemRuns:
 
         def skip(step: Action) -> bool:
             is_reported = reporting and status_fields.is_repair(step, secret_changed=secret_changed)
-            # An outdated run skips its actions but is not cancelled, so it can report data loss.
+            # If the spec changes during a run, skip the remaining actions. Cancelling the run would
+            # discard the applied actions, which are needed to report data loss.
             return is_reported or installation.is_superseded
 
         outcome = await attempt(system, build_context(installation, system, store), skip=skip)
@@ -191,7 +192,8 @@ class SystemRuns:
             ]
             await self._record_corrections(store, repairs)
         else:
-            # Data loss counts as drift even while a spec change is being applied.
+            # Re-creating a lost replica set, realm or vhost counts as a drift correction even while
+            # a spec change is being applied.
             await self._record_corrections(store, lost_data.recreations(outcome.done, run.own))
         if run.reporting:
             _record_drift(store, pending)
@@ -248,7 +250,7 @@ def build_context(
         installation.resource.spec.reconciliation.adoption_policy,
         installation.others(system),
         on_step=log_step,
-        forget=installation.credentials.forget,
+        on_deleted=installation.credentials.delete_secrets,
         has_moved=partial(store.servers_changed, installation.servers),
         confirm_servers=partial(store.record_servers, installation.servers),
     )

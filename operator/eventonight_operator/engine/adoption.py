@@ -30,7 +30,10 @@ def unowned(entries: Collection[str], observed: Objects, owned: Collection[str])
 
 
 def is_adoptable(entry_id: str) -> bool:
-    """Return False for a rotation account (``name~2``), which only the operator creates."""
+    """Return whether an existing object may be recorded as adopted rather than created.
+
+    Accounts named ``<user>~2`` may not: only the operator creates them, during credential rotation.
+    """
     return not entry_id.endswith(ALTERNATE_SUFFIX)
 
 

@@ -2,5 +2,6 @@
 
 PAUSED = "eventonight.io/paused"
 ROTATE = "eventonight.io/rotate"
-# Comma-separated UIDs (or names) of former owners that an administrator confirms are deleted.
+# Annotation listing the UIDs or names of EvenToNight resources that an administrator confirms are
+# deleted, separated by commas. Their databases, realms and vhosts can then be taken over.
 OWNER_GONE = "eventonight.io/owner-gone"

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from ipaddress import ip_address
 from urllib.parse import urlsplit
 
-from eventonight_operator.engine.inventory import entry, of_system
+from eventonight_operator.engine.inventory import entries_for_system, entry
 from eventonight_operator.engine.ownership import Servers
 from eventonight_operator.engine.secretstore import accounts
 from eventonight_operator.spec import EvenToNight
@@ -14,8 +14,12 @@ IN_CLUSTER = (".svc.cluster.local", ".svc")
 EXTERNAL_SYSTEMS = ("keycloak", "mongodb", "rabbitmq")
 
 
-def of_resource(resource: EvenToNight) -> dict[str, Servers]:
-    """Map the inventory entry of each exclusively owned object to the servers that host it."""
+def servers_by_object(resource: EvenToNight) -> dict[str, Servers]:
+    """Return the servers that host each declared object that only one resource may own.
+
+    The keys are ``system/kind/name`` IDs of the realm, vhost, broker users, databases, Secrets and
+    workloads. Two resources conflict if they declare the same object on the same server.
+    """
     spec = resource.spec
     namespace = resource.metadata.namespace
     broker = server(spec.messaging.connection.management_url, namespace)
@@ -50,7 +54,7 @@ def servers(declared: Mapping[str, Servers]) -> frozenset[str]:
     return frozenset(
         entry(system, "server", address)
         for system in EXTERNAL_SYSTEMS
-        for entry_id in of_system(declared, system)
+        for entry_id in entries_for_system(declared, system)
         for address in declared[entry_id]
     )
 

@@ -26,7 +26,7 @@ class CaBundle(msgspec.Struct, frozen=True):
     secret: str
 
     @classmethod
-    def of(cls, dependency: str, reference: SecretRef | None) -> "CaBundle | None":
+    def from_reference(cls, dependency: str, reference: SecretRef | None) -> "CaBundle | None":
         """Return a dependency's CA bundle, or ``None`` if no Secret is referenced."""
         return None if reference is None else cls(dependency, reference.name)
 
@@ -132,7 +132,10 @@ def _public_host(spec: Spec) -> list[Variable]:
 
 
 def _other_services(spec: Spec, name: str, address: Callable[[ServiceSpec], str]) -> list[Variable]:
-    """Return each service's URL variable and PEERS, the other services that store user data."""
+    """Return a ``<NAME>_URL`` environment variable for each service, plus ``PEERS``.
+
+    ``PEERS`` lists the other services that store user data, as ``name=url`` pairs.
+    """
     urls = {service.name: address(service) for service in spec.services}
     # Services with a broker account receive user events and therefore store user data.
     peer_names = {user.service or user.name for user in spec.messaging.users} - {name}
@@ -147,7 +150,7 @@ def _other_services(spec: Spec, name: str, address: Callable[[ServiceSpec], str]
 
 
 def _ca_file(name: str, dependency: str, reference: SecretRef | None) -> list[Variable]:
-    ca_bundle = CaBundle.of(dependency, reference)
+    ca_bundle = CaBundle.from_reference(dependency, reference)
     return [] if ca_bundle is None else [Variable(name, ca_bundle.path, ca_bundle=ca_bundle)]
 
 
@@ -170,7 +173,7 @@ def _broker(spec: Spec, name: str) -> list[Variable]:
     if user is None:
         return []
     scheme, _, location = messaging.connection.url.partition("://")
-    ca_bundle = CaBundle.of("rabbitmq", messaging.connection.ca_secret_ref)
+    ca_bundle = CaBundle.from_reference("rabbitmq", messaging.connection.ca_secret_ref)
     options = f"?cafile={ca_bundle.path}" if ca_bundle and scheme == "amqps" else ""
     address = f"{location}/{quote(messaging.vhost, safe='')}{options}"
     return [
@@ -189,7 +192,7 @@ def _database(spec: Spec, name: str, namespace: str) -> list[Variable]:
         for database in replica_set.databases:
             if database.user == name:
                 options = f"authSource={database.name}&replicaSet={replica_set.name}"
-                ca_bundle = CaBundle.of("mongodb", replica_set.ca_secret_ref)
+                ca_bundle = CaBundle.from_reference("mongodb", replica_set.ca_secret_ref)
                 options += "&tls=true" if replica_set.tls else ""
                 options += f"&tlsCAFile={ca_bundle.path}" if ca_bundle else ""
                 location = f"{','.join(replica_set.seeds(namespace))}/{database.name}?{options}"

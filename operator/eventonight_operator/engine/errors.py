@@ -23,10 +23,11 @@ class SystemFaultError(Exception):
 
 @contextmanager
 def rejecting_object(action: Action) -> Iterator[None]:
-    """Turn an InvalidReference error into a rejection of only this action's object.
+    """Limit an invalid-request error to one object, so that others are still reconciled.
 
     Raises:
-        ObjectRejectedError: The original message, prefixed with the object's kind and name.
+        ObjectRejectedError: The block raised a `SystemFaultError` with reason InvalidReference. The
+            message is prefixed with the kind and name of the action's object.
     """
     try:
         yield

@@ -20,7 +20,11 @@ class WriteFence:
         self._fence = fence
 
     def check(self, system: str) -> None:
-        """Count a write to the system, or raise the fence's exception if writes are blocked."""
+        """Check that a write is allowed, and count it in the metrics of the target system.
+
+        The callback passed to `set_fence` raises to block the write, for example after this
+        operator pod has lost leadership.
+        """
         self._fence()
         metrics.WRITES.labels(system).inc()
 

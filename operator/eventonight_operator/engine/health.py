@@ -10,18 +10,18 @@ class SystemHealth(msgspec.Struct, frozen=True):
 
     Args:
         ready: Number of healthy components (members, queues or services).
-        wanted: Desired number of components.
+        desired: Desired number of components.
         reason: ``AllReady``, or the condition reason for the problem.
         message: Human-readable description of the problem.
         working: Whether the system still serves requests despite the problem.
-        parts: Name, ready count and desired count of each separately reported component.
+        components: Name, ready count and desired count of each separately reported component.
         critical: Number of replica sets or queues that have lost quorum or are one failure away.
     """
 
     ready: int = 0
-    wanted: int = 0
+    desired: int = 0
     reason: Reason = "AllReady"
     message: str = ""
     working: bool = True
-    parts: tuple[tuple[str, int, int], ...] = ()
+    components: tuple[tuple[str, int, int], ...] = ()
     critical: int = 0

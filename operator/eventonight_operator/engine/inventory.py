@@ -7,18 +7,30 @@ from eventonight_operator.engine.plan import Key
 
 
 class Inventory(Protocol):
-    """Record of owned objects. Entries are written before the objects, for crash safety."""
+    """Record of the objects that a resource manages, as ``system/kind/name`` entries.
+
+    An entry is stored before its object is created, so that a crash leaves no untracked object.
+    """
 
     async def entries(self) -> frozenset[str]:
         """Return the inventory entries of all created and adopted objects."""
         ...
 
     async def adopted(self) -> frozenset[str]:
-        """Return the inventory entries of adopted objects, which are never deleted."""
+        """Return the IDs of adopted objects, which existed before the operator managed them.
+
+        The operator never deletes adopted objects.
+        """
         ...
 
     async def replace(self, system: str, own: frozenset[str], adopted: frozenset[str]) -> None:
-        """Replace one system's owned and adopted inventory entries."""
+        """Replace the list of objects that the resource manages in one system.
+
+        Args:
+            system: Name of the system, such as ``rabbitmq``.
+            own: ``system/kind/name`` IDs of all managed objects.
+            adopted: The subset of ``own`` that the operator did not create.
+        """
         ...
 
 
@@ -34,11 +46,11 @@ class InMemoryInventory:
         return self._entries
 
     async def adopted(self) -> frozenset[str]:
-        """Return the inventory entries of adopted objects."""
+        """Return the IDs of the managed objects that the operator did not create itself."""
         return self._adopted
 
     async def replace(self, system: str, own: frozenset[str], adopted: frozenset[str]) -> None:
-        """Replace one system's owned and adopted inventory entries."""
+        """Replace one system's lists of managed objects and of adopted (pre-existing) objects."""
         self._entries = replaced(self._entries, system, own)
         self._adopted = replaced(self._adopted, system, adopted)
 
@@ -62,9 +74,9 @@ def names(entries: Iterable[str], system: str, kind: str) -> set[str]:
 
 def replaced(entries: frozenset[str], system: str, own: frozenset[str]) -> frozenset[str]:
     """Return a copy of the inventory with one system's entries replaced."""
-    return (entries - of_system(entries, system)) | own
+    return (entries - entries_for_system(entries, system)) | own
 
 
-def of_system(entries: Collection[str], system: str) -> frozenset[str]:
+def entries_for_system(entries: Collection[str], system: str) -> frozenset[str]:
     """Return the inventory entries that belong to one system."""
     return frozenset(entry_id for entry_id in entries if entry_id.startswith(f"{system}/"))

@@ -56,7 +56,7 @@ WORKING = Gauge(
     "Number of healthy members (mongodb), queues (rabbitmq) or services (workloads).",
     ["name", "system"],
 )
-WANTED = Gauge(
+DESIRED = Gauge(
     f"{PREFIX}_parts_wanted",
     "Desired number of members (mongodb), queues (rabbitmq) or services (workloads).",
     ["name", "system"],
@@ -81,11 +81,11 @@ def record_conditions(name: str, conditions: Iterable[Condition]) -> None:
 def record_health(name: str, system: str, health: SystemHealth) -> None:
     """Export the health of one system as Prometheus gauges."""
     WORKING.labels(name, system).set(health.ready)
-    WANTED.labels(name, system).set(health.wanted)
+    DESIRED.labels(name, system).set(health.desired)
     CRITICAL.labels(name, system).set(health.critical)
 
 
-def forget(name: str) -> None:
+def remove_series(name: str) -> None:
     """Remove a resource's metric series after its deletion or the loss of leadership."""
-    for gauge in (CONDITION, LAST_PASS, WORKING, WANTED, CRITICAL):
+    for gauge in (CONDITION, LAST_PASS, WORKING, DESIRED, CRITICAL):
         gauge.remove_by_labels({"name": name})

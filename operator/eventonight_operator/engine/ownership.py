@@ -122,11 +122,17 @@ class OwnedSystem(Protocol):
         ...
 
     def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
-        """Return the owner marker of each declared top-level object that is accessible."""
+        """Return the stored ownership record of each declared object that can have one.
+
+        Unmarked objects map to ``None``. Objects whose record cannot be read are omitted.
+        """
         ...
 
     def marker_entry(self, entry_id: str) -> str:
-        """Return the inventory entry of the object whose owner marker covers the given entry."""
+        """Return the ID of the object that stores the ownership record for the given object.
+
+        For example, a queue's owner is recorded on its vhost. IDs are ``system/kind/name``.
+        """
         ...
 
 
@@ -172,15 +178,15 @@ class OwnerDecision(msgspec.Struct, frozen=True):
 
 
 class Ownership:
-    """Decides which objects a resource owns and plans their owner markers.
+    """Decides which objects an EvenToNight resource owns, and plans their ownership records.
 
     Args:
         name: ``namespace/name`` of the resource.
         uid: UID of the resource.
         created: Creation timestamp of the resource.
-        declared: Servers of each declared object, by inventory entry.
+        declared: Servers that host each declared object, by ``system/kind/name``.
         lister: Lists the other EvenToNight resources.
-        gone: Owners that an administrator has confirmed as deleted.
+        gone: UIDs or names of resources that an administrator has confirmed as deleted.
     """
 
     def __init__(
@@ -276,7 +282,8 @@ class Ownership:
         )
         marked = frozenset(entry_id for entry_id in owned if system.marker_entry(entry_id) in ours)
         if all_markers_readable(system, observed) and (not ours or unread | marked != owned):
-            # Drop undeclared entries: their markers are not read, and the server may be new.
+            # Stop tracking objects that are no longer in the spec. Their owner markers are not
+            # read, so an object with the same name on the new server may not be ours.
             unread = frozenset()
         preexisting = {
             entry_id
@@ -359,7 +366,10 @@ class Ownership:
         return OwnerDecision("mine" if marker.name == self._name else "free")
 
     def _would_be_seen(self, marker: OwnerMarker, listing: InstallationList, cluster: str) -> bool:
-        """Return whether the marker's owner would appear in the listing if it still existed."""
+        """Return whether the resource named in an owner marker would be listed if it existed.
+
+        This requires that it is in this cluster, in a namespace that the operator can read.
+        """
         if not cluster or marker.cluster != cluster:
             return False
         return listing.all_namespaces or _namespace(marker.name) == _namespace(self._name)
@@ -367,7 +377,11 @@ class Ownership:
     def _by_declaration(
         self, unit: str, listing: InstallationList, *, owned: bool
     ) -> OwnerDecision:
-        """Decide the owner of an unmarked object: by inventory first, then by resource age."""
+        """Decide which EvenToNight resource owns an object that has no owner marker.
+
+        Among the resources that declare the object on the same server, one that already lists it in
+        ``status.inventory`` wins. Ties go to the older resource.
+        """
         for other in listing.installations:
             shared_servers = (other.declared or {}).get(unit, frozenset()) & self._declared.get(
                 unit, frozenset()
@@ -381,7 +395,10 @@ class Ownership:
 
 
 def all_markers_readable(system: OwnedSystem, observed: Objects) -> bool:
-    """Return whether all owner markers could be read, which fails if a replica set is down."""
+    """Return whether the stored owner of every declared object could be looked up.
+
+    Returns False, for example, while a MongoDB replica set is down.
+    """
     return set(map(system.marker_entry, system.declared_entries())) <= set(
         system.owner_markers(observed)
     )

@@ -79,7 +79,11 @@ class CredentialUsage(Protocol):
 
 
 def accepted_secret(name: str) -> str:
-    """Return the name of the companion Secret holding the client secret Keycloak now accepts."""
+    """Return the name of the Kubernetes Secret that holds a Keycloak client's active secret.
+
+    During a rotation, the Secret ``name`` holds the new value. ``<name>-accepted`` holds the value
+    that Keycloak still accepts.
+    """
     return f"{name}{ACCEPTED}"
 
 
@@ -93,13 +97,19 @@ def logins(name: str) -> tuple[str, str]:
 
 
 async def active_login(store: SecretStore, secret: str, name: str) -> str:
-    """Return which of a user's two alternating account names is stored in its Secret."""
+    """Return the username in a user's Secret, or ``name`` if it is missing or unexpected.
+
+    Each credential rotation switches the username between ``name`` and ``name~2``.
+    """
     stored_name = (await store.get(secret) or {}).get("username", name)
     return stored_name if stored_name in logins(name) else name
 
 
 def other_login(name: str, login: str) -> str:
-    """Return the inactive one of a user's two alternating account names."""
+    """Return ``name~2`` if ``login`` is ``name``, and vice versa.
+
+    Each credential rotation switches a user between these two account names.
+    """
     first, second = logins(name)
     return first if login == second else second
 
@@ -146,7 +156,7 @@ class Account(msgspec.Struct, frozen=True):
 
     @property
     def names(self) -> tuple[str, ...]:
-        """The account names that the Secret may contain (see `logins`)."""
+        """The valid names in the Secret: a client ID, or a username and its ``~2`` variant."""
         name = self.identity[1]
         return (name,) if self.group == "identity" else logins(name)
 
@@ -165,14 +175,18 @@ class Account(msgspec.Struct, frozen=True):
         return {self.identity[0]: self.identity[1], self.password_key: _password()}
 
     def rotated(self, data: Mapping[str, str]) -> dict[str, str]:
-        """Return rotated Secret data: a new password and the alternate account name, if any."""
+        """Return the Secret's data for a credential rotation, with a new random password.
+
+        MongoDB and RabbitMQ usernames also switch between ``name`` and ``name~2``, so that running
+        pods can keep using the old account.
+        """
         key, name = self.identity
         others = [candidate for candidate in self.names if candidate != data.get(key, name)]
         return {**self.fresh(), key: others[0] if others else name}
 
     @property
     def entries(self) -> list[str]:
-        """The inventory entries of the account, one for each name it alternates between."""
+        """The account's ``system/kind/name`` IDs, including the ``~2`` variant for rotation."""
         return [self.entry.removesuffix(self.identity[1]) + name for name in self.names]
 
     def entry_of(self, data: Mapping[str, str]) -> str:
@@ -232,6 +246,7 @@ async def account_password(store: SecretStore, secret: str, name: str) -> str:
 
     Raises:
         ObjectRejectedError: The Secret is missing, is invalid, or names another account.
+        SystemFaultError: The secret store could not be read.
     """
     try:
         username, password = await credentials(store, secret, "username", "password")

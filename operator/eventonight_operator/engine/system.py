@@ -12,7 +12,8 @@ class System(Protocol):
     """A managed system, such as MongoDB or Keycloak, that is reconciled to a desired state."""
 
     name: str
-    # True if ownership is stored in owner markers. Kubernetes objects use owner references.
+    # True if the operator stores its own ownership records (`OwnerMarker`) in the system. False for
+    # Kubernetes objects, which have owner references or labels instead.
     uses_markers: bool
 
     async def desired(self) -> Objects:
@@ -48,15 +49,25 @@ class System(Protocol):
         ...
 
     def owning_entry(self, action: Action) -> str | None:
-        """Return the inventory entry an action affects, or ``None`` if ownership is irrelevant."""
+        """Return the ID of the object that the resource must own to apply an action.
+
+        For example, changing a permission requires owning its user. The ID has the form
+        ``system/kind/name``. Returns ``None`` if the action needs no ownership check.
+        """
         ...
 
     def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
-        """Return the owner marker of each declared top-level object that is accessible."""
+        """Return the stored ownership record of each declared object that can have one.
+
+        Unmarked objects map to ``None``. Objects whose record cannot be read are omitted.
+        """
         ...
 
     def marker_entry(self, entry_id: str) -> str:
-        """Return the inventory entry of the object whose owner marker covers the given entry."""
+        """Return the ID of the object that stores the ownership record for the given object.
+
+        For example, a queue's owner is recorded on its vhost. IDs are ``system/kind/name``.
+        """
         ...
 
     def health(self, observed: Objects) -> SystemHealth:

@@ -22,7 +22,7 @@ Document = dict[str, Any]
 class Source(Protocol):
     """Provides the values of external metrics."""
 
-    async def of(self, metric: str, labels: Mapping[str, str]) -> Values:
+    async def read(self, metric: str, labels: Mapping[str, str]) -> Values:
         """Return the values of a metric that match the given labels."""
         ...
 
@@ -64,7 +64,7 @@ class MetricsApi:
         except ValueError as error:
             return failure(HTTPStatus.BAD_REQUEST, "BadRequest", str(error))
         try:
-            values = await self._source.of(metric, labels)
+            values = await self._source.read(metric, labels)
         except NoMetricError as error:
             return failure(HTTPStatus.NOT_FOUND, "NotFound", str(error))
         except SystemFaultError as error:

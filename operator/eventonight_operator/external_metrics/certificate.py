@@ -49,10 +49,14 @@ class ServingCertificate:
         self._host = f"{external_metric_names.SERVICE}.{kube.namespace}.svc"
 
     async def get(self) -> Certificate | None:
-        """Return the serving certificate, or ``None`` if the leader has not created it yet.
+        """Return the metrics API's TLS certificate, or ``None`` if it does not exist yet.
+
+        On the leader, this also creates or renews the certificate and updates the APIService's
+        ``caBundle``.
 
         Raises:
             KubeError: An API request failed or the Secret does not exist.
+            LeadershipLostError: Leadership was lost before a write.
         """
         secret = await self._kube.get("Secret", external_metric_names.CERTIFICATE)
         if secret is None:

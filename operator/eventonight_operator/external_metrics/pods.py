@@ -43,7 +43,7 @@ class PodMetrics:
         self._kube = kube
         self._semaphore = asyncio.Semaphore(MAX_CONCURRENCY)
 
-    async def of(
+    async def sample(
         self, resource: EvenToNight, service: ServiceSpec, name: str
     ) -> Sequence[PodSample]:
         """Return a metric's value for each ready pod of a service.

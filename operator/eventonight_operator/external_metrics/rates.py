@@ -22,7 +22,7 @@ class Rates:
     def __init__(self) -> None:
         self._seen: dict[str, deque[tuple[float, float]]] = {}
 
-    def of(self, name: str, total: float, *, now: float, age: float) -> Rate | None:
+    def add_sample(self, name: str, total: float, *, now: float, age: float) -> Rate | None:
         """Add a counter sample and return the recent rate, or ``None`` without enough history.
 
         Args:
@@ -31,7 +31,7 @@ class Rates:
             now: Monotonic time in seconds.
             age: Process uptime in seconds. The counter was zero when the process started.
         """
-        self._forget(now)
+        self._drop_old_samples(now)
         samples = self._seen.setdefault(name, deque())
         if samples and samples[-1][1] > total:  # The counter was reset by a process restart.
             samples.clear()
@@ -42,7 +42,7 @@ class Rates:
         seconds = now - first[0]
         return Rate((total - first[1]) / seconds, seconds) if seconds >= MIN_SECONDS else None
 
-    def _forget(self, now: float) -> None:
+    def _drop_old_samples(self, now: float) -> None:
         for name, samples in list(self._seen.items()):
             while samples and now - samples[0][0] > MAX_SECONDS:
                 samples.popleft()

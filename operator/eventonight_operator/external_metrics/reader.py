@@ -74,7 +74,7 @@ class MetricReader:
         """Cancel all metric reads in progress."""
         await cancel_and_wait(*(reading for _, reading in self._cache.values()))
 
-    async def of(self, metric: str, labels: Mapping[str, str]) -> Values:
+    async def read(self, metric: str, labels: Mapping[str, str]) -> Values:
         """Return the values of a metric that match the given labels.
 
         Raises:
@@ -114,7 +114,7 @@ class MetricReader:
     ) -> Values:
         async def read() -> Values:
             if metric == external_metric_names.SOCKETS:
-                samples = await self._pods.of(resource, service, external_metric_names.SOCKETS)
+                samples = await self._pods.sample(resource, service, external_metric_names.SOCKETS)
                 return [
                     Value({**service_labels, "pod": sample.pod}, sample.amount)
                     for sample in samples
@@ -134,10 +134,10 @@ class MetricReader:
     async def _holds(
         self, resource: EvenToNight, service: ServiceSpec, service_labels: Mapping[str, str]
     ) -> Values:
-        samples = await self._pods.of(resource, service, HOLDS_TOTAL)
+        samples = await self._pods.sample(resource, service, HOLDS_TOTAL)
         now = self._clock()
         rates = {
-            sample.pod: self._rates.of(sample.pod, sample.amount, now=now, age=sample.age)
+            sample.pod: self._rates.add_sample(sample.pod, sample.amount, now=now, age=sample.age)
             for sample in samples
         }
         unknown = [pod for pod, rate in rates.items() if rate is None]

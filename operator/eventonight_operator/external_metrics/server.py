@@ -1,4 +1,4 @@
-"""Serves the external metrics API on every replica, so it stays up during leader elections."""
+"""Serves the external metrics API on every operator pod, so it survives leader changes."""
 
 import asyncio
 import json

@@ -145,7 +145,9 @@ class Kube:
         """Apply a JSON merge patch to an object or its ``status`` or ``scale`` subresource.
 
         Raises:
-            KubeError: With status 409 if the patch contains an outdated resourceVersion.
+            KubeError: The request failed. Status 409 means that the patch contains an outdated
+                resourceVersion.
+            LeadershipLostError: This operator pod is not the leader.
         """
         return await self._call(
             "patch", kind, subresource, name=name, body=change, content_type=MERGE
@@ -162,9 +164,10 @@ class Kube:
         return await self._call("replace", document["kind"], body=document, **options)
 
     async def _call(self, verb: str, kind: str, subresource: str = "", **options: Any) -> Document:
-        """Call the dynamic client. Return an empty dictionary for the ``expected`` error status.
+        """Send a Kubernetes API request and return the parsed response.
 
-        Lease writes bypass the write fence, because they are how leadership is acquired.
+        If the request fails with the HTTP status in the ``expected`` option, return an empty
+        dictionary. Writes require leadership, except dry runs and writes to the Lease itself.
         """
         expected = options.pop("expected", None)
         options = {"namespace": self.namespace, "serializer": _plain, **options}

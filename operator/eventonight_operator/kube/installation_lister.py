@@ -48,7 +48,7 @@ def _installation_info(document: Document) -> InstallationInfo:
     try:
         # Items in a Kubernetes list response may lack apiVersion and kind.
         resource = decode({"apiVersion": "eventonight.io/v1alpha1", "kind": KIND, **document})
-        objects = declared.of_resource(resource)
+        objects = declared.servers_by_object(resource)
     except ResourceError:
         objects = None
     return InstallationInfo(

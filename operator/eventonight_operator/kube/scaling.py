@@ -19,7 +19,7 @@ class KubeScaler:
         """Return the StatefulSet's desired and current pod counts.
 
         Raises:
-            SystemFaultError: The StatefulSet does not exist.
+            SystemFaultError: The StatefulSet does not exist or an API request failed.
         """
         document = await self._kube.get("StatefulSet", stateful_set)
         if document is None:

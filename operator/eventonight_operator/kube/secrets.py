@@ -15,7 +15,7 @@ from eventonight_operator.spec import KIND
 ACCOUNT = "eventonight.io/account"
 # Label that names the EvenToNight resource a Secret was created for.
 INSTANCE = "app.kubernetes.io/instance"
-# Forbidden and Unprocessable Entity affect only one Secret, so the others can proceed.
+# HTTP 403 and 422 concern only one Secret, so the other Secrets can still be written.
 REJECTED_STATUSES = frozenset({403, 422})
 
 log = logs.get(__name__)
@@ -52,6 +52,7 @@ class KubeSecrets:
 
         Raises:
             SystemFaultError: The Secret exists but was not created by the operator.
+            KubeError: An API request failed.
             ObjectRejectedError: The update was rejected, for example for an immutable Secret.
         """
         secret = await self._kube.get("Secret", name)

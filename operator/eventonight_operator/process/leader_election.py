@@ -15,7 +15,8 @@ from eventonight_operator.kube.client import Kube, KubeError
 LEASE_SECONDS = 15.0
 RENEW_SECONDS = 10.0
 RETRY_SECONDS = 2.0
-# Standby replicas poll often, because noticing a renewal late delays failover equally.
+# Standby operator pods poll the Lease often. They count its expiry from when they notice the last
+# renewal, so the poll interval adds to the failover time.
 POLL_SECONDS = 1.0
 CONFLICT = 409
 Document = dict[str, Any]
@@ -72,7 +73,7 @@ class Election:
             acquired = await self._try_acquire_or_renew()
         metrics.LEADER.set(1)
 
-    async def keep(self) -> None:
+    async def renew_until_lost(self) -> None:
         """Renew the leader Lease periodically, and return when it is lost."""
         while self.leading:
             await asyncio.sleep(RETRY_SECONDS)

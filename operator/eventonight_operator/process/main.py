@@ -112,7 +112,10 @@ class Leader:
                 reconciler.wake()
 
     def _has_changed(self, key: str, version: str) -> bool:
-        """Record an object's version and return whether it is new (reopened watches repeat)."""
+        """Record an object's version and return whether it differs from the last one seen.
+
+        This filters out the duplicate events that a Kubernetes watch sends after reconnecting.
+        """
         known = self._seen.get(key)
         self._seen[key] = version
         return known != version
@@ -128,7 +131,7 @@ class Leader:
         try:
             await reconciler.run()
         finally:
-            metrics.forget(reconciler.name)
+            metrics.remove_series(reconciler.name)
             del self._reconcilers[reconciler.name]
 
 
@@ -181,7 +184,7 @@ class Process:
         """Act as leader until the Lease is lost, shutdown is requested, or a task fails."""
         leader = self._leader = Leader(kube, product_version())
         ended = asyncio.Event()
-        renewing = asyncio.create_task(election.keep())
+        renewing = asyncio.create_task(election.renew_until_lost())
         stopping = asyncio.create_task(self._stop.wait())
         working = asyncio.create_task(leader.run())
         # kopf replaces the signal handlers. Reinstall the operator's handlers afterwards, so that

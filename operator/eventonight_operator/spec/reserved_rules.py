@@ -79,7 +79,10 @@ def _own_secret(kind: str, accounts: str, declared: Accounts) -> Rule:
 
 
 def _not_accepted(accounts: str, declared: Accounts) -> Rule:
-    """Build the rule that an account's Secret name must not end in ``-accepted``."""
+    """Build the rule that an account's Secret name must not end in ``-accepted``.
+
+    The operator uses that suffix for its own Secrets when it rotates Keycloak client secrets.
+    """
     taken = f"x.secretRef.name.endsWith('{ACCEPTED}')"
     return Rule(
         path="spec",
@@ -121,7 +124,7 @@ def _listed(names: Iterable[str]) -> str:
 def _no_shared_secret(
     first: str, second: str, shared_cel: str, groups: tuple[Accounts, Accounts]
 ) -> Rule:
-    """Build the rule that two groups of accounts must not share a Secret."""
+    """Build the rule that two kinds of account, such as users and clients, share no Secret."""
     return Rule(
         path="spec",
         cel=f"!({shared_cel})",

@@ -74,8 +74,12 @@ def conditions_for(
     """
     before = {condition.type: _to_draft(condition) for condition in old}
     system_conditions = [
-        _of_system(
-            name, results.get(name), before, generation, lost_data.of_system(name, data_loss)
+        _system_condition(
+            name,
+            results.get(name),
+            before,
+            generation,
+            lost_data.message_for_system(name, data_loss),
         )
         for name in CONDITION_BY_SYSTEM
     ]
@@ -100,16 +104,16 @@ def conditions_for(
 
 
 def for_deletion(
-    generation: int, parts: Mapping[str, str], blocked: str = ""
+    generation: int, system_states: Mapping[str, str], blocked: str = ""
 ) -> list[ConditionDraft]:
     """Compute the conditions of an installation that is being deleted.
 
     Args:
         generation: Current generation of the resource.
-        parts: Deletion state by system. Missing systems have not been processed yet.
+        system_states: Deletion state by system. Missing systems have not been processed yet.
         blocked: Reason why an administrator must intervene, or empty.
     """
-    states = {name: parts.get(name, "not started") for name in CONDITION_BY_SYSTEM}
+    states = {name: system_states.get(name, "not started") for name in CONDITION_BY_SYSTEM}
     pending = [f"{name}: {state}" for name, state in states.items() if state not in SETTLED]
     message = (
         f"deletion in progress; waiting for {'; '.join(pending)}"
@@ -216,7 +220,7 @@ def _first_failure(system_conditions: Iterable[ConditionDraft]) -> tuple[Reason,
     return next(((failure.reason, failure.message) for failure in failures), None)
 
 
-def _of_system(
+def _system_condition(
     name: str,
     results: LastResult | None,
     before: Mapping[ConditionType, ConditionDraft],

@@ -28,7 +28,10 @@ def recreations(done: Iterable[Action], own: Collection[str]) -> list[Action]:
 
 
 def is_recreation(step: Action, own: Collection[str]) -> bool:
-    """Return whether an action creates a stateful object that is already in the inventory."""
+    """Return whether an action re-creates a lost replica set, database, realm or vhost.
+
+    The object counts as lost if ``own``, the list of managed objects, already includes it.
+    """
     if step.verb != "create" or _created_object(step)[0] not in LOSSES:
         return False
     prefix = _entry_prefix(step)
@@ -47,7 +50,10 @@ def _created_object(step: Action) -> tuple[str, str]:
 
 
 def _entry_prefix(step: Action) -> str:
-    """Return an object's inventory prefix. A replica set is matched through its databases."""
+    """Return the ``system/kind/name/`` prefix to look up an action's object in the inventory.
+
+    Replica sets are not listed in the inventory, so the prefix of their databases is returned.
+    """
     kind, name = _created_object(step)
     return f"{step.system}/{'database' if kind == 'replica-set' else kind}/{name}/"
 
@@ -75,7 +81,7 @@ def updated_message(repairs: Sequence[Action], now: str, old: str) -> str:
     return "; ".join(known.values())
 
 
-def of_system(system: str, data_loss: str) -> str:
+def message_for_system(system: str, data_loss: str) -> str:
     """Return the entries of the data loss message that concern one system."""
     starts = tuple(
         template.partition("{")[0] for name, template in LOSSES.values() if name == system

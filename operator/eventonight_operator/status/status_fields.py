@@ -54,9 +54,9 @@ def summary(results: Mapping[str, LastResult], old: Summary, realm: str) -> Summ
     )
 
 
-def summary_of_deletion(parts: Mapping[str, str]) -> Summary:
+def summary_of_deletion(system_states: Mapping[str, str]) -> Summary:
     """Build the status summary during deletion, with a one-word state for each system."""
-    states = {name: state.partition(":")[0] for name, state in parts.items()}
+    states = {name: state.partition(":")[0] for name, state in system_states.items()}
     return Summary(
         services=states.get("workloads", "waiting"),
         queues=states.get("rabbitmq", "waiting"),
@@ -69,11 +69,13 @@ def services(results: LastResult | None, old: list[ServiceStatus]) -> list[Servi
     """Return the most recently observed pod counts of each service."""
     if results is None or results.outcome.health is None:
         return old
-    return [ServiceStatus(name=n, ready=r, wanted=w) for n, r, w in results.outcome.health.parts]
+    return [
+        ServiceStatus(name=n, ready=r, wanted=w) for n, r, w in results.outcome.health.components
+    ]
 
 
 def converged(old: Converged, system: str, generation: int) -> Converged:
-    """Return ``status.converged`` with the system set to the given generation."""
+    """Return a copy of ``status.converged`` recording that a system has applied a generation."""
     return msgspec.structs.replace(old, **{system: generation})
 
 
@@ -92,26 +94,27 @@ def drifted(old: Drift, actions: list[Action], now: str, *, corrected: bool) -> 
 
 
 def is_repair(action: Action, *, secret_changed: bool) -> bool:
-    """Return whether an action on a converged system counts as a drift correction.
+    """Return whether an action reverts drift, meaning a change made outside the operator.
+
+    Assumes that the current spec was already fully applied. Scaling and credential rotation do not
+    count as drift.
 
     Args:
         action: The planned or applied action.
-        secret_changed: Whether credentials have changed. Applying new ones is not drift.
+        secret_changed: Whether the credentials in the Secrets have changed.
     """
     if action.kind in NON_DRIFT_KINDS or ROTATED in action.changes:
         return False
     if action.secret_only or (action.verb == "create" and action.kind in ACCOUNTS):
         return not secret_changed
-    return not any(
-        merge_patch.startswith((APPLIED_HASH, RETIRED)) for merge_patch in action.changes
-    )
+    return not any(change.startswith((APPLIED_HASH, RETIRED)) for change in action.changes)
 
 
 def _counted(results: LastResult | None, old: str) -> str:
     if results is None:
         return old
     health = results.outcome.health
-    return UNKNOWN if health is None else f"{health.ready}/{health.wanted}"
+    return UNKNOWN if health is None else f"{health.ready}/{health.desired}"
 
 
 def _realm(results: LastResult | None, old: str, name: str) -> str:

@@ -5,7 +5,7 @@ from typing import Any
 
 import msgspec
 
-from eventonight_operator.engine.inventory import of_system, replaced
+from eventonight_operator.engine.inventory import entries_for_system, replaced
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.spec.status import Status, read
 from eventonight_operator.status import status_fields
@@ -32,11 +32,11 @@ class StatusStore:
         return frozenset(self.status.inventory)
 
     async def adopted(self) -> frozenset[str]:
-        """Return the inventory entries of adopted objects."""
+        """Return the IDs of the managed objects that the operator did not create itself."""
         return frozenset(self.status.adopted)
 
     async def replace(self, system: str, own: frozenset[str], adopted: frozenset[str]) -> None:
-        """Replace one system's owned and adopted inventory entries and persist them."""
+        """Save a system's lists of managed and adopted (pre-existing) objects in the status."""
         async with self._lock:
             fields = {
                 "inventory": sorted(replaced(await self.entries(), system, own)),
@@ -46,12 +46,16 @@ class StatusStore:
 
     def servers_changed(self, servers: frozenset[str], system: str) -> bool:
         """Return whether a system's servers differ from those recorded in the status."""
-        return of_system(self.status.servers, system) != of_system(servers, system)
+        return entries_for_system(self.status.servers, system) != entries_for_system(
+            servers, system
+        )
 
     async def record_servers(self, servers: frozenset[str], system: str) -> None:
-        """Record in the status which servers host a system's inventory."""
+        """Record in ``status.servers`` the addresses of the servers hosting a system's objects."""
         async with self._lock:
-            known = replaced(frozenset(self.status.servers), system, of_system(servers, system))
+            known = replaced(
+                frozenset(self.status.servers), system, entries_for_system(servers, system)
+            )
             await self._patch({"servers": sorted(known)})
 
     async def _patch(self, fields: dict[str, list[str]]) -> None:
@@ -62,7 +66,11 @@ class StatusStore:
         self.status = msgspec.structs.replace(self.status, **fields)
 
     async def save(self, status: Status) -> bool:
-        """Write the status if it has changed. Return whether it was written."""
+        """Write the resource status if it has changed. Return whether it was written.
+
+        The given ``inventory``, ``adopted`` and ``servers`` fields are ignored. They are written by
+        `replace` and `record_servers`.
+        """
         async with self._lock:
             status = msgspec.structs.replace(
                 status,

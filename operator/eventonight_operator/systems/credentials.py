@@ -161,20 +161,24 @@ class Credentials:
         return []
 
     def declared_entries(self) -> frozenset[str]:
-        """Return no inventory entries, because Secrets are tracked by label."""
+        """Return an empty set: Secrets are tracked by label, not in ``status.inventory``."""
         return frozenset()
 
     def unmanaged(self, observed: Objects, owned: Collection[str]) -> frozenset[str]:  # noqa: ARG002 - Required by System.
-        """Return no entries, because user-provided Secrets are used without being adopted."""
+        """Return an empty set: the operator reads user-provided Secrets but never adopts them."""
         return frozenset()
 
     def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:
-        """List missing Secrets as unmarked, so that the oldest declaring resource creates them."""
+        """Map the ID of each missing account Secret to ``None``, meaning that it has no owner.
+
+        If several EvenToNight resources declare the Secret, the ownership check then allows only
+        the oldest to create it.
+        """
         names = [name for name in self._accounts if (KIND, name) not in observed]
         return dict.fromkeys(entry(NAME, KIND, name) for name in names)
 
     def marker_entry(self, entry_id: str) -> str:
-        """Return the inventory entry unchanged, because each Secret is owned individually."""
+        """Return the ID of the object that records who owns a Secret: the Secret's own ID."""
         return entry_id
 
     def owning_entry(self, action: Action) -> str | None:  # noqa: ARG002 - Required by System.
@@ -202,9 +206,13 @@ class Credentials:
             data = await self._secrets.get(origin) if origin else None
             await self._secrets.create(action.name, data or account.fresh(), account.entry)
 
-    async def forget(self, entries: frozenset[str]) -> None:
-        """Delete the generated Secrets of the deleted accounts with these inventory entries."""
-        # A removed user may have been using either of its two alternating accounts.
+    async def delete_secrets(self, entries: frozenset[str]) -> None:
+        """Delete the operator-generated Secrets of accounts that have been deleted.
+
+        Args:
+            entries: ``system/kind/name`` IDs of the deleted accounts.
+        """
+        # Rotation switches a username between `name` and `name~2`, so match either form.
         users = {entry_id.removesuffix(ALTERNATE_SUFFIX) for entry_id in entries}
         for name, managed in (await self._secrets.list_managed() if entries else {}).items():
             account = self._accounts.get(name)
@@ -215,8 +223,12 @@ class Credentials:
             if gone:
                 await self._secrets.remove(name)
 
-    def of_groups(self, groups: Collection[str]) -> list[str]:
-        """Return the names of the accounts' Secrets in these groups."""
+    def secret_names(self, groups: Collection[str]) -> list[str]:
+        """Return the names of the credential Secrets declared in the given sections of the spec.
+
+        Args:
+            groups: Any of ``messaging``, ``identity`` and ``mongodb``.
+        """
         return [account.secret for account in self._accounts.values() if account.group in groups]
 
     def is_rotating(self, owned: Collection[str]) -> bool:
@@ -239,12 +251,13 @@ class Credentials:
 
         Raises:
             ValueError: The group is unknown.
+            SystemFaultError: The secret store is unavailable.
         """
         if group not in {*GROUPS, "all"}:
             raise ValueError(f"expected one of {', '.join(GROUPS)} or all, got {group!r}")
         managed = await self._secrets.list_managed()
         rotation = Rotation([], [])
-        for name in self.of_groups(GROUPS if group == "all" else (group,)):
+        for name in self.secret_names(GROUPS if group == "all" else (group,)):
             if name not in managed:
                 rotation.skipped.append(f"secret {name} is not managed by the operator")
                 continue

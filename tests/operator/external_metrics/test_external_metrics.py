@@ -50,21 +50,21 @@ def test_sum_metric_adds_all_series_and_returns_none_if_absent() -> None:
 def test_rate_covers_last_minute_and_is_unknown_on_first_sample() -> None:
     rates = Rates()
     old = 10_000.0
-    assert rates.of("a", 500, now=0, age=old) is None
-    assert rates.of("a", 530, now=15, age=old) == (2, 15)
-    assert rates.of("a", 530, now=30, age=old) == (1, 30)
-    last = rates.of("a", 530, now=15 + MAX_SECONDS, age=old)
+    assert rates.add_sample("a", 500, now=0, age=old) is None
+    assert rates.add_sample("a", 530, now=15, age=old) == (2, 15)
+    assert rates.add_sample("a", 530, now=30, age=old) == (1, 30)
+    last = rates.add_sample("a", 530, now=15 + MAX_SECONDS, age=old)
     assert last is not None
     assert last.per_second == 0
     # After a long gap between samples, the rate is unknown again.
-    assert rates.of("a", 900, now=1_000, age=old) is None
+    assert rates.add_sample("a", 900, now=1_000, age=old) is None
 
 
 def test_rate_of_new_process_assumes_counter_started_at_zero() -> None:
     rates = Rates()
-    assert rates.of("a", 40, now=100, age=20) == (2, 20)
-    assert rates.of("a", 10, now=115, age=10) == (1, 10), "the process restarted"
-    assert rates.of("b", 1, now=115, age=1) is None, "the process is too new for a rate"
+    assert rates.add_sample("a", 40, now=100, age=20) == (2, 20)
+    assert rates.add_sample("a", 10, now=115, age=10) == (1, 10), "the process restarted"
+    assert rates.add_sample("b", 1, now=115, age=1) is None, "the process is too new for a rate"
 
 
 def test_new_certificate_needs_no_renewal_and_invalid_one_counts_as_expired() -> None:
@@ -81,7 +81,7 @@ class FakeSource:
     def __init__(self) -> None:
         self.is_broken = False
 
-    async def of(self, metric: str, labels: Mapping[str, str]) -> Values:
+    async def read(self, metric: str, labels: Mapping[str, str]) -> Values:
         if self.is_broken:
             raise SystemFaultError("BrokerUnreachable", "the broker is unreachable")
         if metric != external_metric_names.QUEUE_DEPTH:

@@ -709,7 +709,7 @@ async def test_adopted_role_is_not_deleted_after_reinstallation(
 
 
 async def test_additional_master_realm_admins_are_reported(servers: Servers, realm: Admin) -> None:
-    master = realm.of_realm("master")
+    master = realm.for_realm("master")
     await create_if_missing(master, "users", {"username": "mallory", "enabled": True})
     (mallory,) = await master.read("users", username="mallory", exact="true")
     role = await master.read("roles/admin")

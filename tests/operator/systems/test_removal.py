@@ -113,10 +113,10 @@ class StaticSecrets:
 @pytest.mark.parametrize("group", ["messaging", "identity", "mongodb", "all"])
 async def test_rotation_changes_only_operator_managed_secrets(group: str) -> None:
     cluster = Cluster()
-    names = sorted(credentials(cluster).of_groups(("messaging", "identity", "mongodb")))
+    names = sorted(credentials(cluster).secret_names(("messaging", "identity", "mongodb")))
     chosen = set(names)
     if group != "all":
-        chosen = set(credentials(cluster).of_groups((group,)))
+        chosen = set(credentials(cluster).secret_names((group,)))
     provided, copied = sorted(chosen)[:2]
     for name in names:
         cluster.add(name)
@@ -168,9 +168,9 @@ async def test_rotation_switches_to_alternate_username_unless_account_is_adopted
     assert system.is_rotating([created.entry, f"{created.entry}~2"])
     assert not system.is_rotating([created.entry, f"{adopted.entry}~2"])
     # Deleting the old account must not delete the Secret, which now holds the new account.
-    await credentials(cluster).forget(frozenset({created.entry}))
+    await credentials(cluster).delete_secrets(frozenset({created.entry}))
     assert created.secret in cluster.secrets
-    await credentials(cluster).forget(frozenset({f"{created.entry}~2"}))
+    await credentials(cluster).delete_secrets(frozenset({f"{created.entry}~2"}))
     assert created.secret not in cluster.secrets
 
 
@@ -184,9 +184,9 @@ async def test_removing_account_deletes_only_its_managed_secret() -> None:
     lines = frozenset(ACCOUNTS[name].entry for name in (gone, provided))
     messaging = msgspec.structs.replace(RESOURCE.spec.messaging, users=[])
     declared_spec = msgspec.structs.replace(RESOURCE.spec, messaging=messaging)
-    await credentials(cluster, declared_spec).forget(frozenset())
+    await credentials(cluster, declared_spec).delete_secrets(frozenset())
     assert set(cluster.secrets) == set(ACCOUNTS)
-    await credentials(cluster, declared_spec).forget(lines)
+    await credentials(cluster, declared_spec).delete_secrets(lines)
     assert set(cluster.secrets) == set(ACCOUNTS) - {gone}
 
 
@@ -353,7 +353,7 @@ async def test_deletion_without_mongodb_members_orphans_databases_and_retains_se
     installation = cast("Installation", DeletingInstallation(mongo, credentials(cluster)))
     progress = await deletion.advance(installation, store, 1.0)
     assert "the replica set has no active member" in progress.waiting
-    assert progress.parts["mongodb"].startswith("waiting")
+    assert progress.system_states["mongodb"].startswith("waiting")
     progress = await deletion.advance(installation, store, deletion.ORPHAN_AFTER_SECONDS + 1)
     assert progress.done
     assert set(progress.orphans) == mongo.declared_entries()

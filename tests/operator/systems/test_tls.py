@@ -260,7 +260,7 @@ def test_pods_mount_ca_certificates_of_their_dependencies(service: str, files: s
     resource = resource_with_cas()
     deployment = next(
         manifest
-        for manifest in manifests.of_resource(resource, {})
+        for manifest in manifests.build_all(resource, {})
         if (manifest["kind"], manifest["metadata"]["name"]) == ("Deployment", service)
     )
     pod = deployment["spec"]["template"]["spec"]

@@ -33,7 +33,7 @@ def resource(**changes: Any) -> spec.EvenToNight:
 
 
 def objects(**changes: Any) -> dict[str, Any]:
-    generated = manifests.of_resource(resource(**changes), {})
+    generated = manifests.build_all(resource(**changes), {})
     return {
         f"{manifest['kind']}/{manifest['metadata']['name']}": manifest for manifest in generated
     }

@@ -6,7 +6,7 @@ import pytest
 
 from cluster.resource_samples import DOCUMENT, changed
 from eventonight_operator import spec
-from eventonight_operator.controller.deletion import Progress, _parts
+from eventonight_operator.controller.deletion import Progress, _deletion_states
 from eventonight_operator.controller.installation import Installation
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.plan import Action
@@ -83,10 +83,10 @@ POD_FAILURES = [
 def test_rollout_health_includes_pod_failure_reason(
     failing_pod: Document, expected: str, *, stuck: bool
 ) -> None:
-    failure = pod_failures.of_pods([failing_pod], "users")
+    failure = pod_failures.latest_failure([failing_pod], "users")
     assert expected in failure
     assert pod_failures.is_stuck(failure) is stuck
-    health = rollout.health([rollout.of_deployment("users", None, 1, failure)])
+    health = rollout.health([rollout.compute_progress("users", None, 1, failure)])
     assert expected in health.message
     assert health.reason == ("RolloutStalled" if stuck else "Progressing")
 
@@ -96,10 +96,10 @@ def test_rollout_health_lists_all_failing_services_and_ignores_old_pods() -> Non
     rolling = {"metadata": {}, "spec": {"replicas": 1}, "status": status}
     reasons = {"frontend": "ErrImagePull", "chat": "Unschedulable"}
     health = rollout.health(
-        rollout.of_deployment(name, rolling, 1, reasons[name]) for name in reasons
+        rollout.compute_progress(name, rolling, 1, reasons[name]) for name in reasons
     )
     assert health.message == "frontend: ErrImagePull; chat: Unschedulable"
-    assert health.parts == (("frontend", 0, 1), ("chat", 0, 1))
+    assert health.components == (("frontend", 0, 1), ("chat", 0, 1))
 
 
 SET = {"kind": "ReplicaSet", "name": "users-1a"}
@@ -135,7 +135,7 @@ async def test_only_running_pods_of_deployment_count_as_using_old_credentials(
     async def no_values(*_: object) -> dict[str, str]:
         return {}
 
-    monkeypatch.setattr(pod_credentials, "of_service", no_values)
+    monkeypatch.setattr(pod_credentials, "read_secret_values", no_values)
     resource = spec.decode(DOCUMENT)
     old_pod = {
         "metadata": {
@@ -152,11 +152,11 @@ async def test_only_running_pods_of_deployment_count_as_using_old_credentials(
 
 def test_pod_failures_ignore_normal_startup_and_report_newest_pod() -> None:
     creating = pod(containerStatuses=waiting("ContainerCreating"))
-    assert pod_failures.of_pods([creating, pod()], "users") == ""
-    assert pod_failures.of_pods([pod(conditions=[UNSCHEDULABLE])], "events") == ""
+    assert pod_failures.latest_failure([creating, pod()], "users") == ""
+    assert pod_failures.latest_failure([pod(conditions=[UNSCHEDULABLE])], "events") == ""
     old = pod(containerStatuses=waiting("CrashLoopBackOff"))
     new = pod("2026-02-01T00:00:00Z", containerStatuses=waiting("ErrImagePull", "denied"))
-    assert pod_failures.of_pods([old, new], "users") == "ErrImagePull: denied"
+    assert pod_failures.latest_failure([old, new], "users") == "ErrImagePull: denied"
 
 
 def deployment(pods: int) -> Document:
@@ -168,11 +168,11 @@ def deployment(pods: int) -> Document:
 def test_service_scaled_to_zero_is_reported_as_not_ready() -> None:
     health = rollout.health(
         [
-            rollout.of_deployment("users", deployment(0), 0),
-            rollout.of_deployment("events", deployment(2), 2),
+            rollout.compute_progress("users", deployment(0), 0),
+            rollout.compute_progress("events", deployment(2), 2),
         ]
     )
-    assert (health.ready, health.wanted, health.reason) == (1, 2, "ScaledToZero")
+    assert (health.ready, health.desired, health.reason) == (1, 2, "ScaledToZero")
     healthy = {
         name: LastResult(1, Outcome(name, health=SystemHealth()))
         for name in conditions.CONDITION_BY_SYSTEM
@@ -201,8 +201,10 @@ def test_deletion_progress_appears_in_conditions_and_summary() -> None:
         Outcome("rabbitmq", remaining=(blocked,), reason="QueueNotEmpty", message=str(blocked)),
         Outcome("keycloak", reason="KeycloakUnreachable", message="no answer", fault=True),
     ]
-    progress = Progress(blocked=str(blocked), parts=_parts(installation, outcomes))
-    all_conditions = conditions.for_deletion(3, progress.parts, progress.blocked)
+    progress = Progress(
+        blocked=str(blocked), system_states=_deletion_states(installation, outcomes)
+    )
+    all_conditions = conditions.for_deletion(3, progress.system_states, progress.blocked)
     by_type = {condition.type: condition for condition in all_conditions}
     assert set(by_type) == set(CONDITION_TYPES)
     assert (by_type["Ready"].status, by_type["Ready"].reason) == ("False", "Deleting")
@@ -211,7 +213,7 @@ def test_deletion_progress_appears_in_conditions_and_summary() -> None:
     assert by_type["ServicesAvailable"].message == "removed"
     assert by_type["DatabaseReady"].message == "retained"
     assert by_type["DeletionBlocked"].status == "True"
-    summary = summary_of_deletion(progress.parts)
+    summary = summary_of_deletion(progress.system_states)
     assert (summary.services, summary.queues, summary.realm, summary.mongo) == (
         "removed",
         "blocked",

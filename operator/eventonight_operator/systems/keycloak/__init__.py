@@ -95,7 +95,8 @@ class Keycloak:
         """Read the realm's managed settings and all of its roles and clients.
 
         Raises:
-            SystemFaultError: Keycloak is unreachable or rejected the administrator's credentials.
+            SystemFaultError: Keycloak is unreachable or rejected the login, or the administrator or
+                CA Secret is missing or invalid.
         """
         async with self._admin() as admin:
             present = await none_if_missing(admin.a_get_realm(self._realm))
@@ -106,8 +107,8 @@ class Keycloak:
             clients = {client["clientId"]: client for client in await admin.a_get_clients()}
             privileges = PrivilegeReader(admin, self._spec, clients)
             objects |= await privileges.observe(present["defaultRole"])
-            objects |= await role_holders.of_master(
-                admin.of_realm(reserved.REALM), self._spec.realm.name, (await self._login())[0]
+            objects |= await role_holders.find_in_master_realm(
+                admin.for_realm(reserved.REALM), self._spec.realm.name, (await self._login())[0]
             )
             objects |= await self._observe_scopes(admin, clients)
             objects |= await self._observe_clients(admin, privileges, clients)
@@ -160,7 +161,7 @@ class Keycloak:
         return {entry(NAME, *key): ownership.read(attributes.get(ownership.ATTRIBUTE))}
 
     def marker_entry(self, entry_id: str) -> str:  # noqa: ARG002 - There is only one realm.
-        """Return the realm's inventory entry, since its owner marker covers all its objects."""
+        """Return the ID of the realm, which stores the ownership record for all objects in it."""
         return entry(NAME, "realm", self._spec.realm.name)
 
     def owning_entry(self, action: Action) -> str | None:
@@ -193,7 +194,7 @@ class Keycloak:
         """
         spec = {client.client_id: client for client in self._spec.clients}
         if action.kind == "client" and action.verb != "delete" and action.name in spec:
-            await self._client_secrets.of(spec[action.name])
+            await self._client_secrets.rotation_state(spec[action.name])
         if action.kind == "realm" and action.verb != "delete":
             await self._mail_login.fields()
 
@@ -201,6 +202,7 @@ class Keycloak:
         """Apply one idempotent action to the realm.
 
         Raises:
+            ObjectRejectedError: The object or its Secret is invalid.
             SystemFaultError: Keycloak is unreachable or rejected the request.
         """
         if action.kind == "realm" and action.verb != "delete":
@@ -229,13 +231,14 @@ class Keycloak:
             scope_mappers = scope.get("protocolMappers") or []
             if name == SCOPE:
                 objects["scope", SCOPE] = {"protocol": scope["protocol"]}
-                objects |= mappers.of_own_scope(path, scope_mappers)
-            # Read required scopes even if no client uses them, so an interrupted setup resumes.
+                objects |= mappers.operator_scope_mappers(path, scope_mappers)
+            # Also read required scopes that no client uses yet. An interrupted run may have created
+            # a scope without assigning it.
             elif name in used or name in mappers.NEEDED:
-                objects |= mappers.of_scope(name, path, scope_mappers)
+                objects |= mappers.relevant_scope_mappers(name, path, scope_mappers)
             if name in mappers.NEEDED:
                 objects["realm-scope", name] = {}
-        master = admin.of_realm(reserved.REALM)
+        master = admin.for_realm(reserved.REALM)
         for name in mappers.NEEDED:
             # If the master realm lacks the scope too, this Keycloak version does not need it.
             if ("realm-scope", name) not in objects and await master.a_get_client_scope_by_name(
@@ -272,7 +275,7 @@ class Keycloak:
         key = ("client", client.client_id)
         secret = present.get("secret", "")
         try:
-            rotation = await self._client_secrets.of(client)
+            rotation = await self._client_secrets.rotation_state(client)
         except ObjectRejectedError:
             # The CredentialsSynced condition reports the invalid Secret, so continue here.
             return {key: {**observed_fields(present), "secret": AS_IN_SECRET}}

@@ -1,4 +1,4 @@
-"""Keycloak admin API client with write fencing and readable error messages."""
+"""Keycloak admin API client that writes only as leader and gives readable error messages."""
 
 import copy
 from collections.abc import Awaitable, Callable, Iterator
@@ -37,7 +37,10 @@ class ExistsError(SystemFaultError):
 
 
 class Connection(KeycloakOpenIDConnection):
-    """Keycloak admin connection that fences writes and raises `SystemFaultError` on failure."""
+    """Keycloak admin connection that writes only while this operator pod is the leader.
+
+    Failed requests raise `SystemFaultError`.
+    """
 
     def __init__(self, url: str, **settings: Any) -> None:
         super().__init__(url, **settings)
@@ -66,7 +69,10 @@ class Connection(KeycloakOpenIDConnection):
             return httpx.Response(httpx.codes.NO_CONTENT)
 
     async def a_refresh_token(self) -> None:
-        """Refresh the admin token. Log in again only on failure, as each login adds a session."""
+        """Refresh the admin token, and log in again only if that fails.
+
+        Every login leaves another user session open in Keycloak.
+        """
         try:
             await super().a_refresh_token()
         except REQUEST_ERRORS:
@@ -152,7 +158,7 @@ class Admin(KeycloakAdmin):
 
     connection: Connection
 
-    def of_realm(self, realm: str) -> "Admin":
+    def for_realm(self, realm: str) -> "Admin":
         """Return an admin client for another realm. The name must already be URL-encoded."""
         connection = copy.copy(self.connection)
         connection.realm_name = realm
@@ -177,6 +183,7 @@ class Admin(KeycloakAdmin):
 
         Raises:
             KeycloakOperationError, KeycloakAuthenticationError: Keycloak rejected the request.
+            SystemFaultError: Keycloak is unreachable.
         """
         client = copy.copy(self.connection.keycloak_openid)
         client.realm_name = str(self.connection.realm_name)

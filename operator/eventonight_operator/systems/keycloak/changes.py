@@ -139,7 +139,7 @@ class Changes:
                 await admin.a_add_mapper_to_client_scope(scope["id"], mapper_body(name, fields))
 
     async def _client(self, action: Action) -> None:
-        rotation = await self._client_secrets.of(self._declared(action.name))
+        rotation = await self._client_secrets.rotation_state(self._declared(action.name))
         present = await self._admin.client(action.name)
         fields = {**action.fields, "clientId": action.name, "secret": rotation.due}
         if present is None:
@@ -157,9 +157,9 @@ class Changes:
                 raise SystemFaultError("InvalidReference", message) from error
 
     async def _rotate_client(self, action: Action) -> None:
-        """Set the client secret in Keycloak, then record it as the accepted secret for pods."""
+        """Update a client's secret in Keycloak, then copy it to a Secret that the pods mount."""
         client = self._declared(action.name)
-        secret = (await self._client_secrets.of(client)).due
+        secret = (await self._client_secrets.rotation_state(client)).due
         present = await self._admin.client(action.name)
         if present is None:
             raise SystemFaultError("Progressing", f"client {action.name} is missing")

@@ -42,11 +42,18 @@ class Rotation(msgspec.Struct, frozen=True):
     recorded: bool = False
 
     def is_own(self, present: str) -> bool:
-        """Return whether Keycloak's client secret is the due or the previously accepted value."""
+        """Return whether the client secret found in Keycloak is one that the operator expects.
+
+        Both the value to set now and the value last set are expected. Any other value is drift.
+        """
         return bool(present) and present in {self.due, self.accepted}
 
     def is_due(self, present: str) -> bool:
-        """Return whether Keycloak or the ``-accepted`` Secret needs to be updated now."""
+        """Return whether the client secret is outdated in Keycloak or in the copy for pods.
+
+        Args:
+            present: The client secret that Keycloak currently has.
+        """
         return present != self.due or (self.recorded and self.accepted != self.due)
 
     @property
@@ -74,7 +81,7 @@ class ClientSecrets:
         self._managed = managed
         self._pods = pods
 
-    async def of(self, client: Client) -> Rotation:
+    async def rotation_state(self, client: Client) -> Rotation:
         """Return the rotation state of a client's secret.
 
         Raises:

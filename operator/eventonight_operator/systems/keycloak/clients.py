@@ -133,7 +133,10 @@ def scopes_of(present: Row) -> dict[Key, Fields]:
 
 
 def needed_scopes(client: Client, scopes: Iterable[str]) -> dict[Key, Fields]:
-    """Return the default-scope assignments a client needs among Keycloak's built-in scopes."""
+    """Return the built-in scopes (``roles``, ``basic``) to assign to a client by default.
+
+    Only scopes listed in ``scopes`` are included.
+    """
     return {
         ("client-scope", f"{client.client_id}/{scope}"): DEFAULT
         for scope in scopes

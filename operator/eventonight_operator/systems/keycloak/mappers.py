@@ -85,7 +85,9 @@ def undeclared(owner: str, path: str, mappers: Iterable[Mapper]) -> dict[Key, Fi
     }
 
 
-def of_scope(scope: str, path: str, mappers: Iterable[Mapper]) -> Iterator[tuple[Key, Fields]]:
+def relevant_scope_mappers(
+    scope: str, path: str, mappers: Iterable[Mapper]
+) -> Iterator[tuple[Key, Fields]]:
     """Yield the mappers of a client scope that services require or that grant privileges."""
     for mapper in mappers:
         needed = mapper["name"] in NEEDED.get(scope, {})
@@ -93,7 +95,7 @@ def of_scope(scope: str, path: str, mappers: Iterable[Mapper]) -> Iterator[tuple
             yield ("scope-mapper", f"{scope}/{mapper['name']}"), _removable(path, mapper)
 
 
-def of_own_scope(path: str, mappers: Iterable[Mapper]) -> dict[Key, Fields]:
+def operator_scope_mappers(path: str, mappers: Iterable[Mapper]) -> dict[Key, Fields]:
     """Return the protocol mappers of the client scope that the operator creates."""
     return {("claim", mapper["name"]): _removable(path, mapper) for mapper in mappers}
 

@@ -76,7 +76,7 @@ class PrivilegeReader:
             and role["name"] not in managed
             and role["name"] not in DEFAULT_ROLES
         ]
-        objects |= await role_holders.of_realm(self._admin, self._spec, self._clients, others)
+        objects |= await role_holders.find_in_realm(self._admin, self._spec, self._clients, others)
         return objects | await self._management() | await self._login_sources()
 
     async def _management(self) -> dict[Key, Fields]:

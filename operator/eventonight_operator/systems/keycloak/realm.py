@@ -286,6 +286,7 @@ class MailLogin:
 
         Raises:
             ObjectRejectedError: The Secret is missing or invalid.
+            SystemFaultError: The administrator's Secret or the secret store is unusable.
         """
         if not self._secret:
             return {}
@@ -300,7 +301,11 @@ class MailLogin:
         return {MAIL_USER: login[0], MAIL_PASSWORD: login[1], MAIL_DIGEST: digest}
 
     async def compared(self, realm: Fields) -> Fields:
-        """Replace the realm's SMTP user and digest by whether they match the Secret."""
+        """Return the realm's fields with the SMTP credentials replaced by placeholders.
+
+        The username and the credentials' HMAC each become `AS_IN_SECRET` if they match the
+        Kubernetes Secret, and ``other`` if not. A diff can then show a mismatch without the values.
+        """
         if not self._secret:
             return realm
         try:

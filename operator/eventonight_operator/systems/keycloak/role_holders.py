@@ -54,7 +54,7 @@ class PrivilegedRole(NamedTuple):
         )
 
 
-async def of_realm(
+async def find_in_realm(
     admin: Admin, spec: Identity, clients: Mapping[str, Row], composites: Iterable[Row]
 ) -> dict[Key, Fields]:
     """Return the undeclared holders of admin or service roles in the managed realm.
@@ -73,7 +73,7 @@ async def of_realm(
     return await _holders(admin, privileges, composites, declared)
 
 
-async def of_master(master: Admin, realm: str, administrator: str) -> dict[Key, Fields]:
+async def find_in_master_realm(master: Admin, realm: str, administrator: str) -> dict[Key, Fields]:
     """Return the other master realm accounts that can administer the managed realm.
 
     The result is empty if the operator may not read the master realm.

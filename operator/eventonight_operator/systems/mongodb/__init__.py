@@ -73,7 +73,8 @@ class Mongo:
         """Read the members, users and databases of all replica sets.
 
         Raises:
-            SystemFaultError: A replica set is unreachable or the administrator's login failed.
+            SystemFaultError: A replica set is unreachable, has another name than in the spec, lacks
+                its StatefulSet or Secrets, or rejected the administrator's login.
         """
         observed: dict[Key, Fields] = {}
         with translate_errors():
@@ -178,12 +179,15 @@ class Mongo:
         return markers
 
     def marker_entry(self, entry_id: str) -> str:
-        """Return the inventory entry of the database for a user or database entry."""
+        """Return the ID of the database that stores the ownership record for a MongoDB object.
+
+        A user maps to its database, and a database maps to itself.
+        """
         segments = key_of(entry_id)[1].split("/")
         return entry(NAME, "database", "/".join(segments[:2]))
 
     def owning_entry(self, action: Action) -> str | None:
-        """Return the inventory entry for an action on a user, and ``None`` for other actions."""
+        """Return the ID of the MongoDB user that an action changes, or ``None`` for other kinds."""
         return entry(NAME, "user", action.name) if action.kind == "user" else None
 
     def health(self, observed: Objects) -> SystemHealth:
@@ -196,7 +200,7 @@ class Mongo:
         worst = next((health for health in healths if health.reason != "AllReady"), SystemHealth())
         return SystemHealth(
             sum(health.ready for health in healths),
-            sum(health.wanted for health in healths),
+            sum(health.desired for health in healths),
             worst.reason,
             worst.message,
             critical=sum(map(members.is_critical, views.values())),
@@ -207,6 +211,7 @@ class Mongo:
 
         Raises:
             ObjectRejectedError: The user's Secret is invalid or the database cannot be created.
+            SystemFaultError: The replica set is unreachable.
         """
         name, _, target = action.name.partition("/")
         if action.kind == "user" and action.verb != "delete":
@@ -220,6 +225,7 @@ class Mongo:
         """Apply one idempotent action to a replica set.
 
         Raises:
+            ObjectRejectedError: The object or its Secret is invalid.
             SystemFaultError: The replica set is unreachable or rejected the command.
         """
         path = action.name

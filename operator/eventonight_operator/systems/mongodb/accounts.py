@@ -128,7 +128,7 @@ class Accounts:
         except ObjectRejectedError:
             # The resulting password update fails and reports the invalid Secret.
             return False
-        login = Login.of(database.user, password, database.name)
+        login = Login.from_password(database.user, password, database.name)
         try:
             async with self._connector.direct(host, login) as client:
                 await client[database.name].command("connectionStatus")
@@ -143,7 +143,7 @@ class Accounts:
         username, password = await credentials(
             self._secrets, self.spec.admin_secret_ref.name, "username", "password"
         )
-        return Login.of(username, _usable(self.spec.admin_secret_ref.name, password))
+        return Login.from_password(username, _usable(self.spec.admin_secret_ref.name, password))
 
     async def member_login(self) -> Login | None:
         """Return the keyfile login, which works before any user exists, or ``None`` if unset."""
@@ -154,7 +154,7 @@ class Accounts:
         key = (await self._secrets.get(reference.name) or {}).get("key")
         if not key:
             raise SystemFaultError("SecretMissing", f"secret {reference.name}: key is missing")
-        return Login.of_member(key)
+        return Login.from_keyfile(key)
 
 
 def _usable(secret: str, password: str) -> str:

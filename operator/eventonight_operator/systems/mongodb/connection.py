@@ -40,14 +40,14 @@ class Login(dict[str, Any]):
     """MongoDB credentials as PyMongo client options."""
 
     @classmethod
-    def of(cls, username: str, password: str, source: str = "admin") -> "Login":
+    def from_password(cls, username: str, password: str, source: str = "admin") -> "Login":
         """Return the PyMongo options to authenticate with a username and password."""
         return cls(username=username, password=password, authSource=source)
 
     @classmethod
-    def of_member(cls, key: str) -> "Login":
+    def from_keyfile(cls, key: str) -> "Login":
         """Return the PyMongo options to authenticate as ``__system`` with the keyfile."""
-        return cls.of("__system", "".join(key.split()), "local")
+        return cls.from_password("__system", "".join(key.split()), "local")
 
 
 class Connector:

@@ -12,7 +12,8 @@ from eventonight_operator.spec.status import Reason
 
 NAME = "mongodb"
 HEALTHY = frozenset({"PRIMARY", "SECONDARY", "ARBITER"})
-# Synthetic state for a lagging new member. With a reused volume, MongoDB reports SECONDARY early.
+# State that the operator assigns to a new member that still lags behind the primary. MongoDB
+# already reports such a member as SECONDARY if its volume holds old data.
 CATCHING_UP = "CATCHING_UP"
 JOINING = frozenset({"STARTUP", "STARTUP2", CATCHING_UP})
 
@@ -104,7 +105,11 @@ def initiation_prerequisites(name: str, hosts: Sequence[str], view: ReplicaSetVi
 
 
 def _scale_up_to(name: str, pods: PodCounts | None, replicas: int) -> Action | None:
-    """Start all missing pods together, since a reinstalled single pod cannot form a majority."""
+    """Plan scaling the StatefulSet up to ``replicas`` in one step.
+
+    After a reinstall on old volumes, a single pod could not elect a primary. Returns ``None`` if
+    there are enough pods or this resource does not control the StatefulSet.
+    """
     if pods is None or pods.owner or pods.desired >= replicas:
         return None
     return msgspec.structs.replace(_pods(name, pods, replicas), prerequisite=True)
@@ -194,7 +199,7 @@ def _remove(name: str, leaving: str, view: ReplicaSetView) -> Action:
 
 def _drop_pod(name: str, desired: Sequence[str], view: ReplicaSetView) -> Action | None:
     pods = view.pods
-    # Without a primary, the members that were seen may not be all.
+    # Without a primary the member list may be incomplete, so no pod is removed.
     if pods is None or view.primary is None or pods.desired <= len(desired):
         return None
     return _pods(name, pods, pods.desired - 1)

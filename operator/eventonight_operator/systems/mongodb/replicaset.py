@@ -116,7 +116,11 @@ class ReplicaSetClient:
         self._accounts.spec = self.spec
 
     def retired(self) -> dict[str, str]:
-        """Map each user's inactive rotation account to the name of the user's Secret."""
+        """Map each user's inactive account name to the name of the user's Secret.
+
+        Credential rotation switches a user between ``name`` and ``name~2``. The inactive name is
+        the one that the Secret does not contain.
+        """
         pairs = zip(self._declared.databases, self.spec.databases, strict=True)
         return {
             f"{self.spec.name}/{old.name}/{other_login(old.user, new.user)}": old.secret_ref.name
@@ -181,9 +185,9 @@ class ReplicaSetClient:
     async def _without_members(
         self, hosts: tuple[str, ...], pods: PodCounts | None
     ) -> ReplicaSetView:
-        """Build the view of a replica set in which no server reports being a member.
+        """Describe a replica set in which no server reports being a member.
 
-        Only the stored configuration distinguishes former members from new servers.
+        Each server's stored configuration is read to distinguish former members from new servers.
         """
         stored = {host: config for host in hosts if (config := await self._stored_config(host))}
         if not stored:
@@ -316,7 +320,9 @@ class ReplicaSetClient:
         """Check that a database can be created.
 
         Raises:
-            SystemFaultError: An existing database has the same name in different case.
+            SystemFaultError: An existing database has the same name in different case, or the
+                administrator's Secret is unusable.
+            PyMongoError: The databases could not be listed.
         """
         async with self._primary(await self._accounts.admin_login()) as client:
             for other in await client.list_database_names():
@@ -345,7 +351,7 @@ class ReplicaSetClient:
                 await client[database].command("dropUser", user)
 
     async def _create_database(self, name: str) -> None:
-        """Re-create a missing database by creating its owner marker collection."""
+        """Re-create a missing database by creating the collection for its ownership record."""
         async with self._primary(await self._accounts.admin_login()) as client:
             if MARKER_COLLECTION not in await client[name].list_collection_names():
                 FENCE.check(NAME)
@@ -461,7 +467,7 @@ def _check_readable(hello: dict[str, Any], view: ReplicaSetView) -> None:
 
 
 def _membership(status: dict[str, Any], config: dict[str, Any]) -> ReplicaSetView:
-    """Build the membership view from the replica set's status and configuration."""
+    """Return member states and non-voting new members, from a replica set's status and config."""
     states = {member["name"]: member["stateStr"] for member in status["members"]}
     tagged = [member["host"] for member in config["members"] if LEARNER in member["tags"]]
     copying = [host for host in tagged if states.get(host) == "SECONDARY"]

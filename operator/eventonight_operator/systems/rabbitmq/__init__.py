@@ -93,7 +93,8 @@ class RabbitMQ:
         """Read the broker's nodes and users and all objects in the vhost.
 
         Raises:
-            SystemFaultError: The broker is unreachable or rejected the administrator.
+            SystemFaultError: The broker is unreachable or rejected the login, or the administrator
+                or CA Secret is missing or invalid.
         """
         # If this read fails, reset the unresponsive-queue timers: the broker may have restarted.
         unresponsive = self._unresponsive_since
@@ -141,7 +142,7 @@ class RabbitMQ:
         return planning.removal(self._spec, self._unsafe, observed, self._deletable(owned))
 
     def _deletable(self, owned: Collection[str]) -> set[str]:
-        """Return the owned inventory entries, excluding users named like the administrator."""
+        """Return the IDs of the owned objects that may be deleted, sparing the administrator."""
         spared = [login for name in self._admin_conflicts for login in logins(name)]
         return set(owned).difference(entry(NAME, "user", login) for login in spared)
 
@@ -168,13 +169,20 @@ class RabbitMQ:
         }
 
     def marker_entry(self, entry_id: str) -> str:
-        """Return the entry that carries the owner marker: the user itself, or else the vhost."""
+        """Return the ID of the object whose ownership record applies to a RabbitMQ object.
+
+        Each user has its own record. All other objects are covered by the record of the vhost.
+        """
         if key_of(entry_id)[0] == "user":
             return entry_id
         return entry(NAME, "vhost", self._spec.vhost)
 
     def owning_entry(self, action: Action) -> str | None:
-        """Return the inventory entry an action affects, or ``None`` for adding a queue replica."""
+        """Return the ID of the user, vhost, queue or exchange that an action belongs to.
+
+        For example, a binding belongs to its queue. Returns ``None`` for adding a quorum queue
+        replica, which needs no ownership check.
+        """
         if action.kind == "group":
             return None
         if action.kind == "permission":
@@ -214,6 +222,7 @@ class RabbitMQ:
         """Apply one idempotent action to the broker.
 
         Raises:
+            ObjectRejectedError: The object or its Secret is invalid.
             SystemFaultError: The broker is unreachable or rejected the request.
         """
         with rejecting_object(action):
@@ -232,18 +241,18 @@ class RabbitMQ:
                 client, "PUT", owner_markers.path(action.name), {"value": dict(action.fields)}
             )
         elif action.kind == "binding":
-            path = paths.of_bindings(action.fields, vhost)
+            path = paths.bindings_path(action.fields, vhost)
             await call(client, "POST", path, action.fields)
         elif action.kind == "user":
             fields = {"password": password, "tags": ""}
-            await call(client, "PUT", paths.of_object(action, vhost), fields)
+            await call(client, "PUT", paths.object_path(action, vhost), fields)
         elif action.kind == "group":
             await call(client, "POST", paths.add_replica(action.name, vhost), action.fields)
         else:
             await self._put(client, action)
 
     async def _put(self, client: httpx.AsyncClient, action: Action) -> None:
-        path = paths.of_object(action, self._spec.vhost)
+        path = paths.object_path(action, self._spec.vhost)
         if action.verb == "update" and action.kind in {"queue", "exchange"}:
             await call(client, "DELETE", path)
             self._unresponsive_since.pop((action.kind, action.name), None)
@@ -273,7 +282,7 @@ class RabbitMQ:
         # Only classic queues support deletion with `if-empty`.
         classic = action.kind == "queue" and action.fields.get("type") == "classic"
         if_empty = classic and not self._unsafe.allow_non_empty_queue_deletion
-        path = paths.of_object(action, self._spec.vhost)
+        path = paths.object_path(action, self._spec.vhost)
         await call(client, "DELETE", path + ("?if-empty=true" if if_empty else ""))
         if action.kind == "permission":  # Open channels cache permissions, so close them.
             await call(client, "DELETE", f"connections/username/{quote(action.name, safe='')}")
@@ -367,7 +376,11 @@ class RabbitMQ:
         }
 
     def _record_unbound(self, observed: dict[Key, Fields]) -> None:
-        """Record how long each queue has had no bindings, to know when its count is final."""
+        """Add to each queue without bindings the seconds that it has had none, as ``unbound``.
+
+        RabbitMQ's message counts lag, so a queue must be unbound for a while before it counts as
+        empty and can be deleted.
+        """
         bound = {
             str(fields["destination"])
             for (kind, _), fields in observed.items()

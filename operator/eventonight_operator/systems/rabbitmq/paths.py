@@ -17,12 +17,12 @@ PLURALS = {
 OUTSIDE_VHOSTS = {"vhost", "user"}
 
 
-def of_object(action: Action, vhost: str) -> str:
+def object_path(action: Action, vhost: str) -> str:
     """Return the management API path of the object that an action affects."""
     fields = action.fields
     match action.kind:
         case "binding":
-            return f"{of_bindings(fields, vhost)}/{_quoted(fields['properties_key'])}"
+            return f"{bindings_path(fields, vhost)}/{_quoted(fields['properties_key'])}"
         case "user-limit":
             return f"user-limits/{_quoted(fields['user'])}/{_quoted(fields['limit'])}"
         case "vhost-limit":
@@ -37,7 +37,7 @@ def of_object(action: Action, vhost: str) -> str:
     return f"{plural}/{name}" if outside else f"{plural}/{_quoted(vhost)}/{name}"
 
 
-def of_bindings(fields: Fields, vhost: str) -> str:
+def bindings_path(fields: Fields, vhost: str) -> str:
     """Return the API path of the bindings between a source exchange and a destination."""
     ends = f"{_quoted(fields['source'])}/{fields['destination_type'][0]}"
     return f"bindings/{_quoted(vhost)}/e/{ends}/{_quoted(fields['destination'])}"

@@ -92,7 +92,8 @@ def _grant_last(
         for key in (*declared, *retired)
         if key[1] in ours and _may_write(observed.get(key, {}), exchanges)
     ]
-    # Withholding permissions is pointless during a rotation: the old accounts still publish.
+    # During a credential rotation, do not delay the new accounts' permissions for unbound queues.
+    # The old accounts can publish anyway.
     is_unbound = observed.keys().isdisjoint(retired) and any(
         _is_half_created(observed, key) for key in desired if key[0] == "queue"
     )
@@ -167,7 +168,10 @@ def _is_half_created(observed: Objects, key: Key) -> bool:
 
 
 def needs_probe(observed: Objects, key: Key) -> bool:
-    """Return whether a queue has no bindings and no statistics although its nodes are running."""
+    """Return whether a queue looks partly created and should be tested for responsiveness.
+
+    Such a queue has no bindings and no message count although all its nodes are running.
+    """
     fields = observed.get(key, {})
     members = set(fields.get("members") or ())
     has_nodes = bool(members) and members <= set(observed[BROKER]["running"])
@@ -192,7 +196,12 @@ def _recreate(key: Key, desired: Fields, fields: Fields) -> Action:
 def removal(
     spec: Messaging, unsafe: Unsafe, observed: Objects, owned: Collection[str]
 ) -> list[Action]:
-    """Return the actions that delete owned broker objects, bindings first to stop new messages."""
+    """Return the actions that delete the broker objects that the operator created.
+
+    Bindings are deleted first to stop new messages. Everything else waits until the queues are
+    empty, unless ``allowNonEmptyQueueDeletion`` is set. The vhost is retained if it contains queues
+    or exchanges that the operator did not create.
+    """
     queues = names(owned, NAME, "queue")
     ours = [key for key in observed if _is_ours(key, observed[key], queues, owned)]
     bindings = [_delete(key, observed[key]) for key in ours if key[0] == "binding"]
@@ -248,9 +257,9 @@ def _surplus(
 ) -> Iterator[Action]:
     queues = names(owned, NAME, "queue") | {queue.name for queue in spec.queues}
     existing = {declared_queue(name, queues) for kind, name in observed if kind == "queue"}
-    for wanted_kind in SURPLUS:
+    for surplus_kind in SURPLUS:
         for key, fields in observed.items():
-            if key[0] != wanted_kind or key in desired:
+            if key[0] != surplus_kind or key in desired:
                 continue
             if not _is_ours(key, fields, queues, owned):
                 continue
@@ -268,7 +277,10 @@ def _surplus(
 
 
 def _queue_removal(key: Key, fields: Fields, unsafe: Unsafe) -> Action:
-    """Return a delete action if the queue is known to be empty, else a blocked or waiting one."""
+    """Plan a queue's deletion, which is blocked or postponed unless it is known to be empty.
+
+    ``allowNonEmptyQueueDeletion`` skips the check.
+    """
     if unsafe.allow_non_empty_queue_deletion:
         return _delete(key, fields)
     messages = fields.get("messages")

@@ -13,7 +13,8 @@ from eventonight_operator.systems.rabbitmq.topology import NAME, PRIORITY
 
 GUARD = "eventonight-guard"
 KINDS = ("policy", "operator-policy")
-# RabbitMQ rejects empty policies, so the guard policy sets an unreachable size limit.
+# Definition for a policy that exists only to override undeclared policies. RabbitMQ rejects empty
+# definitions, so this sets a size limit that is never reached.
 NO_EFFECT = {"max-length-bytes": 2**53 - 1}
 QUEUE_TARGETS = frozenset({"queues", "quorum_queues", "all"})
 EXCHANGE_TARGETS = frozenset({"exchanges", "all"})

@@ -82,14 +82,14 @@ class Workloads:
         for service in resource.spec.services:
             try:
                 manifests.image_of(resource, service)
-                credentials[service.name] = await pod_credentials.of_service(
+                credentials[service.name] = await pod_credentials.read_secret_values(
                     self._secrets, resource, service
                 )
             except KubeError:
                 raise
             except SystemFaultError as error:
                 self._config_errors[service.name] = error
-        documents = manifests.of_resource(resource, credentials, self._config_errors)
+        documents = manifests.build_all(resource, credentials, self._config_errors)
         self._manifests = {
             (document["kind"], document["metadata"]["name"]): document for document in documents
         }
@@ -122,7 +122,10 @@ class Workloads:
             key: manifests.without_owner(self._manifests[key]) for key in self._adopted
         }
         forms = await asyncio.gather(
-            *(self._normal_forms.of(key, self._manifests[key], self._live[key]) for key in existing)
+            *(
+                self._normal_forms.get(key, self._manifests[key], self._live[key])
+                for key in existing
+            )
         )
         self._normal = dict(zip(existing, forms, strict=True))
         self._pods = await self._list_pods()
@@ -177,7 +180,11 @@ class Workloads:
         ]
 
     def _notices(self) -> Iterator[Action]:
-        """Yield notices about foreign pods and autoscalers, missing metrics and unknown hosts."""
+        """Yield warnings about problems that the operator reports but does not fix.
+
+        These are undeclared pods and autoscalers, unavailable external metrics, and host names that
+        do not resolve.
+        """
         for name, service in self._foreign_pods():
             yield _notice("Pod", name, "is not declared", FOREIGN_POD_NOTICE.format(service))
         for service, scaler in self._scalers.items():
@@ -201,7 +208,10 @@ class Workloads:
         return [_delete(key) for key in sorted(observed) if self._was_created(self._live[key])]
 
     def declared_entries(self) -> frozenset[str]:
-        """Return inventory entries for adopted objects only. Created ones have owner references."""
+        """Return the IDs of the pre-existing Kubernetes objects to list in ``status.inventory``.
+
+        Objects that the operator created are not listed, because owner references identify them.
+        """
         return frozenset(entry(NAME, *key) for key in self._adopted)
 
     def owner_markers(self, observed: Objects) -> Mapping[str, OwnerMarker | None]:  # noqa: ARG002 - Required by System.
@@ -212,7 +222,10 @@ class Workloads:
         return {entry(NAME, *key): next(iter(owners.get(key, [])), None) for key in self._manifests}
 
     def marker_entry(self, entry_id: str) -> str:
-        """Return the inventory entry unchanged, as Kubernetes objects are owned individually."""
+        """Return the ID of the object that stores the ownership record for the given object.
+
+        Every Kubernetes object names its owner in its own metadata, so this is ``entry_id`` itself.
+        """
         return entry_id
 
     def owning_entry(self, action: Action) -> str | None:
@@ -233,11 +246,11 @@ class Workloads:
 
     def _rollouts(self) -> list[rollout.Rollout]:
         return [
-            rollout.of_deployment(
+            rollout.compute_progress(
                 service.name,
                 self._live.get(("Deployment", service.name)),
-                manifests.wanted_pods(self._resource, service),
-                pod_failures.of_pods(self._pods, service.name),
+                manifests.desired_pods(self._resource, service),
+                pod_failures.latest_failure(self._pods, service.name),
             )
             for service in self._resource.spec.services
         ]

@@ -13,7 +13,8 @@ SOCKET_SCALE_DOWN = {
     "stabilizationWindowSeconds": 600,
     "policies": [{"type": "Pods", "value": 1, "periodSeconds": 120}],
 }
-# Idle pods use CPU too, so scale-down takes two steps: ten minutes with the default window.
+# Shorten the autoscaler's scale-down window to three minutes. Idle pods use CPU too, so scaling
+# down takes two steps, which would last ten minutes with the default window.
 FAST_SCALE_DOWN = {
     "stabilizationWindowSeconds": 180,
     "policies": [{"type": "Percent", "value": 100, "periodSeconds": 15}],

@@ -57,7 +57,7 @@ def selector(resource: str) -> dict[str, str]:
     }
 
 
-def wanted_pods(resource: EvenToNight, service: ServiceSpec) -> int:
+def desired_pods(resource: EvenToNight, service: ServiceSpec) -> int:
     """Return a service's fixed replica count, or its minimum if it is autoscaled."""
     if service.autoscaling is not None:
         return service.autoscaling.min_replicas
@@ -98,7 +98,7 @@ def environment(resource: EvenToNight, service: ServiceSpec) -> list[Variable]:
     return [*variables, *(Variable(name, value) for name, value in extra.items())]
 
 
-def of_resource(
+def build_all(
     resource: EvenToNight,
     credentials: Mapping[str, Mapping[str, str]],
     skipped: Collection[str] = (),
@@ -183,7 +183,7 @@ def _service(resource: EvenToNight, service: ServiceSpec) -> Document:
 
 
 def _has_budget(resource: EvenToNight, service: ServiceSpec) -> bool:
-    return service.pod_disruption_budget is not None or wanted_pods(resource, service) > 1
+    return service.pod_disruption_budget is not None or desired_pods(resource, service) > 1
 
 
 def _budget(resource: EvenToNight, service: ServiceSpec) -> Document:
@@ -225,7 +225,7 @@ def _deployment(resource: EvenToNight, service: ServiceSpec, credentials_hash: s
         },
     }
     if service.autoscaling is None:
-        spec["replicas"] = wanted_pods(resource, service)
+        spec["replicas"] = desired_pods(resource, service)
     return _object("Deployment", resource, service.name, spec)
 
 
@@ -315,7 +315,11 @@ def _client_secret(variables: Iterable[Variable]) -> str:
 
 
 def _client_secrets(name: str) -> Document:
-    """Return the projected volume with the declared and the accepted Keycloak client secret."""
+    """Return the projected volume with both versions of a service's Keycloak client secret.
+
+    During a rotation, the file ``declared`` holds the new value, and ``accepted`` holds the value
+    that Keycloak still accepts.
+    """
     sources = [
         {"secret": {"name": secret, "items": [item], "optional": True}}
         for secret, item in (

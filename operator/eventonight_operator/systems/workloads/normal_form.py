@@ -30,8 +30,10 @@ class NormalForms:
         self._kube = kube
         self._cache: dict[Key, tuple[str, Fields]] = {}
 
-    async def of(self, key: Key, desired: Document, live: Document) -> Fields | None:
-        """Return the spec fields after a dry-run replace, or ``None`` if it is rejected.
+    async def get(self, key: Key, desired: Document, live: Document) -> Fields | None:
+        """Return the spec fields that Kubernetes would store for a manifest, including defaults.
+
+        Uses a cached dry-run replace of the live object. Returns ``None`` if that is rejected.
 
         Raises:
             KubeError: The API server is unavailable.
@@ -50,7 +52,10 @@ class NormalForms:
 
 
 def replacement(desired: Document, live: Document) -> Document:
-    """Build the body of a replace request, preserving foreign metadata and autoscaled replicas."""
+    """Build the body of a request that replaces a live Kubernetes object with its manifest.
+
+    Metadata added by other clients and the pod count set by an autoscaler are preserved.
+    """
     metadata = live["metadata"]
     ours = desired["metadata"]
     owners = {owner["uid"]: owner for owner in metadata.get("ownerReferences") or []}
@@ -93,7 +98,10 @@ def masked(observed: Fields, normal: Fields | None) -> Fields:
 
 
 def has_foreign_fields(desired: Fields, normal: Fields, observed: Fields) -> bool:
-    """Return whether an object has foreign changes that server-side apply would not revert."""
+    """Return whether other clients changed spec fields that the operator's manifest omits.
+
+    Server-side apply would not revert such changes.
+    """
     fields = {path for path in (*normal, *observed) if path.startswith(SPEC)}
     return any(normal.get(path) != observed.get(path) and path not in desired for path in fields)
 

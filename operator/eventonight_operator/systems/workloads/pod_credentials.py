@@ -10,7 +10,7 @@ from eventonight_operator.spec import EvenToNight, ServiceSpec
 from eventonight_operator.systems.workloads import manifests, pods, rollout
 
 
-async def of_service(
+async def read_secret_values(
     secrets: SecretStore, resource: EvenToNight, service: ServiceSpec
 ) -> dict[str, str]:
     """Return the Secret values that a service's new pods receive, keyed by ``secret/key``.
@@ -50,7 +50,7 @@ class PodCredentials:
 
     async def _is_current(self, service: ServiceSpec) -> bool:
         try:
-            values = await of_service(self._secrets, self._resource, service)
+            values = await read_secret_values(self._secrets, self._resource, service)
         except KubeError:
             raise
         except SystemFaultError:
@@ -59,8 +59,8 @@ class PodCredentials:
         checksum = manifests.checksum(self._resource.metadata.uid, values)
         deployment = await self._kube.get("Deployment", service.name)
         if deployment is not None:
-            wanted = manifests.wanted_pods(self._resource, service)
-            rolled = rollout.of_deployment(service.name, deployment, wanted)
+            desired = manifests.desired_pods(self._resource, service)
+            rolled = rollout.compute_progress(service.name, deployment, desired)
             if not rolled.done or _checksum_of(deployment["spec"]["template"]) != checksum:
                 return False
         # The Deployment status omits terminating pods, but they still serve requests.

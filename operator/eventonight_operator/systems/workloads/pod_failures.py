@@ -21,7 +21,7 @@ STUCK = (
 MAX_MESSAGE_LENGTH = 300
 
 
-def of_pods(pods: Iterable[Document], service: str) -> str:
+def latest_failure(pods: Iterable[Document], service: str) -> str:
     """Return the failure message of a service's newest failing pod, or an empty string."""
     service_pods = [
         pod

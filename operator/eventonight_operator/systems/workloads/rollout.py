@@ -17,7 +17,7 @@ class Rollout(msgspec.Struct, frozen=True):
     Args:
         name: Name of the Deployment.
         ready: Number of available pods of the latest revision.
-        wanted: Desired number of pods.
+        desired: Desired number of pods.
         done: Whether all pods are updated and available.
         available: Whether the desired number of pods is available, of any revision.
         stalled: Reason why the rollout is stalled, or empty.
@@ -26,7 +26,7 @@ class Rollout(msgspec.Struct, frozen=True):
 
     name: str
     ready: int
-    wanted: int
+    desired: int
     done: bool
     available: bool
     stalled: str
@@ -35,15 +35,15 @@ class Rollout(msgspec.Struct, frozen=True):
     @property
     def running(self) -> bool:
         """Whether the rollout is complete and the Deployment is not scaled to zero."""
-        return self.done and self.wanted > 0
+        return self.done and self.desired > 0
 
     @property
     def summary(self) -> str:
         """Progress text for conditions, such as ``events 1/2``."""
-        return f"{self.name} {self.ready}/{self.wanted}" + (f" ({self.pods})" if self.pods else "")
+        return f"{self.name} {self.ready}/{self.desired}" + (f" ({self.pods})" if self.pods else "")
 
 
-def of_deployment(name: str, document: Document | None, minimum: int, pods: str = "") -> Rollout:
+def compute_progress(name: str, document: Document | None, minimum: int, pods: str = "") -> Rollout:
     """Compute the rollout progress of a Deployment.
 
     Args:
@@ -56,23 +56,23 @@ def of_deployment(name: str, document: Document | None, minimum: int, pods: str 
         return Rollout(name, 0, minimum, done=False, available=minimum == 0, stalled="", pods=pods)
     spec = document["spec"]
     status = document.get("status") or {}
-    wanted = int(spec.get("replicas", minimum))
+    desired = int(spec.get("replicas", minimum))
     updated = int(status.get("updatedReplicas", 0))
     available = int(status.get("availableReplicas", 0))
     is_observed = status.get("observedGeneration", 0) >= document["metadata"].get("generation", 0)
     # availableReplicas covers all revisions, so assume that the old pods are available.
     older = max(int(status.get("replicas", 0)) - updated, 0)
     ready = (
-        min(updated, max(available - older, 0), wanted) if is_observed else min(available, wanted)
+        min(updated, max(available - older, 0), desired) if is_observed else min(available, desired)
     )
-    is_complete = int(status.get("replicas", 0)) == updated == wanted and available >= wanted
+    is_complete = int(status.get("replicas", 0)) == updated == desired and available >= desired
     deleting = _deletion_message(document["metadata"])
     return Rollout(
         name,
         ready,
-        wanted,
+        desired,
         done=is_observed and is_complete and not deleting,
-        available=available >= wanted,
+        available=available >= desired,
         stalled=_stalled(status) if is_observed else "",
         pods=deleting or pods,
     )
@@ -81,7 +81,7 @@ def of_deployment(name: str, document: Document | None, minimum: int, pods: str 
 def health(rollouts: Iterable[Rollout]) -> SystemHealth:
     """Combine the rollout progress of all services into one health result."""
     all_rollouts = list(rollouts)
-    parts = tuple((rollout.name, rollout.ready, rollout.wanted) for rollout in all_rollouts)
+    components = tuple((rollout.name, rollout.ready, rollout.desired) for rollout in all_rollouts)
     count = sum(rollout.running for rollout in all_rollouts), len(all_rollouts)
     failing = [
         rollout
@@ -92,17 +92,17 @@ def health(rollouts: Iterable[Rollout]) -> SystemHealth:
         message = "; ".join(
             f"{rollout.name}: {rollout.pods or rollout.stalled}" for rollout in failing
         )
-        return SystemHealth(*count, "RolloutStalled", message, working=False, parts=parts)
+        return SystemHealth(*count, "RolloutStalled", message, working=False, components=components)
     in_progress = [rollout.summary for rollout in all_rollouts if not rollout.done]
     if in_progress:
         message = f"waiting for pods: {', '.join(in_progress)}"
         working = all(rollout.available for rollout in all_rollouts)
-        return SystemHealth(*count, "Progressing", message, working=working, parts=parts)
-    scaled_to_zero = [rollout.name for rollout in all_rollouts if rollout.wanted == 0]
+        return SystemHealth(*count, "Progressing", message, working=working, components=components)
+    scaled_to_zero = [rollout.name for rollout in all_rollouts if rollout.desired == 0]
     if scaled_to_zero:
         message = f"scaled to 0 by the spec: {', '.join(scaled_to_zero)}"
-        return SystemHealth(*count, "ScaledToZero", message, working=False, parts=parts)
-    return SystemHealth(*count, parts=parts)
+        return SystemHealth(*count, "ScaledToZero", message, working=False, components=components)
+    return SystemHealth(*count, components=components)
 
 
 def _deletion_message(metadata: Document) -> str:
