@@ -1,6 +1,7 @@
 """Ticket PDFs: scannable QR codes, font coverage, translations and resource use."""
 
 import resource
+import unicodedata
 from collections.abc import Sequence
 from datetime import UTC, datetime
 from pathlib import Path
@@ -11,6 +12,7 @@ import pytest
 import typst
 import zxingcpp
 from msgspec.structs import replace
+from PIL import Image, ImageChops
 
 from services.ticketing.application.tickets import PrintableTicket
 from services.ticketing.domain.events import Event
@@ -122,6 +124,48 @@ def test_bundled_fonts_cover_names_in_each_script(name: str) -> None:
     assert isinstance(document, bytes)
     # PDF text extraction does not preserve spaces reliably.
     assert "".join(name.split()) in "".join(texts(document)[0].split())
+
+
+async def render_name(printer: PdfPrinter, printable: PrintableTicket, name: str) -> Image.Image:
+    renamed = replace(printable, ticket=replace(printable.ticket, attendee_name=name))
+    document = await printer.pdf([renamed], "en")
+    assert b"<pdfuaid:part>1</pdfuaid:part>" in document, "a glyph is missing"
+    image: Image.Image = pypdfium2.PdfDocument(document)[0].render().to_pil()
+    return image.convert("L")
+
+
+@pytest.mark.parametrize(
+    ("letters", "mark"),
+    [
+        ("ɔɛ", "\u0301"),
+        ("ия", "\u0301"),
+        ("ąę", "\u0303"),
+        ("λπ", "\u0301"),
+        ("აო", "\u0308"),
+        ("ݨݙ", "\u064e"),
+        ("ᏣᏍ", "\u0304"),
+        ("ܡܢ", "\u0308"),
+        ("คม", "\u0303"),
+        ("ⵣⵎ", "\u0304"),
+        ("かき", "\u309a"),
+        ("12", "\ufe0f\u20e3"),
+    ],
+)
+async def test_letter_with_combining_mark_is_drawn(
+    printer: PdfPrinter, letters: str, mark: str
+) -> None:
+    # Text extraction also returns letters that were not drawn, so compare the pixels.
+    (printable,) = tickets(["Ada"])
+    images = [await render_name(printer, printable, f"K{letter}{mark}") for letter in letters]
+    assert ImageChops.difference(*images).getbbox() is not None
+
+
+async def test_decomposed_name_looks_like_composed_name(printer: PdfPrinter) -> None:
+    (printable,) = tickets(["Ada"])
+    name = "Dvořák 김철수"
+    composed = await render_name(printer, printable, name)
+    decomposed = await render_name(printer, printable, unicodedata.normalize("NFD", name))
+    assert ImageChops.difference(composed, decomposed).getbbox() is None
 
 
 async def test_pdf_with_unsupported_characters_is_still_generated(

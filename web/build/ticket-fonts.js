@@ -9,10 +9,12 @@ import { basename, join } from "node:path";
 
 import { decompress } from "wawoff2";
 
-const FONT_PACKAGE = /^@fontsource(-variable)?\/(noto-|unifontex|vazirmatn)/;
-const UPRIGHT_FONT = /-(wght|400)-normal\.woff2$/;
+const FONT_PACKAGE = /^@fontsource(-variable)?\/(dejavu-|noto-|unifontex|vazirmatn)/;
+const UPRIGHT_FONT = /(-wght|-400|^dejavu-.*-700)-normal\.woff2$/;
 // Most packages repeat these subsets of Noto Sans.
-const REPEATED_SUBSET = /^(noto-(sans|serif)-\w+|vazirmatn)-(latin|cyrillic|vietnamese)-/;
+const REPEATED_SUBSET = /^(noto-(sans|serif)-[\w-]+|vazirmatn)-(latin|cyrillic|vietnamese)-/;
+// Noto Emoji also comes as one complete file, which keeps emoji sequences together.
+const EMOJI_SUBSET = /^noto-emoji-\d/;
 
 const outputDirectory = process.argv[2];
 const { devDependencies } = JSON.parse(readFileSync("package.json", "utf8"));
@@ -26,7 +28,7 @@ function priorityGroup(file) {
 for (const name of Object.keys(devDependencies).filter((name) => FONT_PACKAGE.test(name))) {
   const source = join("node_modules", name);
   for (const file of readdirSync(join(source, "files"))) {
-    if (!UPRIGHT_FONT.test(file) || REPEATED_SUBSET.test(file)) continue;
+    if (!UPRIGHT_FONT.test(file) || REPEATED_SUBSET.test(file) || EMOJI_SUBSET.test(file)) continue;
     const directory = join(outputDirectory, priorityGroup(file));
     const font = await decompress(readFileSync(join(source, "files", file)));
     mkdirSync(directory, { recursive: true });

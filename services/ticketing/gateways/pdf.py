@@ -51,7 +51,7 @@ class Typesetter:
     def pdf(self, tickets: Sequence[PrintableTicket], language: str) -> bytes:
         """Return a PDF with a page for each ticket. This method is not thread-safe."""
         data = json.dumps(self._data(tickets, supported_language(language)), ensure_ascii=False)
-        document = _compile(self._compiler, unicodedata.normalize("NFC", data))
+        document = _compile(self._compiler, data)
         if len(tickets) > MAX_CACHED_PAGES:
             _evict()
         return document

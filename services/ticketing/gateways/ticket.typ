@@ -2,15 +2,17 @@
 #let data = json(bytes(sys.inputs.data))
 #set document(title: data.title, author: "EvenToNight")
 // Arabic uses Vazirmatn, because text extraction duplicates the dotted letters of Noto Sans Arabic.
-// Typst drops a letter if a font file has only its combining mark, so `covers` limits each font to its script.
-#let fonts = (
-  (name: "Noto Sans", covers: regex("[\p{Latin}\p{Common}]")),
-  (name: "Vazirmatn", covers: regex("\p{scx=Arabic}")),
-)
-#set text(font: fonts, size: 11pt, lang: data.language)
-// Noto Sans has letters and combining marks in separate files, so words with such marks use unsplit fonts.
-#let letter = "[\p{Latin}\p{Greek}\p{Cyrillic}]"
-#show regex("(" + letter + "+\p{Mark}+)+" + letter + "*"): set text(font: ("DejaVu Sans", "UnifontEX"))
+#set text(font: ("Noto Sans", "Vazirmatn"), size: 11pt, lang: data.language)
+// Typst loses a letter unless one font file has both the letter and its combining mark.
+// These rules select such a font for each word that contains a mark.
+#let marked-word(letters) = regex("([" + letters + "]+[\p{Inherited}&&\p{Mark}]+)+[" + letters + "]*")
+#show marked-word("\p{Latin}\p{Greek}\p{Cyrillic}\p{Georgian}\p{Armenian}"): set text(font: ("DejaVu Sans", "UnifontExMono"))
+#show marked-word("\p{Arabic}"): set text(font: "Noto Sans Arabic")
+#show marked-word("\p{Cherokee}"): set text(font: "Noto Sans Cherokee")
+#show marked-word("\p{Syriac}"): set text(font: "Noto Sans Syriac")
+#show marked-word("\p{Thai}"): set text(font: "Noto Sans Thai")
+#show marked-word("\p{Tifinagh}"): set text(font: "Noto Sans Tifinagh")
+#show marked-word("\p{Hiragana}\p{Katakana}"): set text(font: "UnifontExMono")
 // Keycap emoji start with an ASCII character, for which Typst would not choose the emoji font.
 #show regex("[0-9#*]\u{fe0f}?\u{20e3}"): set text(font: "Noto Emoji")
 #set page(
@@ -21,7 +23,7 @@
 // Allows a line break anywhere in a word that is wider than its container.
 #let fitted(value) = layout(container => {
   let fit(word) = if measure(word).width > container.width { word.clusters().join("\u{200b}") } else { word }
-  value.split(" ").map(fit).join(" ")
+  value.normalize(form: "nfc").split(" ").map(fit).join(" ")
 })
 // Uses a smaller font for long texts, so that each ticket fits on one page.
 #let sized(value, size) = text(size: if value.clusters().len() > 60 { 0.6 * size } else { size }, fitted(value))
