@@ -176,7 +176,7 @@ LEVELS = (
     ),
     ServiceLevel(
         name="news",
-        alert="EvenToNightNewsNotSent",
+        alert="EvenToNightNotificationsNotSent",
         all='eventonight_news_total{outcome!="needless"}',
         bad='eventonight_news_total{outcome=~"postponed|given_up"}',
         by=("channel",),

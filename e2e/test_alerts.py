@@ -154,8 +154,8 @@ def test_status_tonight_uses_bundled_prometheus(cluster: Cluster) -> None:
         pytest.param(*row, id=row[0])
         for row in (
             [
-                ("deployment/chat", Alert("ServiceGone", "chat is down")),
-                ("deployment/gateway", Alert("GatewayGone", "the gateway")),
+                ("deployment/chat", Alert("ServiceDown", "chat is down")),
+                ("deployment/gateway", Alert("GatewayDown", "the gateway")),
                 (f"deployment/{OPERATOR}", Alert("OperatorAbsent", "no operator")),
                 ("deployment/keycloak", Alert("DependencyDown", "keycloak is not")),
                 ("statefulset/rabbitmq", Alert("DependencyDown", "rabbitmq is not")),
@@ -184,7 +184,7 @@ async def test_malformed_message_triggers_dead_letter_alert(on_call: OnCall) -> 
 
 
 async def test_low_broker_disk_space_triggers_alert(on_call: OnCall) -> None:
-    async with on_call.expect_alerts(Alert("BrokerDiskShort", "low on disk space")) as faults:
+    async with on_call.expect_alerts(Alert("BrokerDiskLow", "low on disk space")) as faults:
         faults.fill_broker_disk()
 
 
@@ -223,9 +223,9 @@ async def test_object_store_outage_triggers_alerts(on_call: OnCall) -> None:
 
 async def test_users_service_outage_triggers_gateway_and_email_alerts(on_call: OnCall) -> None:
     async with on_call.expect_alerts(
-        Alert("ServiceGone", "users is down"),
+        Alert("ServiceDown", "users is down"),
         Alert("GatewayFailing", "gateway has a high rate", SLO_MINUTES),
-        Alert("NewsNotSent", "by mail", SLO_MINUTES),
+        Alert("NotificationsNotSent", "by mail", SLO_MINUTES),
     ) as faults:
         await faults.keep_mail_due()
         faults.pause_operator()
@@ -236,10 +236,10 @@ async def test_users_service_outage_triggers_gateway_and_email_alerts(on_call: O
 
 async def test_sale_failures_and_stuck_operator_trigger_alerts(on_call: OnCall) -> None:
     async with on_call.expect_alerts(
-        Alert("CertificateEnds", "wallet", 7),
+        Alert("CertificateExpiring", "wallet", 7),
         Alert("OperatorStuck", "not finished", 9),
-        Alert("PlacesDoNotAddUp", "capacity", 4),
-        Alert("MoneyDoesNotAddUp", "payments do not match", 4),
+        Alert("StockMismatch", "capacity", 4),
+        Alert("LedgerMismatch", "payments do not match", 4),
         Alert("DependencyDown", "payments is not"),
         Alert("SaleFailing", "cannot buy", SLO_MINUTES),
         Alert("HoldsOverdue", "expired ticket holds", 7),
@@ -286,7 +286,7 @@ async def test_unschedulable_mongodb_primary_triggers_alerts(
 
 async def test_running_but_unreachable_components_trigger_alerts(on_call: OnCall) -> None:
     async with on_call.expect_alerts(
-        Alert("GatewayGone", "unreachable"), Alert("DependencyDown", "keycloak is not")
+        Alert("GatewayDown", "unreachable"), Alert("DependencyDown", "keycloak is not")
     ) as faults:
         faults.misroute("gateway")
         faults.misroute("keycloak")

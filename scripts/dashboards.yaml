@@ -17,7 +17,7 @@ platform:
     unit: short
     kind: stat
     queries: {"": 'count(eventonight_build_info{@})'}
-    alert: EvenToNightServiceGone
+    alert: EvenToNightServiceDown
   - title: Error budget burn rate
     description: Measured over 5 minutes. 1 uses the budget in 30 days. Above 14.4 for an hour, an alert fires.
     unit: short
@@ -28,7 +28,7 @@ platform:
     unit: reqps
     queries:
       "{{service}}": sum by (service) (rate(eventonight_http_requests_total{@,route!~"/health.*|/metrics"}[$__rate_interval]))
-    alert: EvenToNightServiceGone
+    alert: EvenToNightServiceDown
   - title: Error rate
     description: Fraction of requests with a 5xx response.
     unit: percentunit
@@ -79,7 +79,7 @@ sale-night:
     unit: short
     kind: stat
     queries: {"{{kind}}": 'max by (kind) (eventonight_sale_problems{@})'}
-    alert: EvenToNightMoneyDoesNotAddUp
+    alert: EvenToNightLedgerMismatch
   - title: Time since last consistency check
     description: Up to a few minutes is normal.
     unit: s
@@ -114,7 +114,7 @@ sale-night:
     description: Tickets on sale, by state. Unpaid holds are released after 30 minutes.
     unit: short
     queries: {"{{state}}": 'max by (state) (eventonight_places{@})'}
-    alert: EvenToNightPlacesDoNotAddUp
+    alert: EvenToNightStockMismatch
   - title: Unpaid orders
     description: Orders awaiting payment. Steady growth suggests that buyers cannot reach the payment provider.
     unit: short
@@ -154,7 +154,7 @@ live:
     unit: ops
     queries:
       "{{channel}} {{outcome}}": sum by (channel, outcome) (rate(eventonight_news_total{@}[$__rate_interval]))
-    alert: EvenToNightNewsNotSent
+    alert: EvenToNightNotificationsNotSent
   - *outbox
   - &queues
     title: Queue depth
@@ -238,13 +238,13 @@ broker:
     unit: percentunit
     queries:
       "{{instance}}": rabbitmq_process_resident_memory_bytes{@} / rabbitmq_resident_memory_limit_bytes{@}
-    alert: EvenToNightBrokerDiskShort
+    alert: EvenToNightBrokerDiskLow
   - title: Free disk space
     description: Multiple of the free disk limit. Below 1, publishers are blocked.
     unit: short
     queries:
       "{{instance}}": rabbitmq_disk_space_available_bytes{@} / rabbitmq_disk_space_available_limit_bytes{@}
-    alert: EvenToNightBrokerDiskShort
+    alert: EvenToNightBrokerDiskLow
 database:
   title: Database
   description: MongoDB replication, disk space and outboxes.

@@ -245,7 +245,7 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 20m
-- name: EvenToNightBrokerDiskShort fires
+- name: EvenToNightBrokerDiskLow fires
   interval: 1m
   input_series:
   - {series: 'rabbitmq_disk_space_available_bytes{namespace="n"}', values: 3e8x10}
@@ -254,8 +254,8 @@ tests:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
     exp_samples:
-    - {labels: '{alertname="EvenToNightBrokerDiskShort"}', value: 1}
-- name: EvenToNightBrokerDiskShort does not fire
+    - {labels: '{alertname="EvenToNightBrokerDiskLow"}', value: 1}
+- name: EvenToNightBrokerDiskLow does not fire
   interval: 1m
   input_series:
   - {series: 'rabbitmq_disk_space_available_bytes{namespace="n"}', values: 5e8x10}
@@ -263,7 +263,7 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
-- name: EvenToNightCertificateEnds fires
+- name: EvenToNightCertificateExpiring fires
   interval: 1m
   input_series:
   - {series: 'eventonight_certificate_ends_timestamp_seconds{namespace="n",certificate="wallet"}', values: 1e6x90}
@@ -271,15 +271,15 @@ tests:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m
     exp_samples:
-    - {labels: '{alertname="EvenToNightCertificateEnds"}', value: 1}
-- name: EvenToNightCertificateEnds does not fire
+    - {labels: '{alertname="EvenToNightCertificateExpiring"}', value: 1}
+- name: EvenToNightCertificateExpiring does not fire
   interval: 1m
   input_series:
   - {series: 'eventonight_certificate_ends_timestamp_seconds{namespace="n",certificate="wallet"}', values: 2e6x90}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m
-- name: EvenToNightCertificateEnds fires for a cert-manager certificate
+- name: EvenToNightCertificateExpiring fires for a cert-manager certificate
   interval: 1m
   input_series:
   - {series: 'eventonight_build_info{namespace="n",instance="a",service="users"}', values: 1x90}
@@ -288,8 +288,8 @@ tests:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m
     exp_samples:
-    - {labels: '{alertname="EvenToNightCertificateEnds"}', value: 1}
-- name: EvenToNightCertificateEnds fires after an hour for a certificate that is never issued
+    - {labels: '{alertname="EvenToNightCertificateExpiring"}', value: 1}
+- name: EvenToNightCertificateExpiring fires after an hour for a certificate that is never issued
   interval: 1m
   input_series:
   - {series: 'eventonight_build_info{namespace="n",instance="a",service="users"}', values: 1x90}
@@ -300,7 +300,7 @@ tests:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m
     exp_samples:
-    - {labels: '{alertname="EvenToNightCertificateEnds"}', value: 1}
+    - {labels: '{alertname="EvenToNightCertificateExpiring"}', value: 1}
 - name: EvenToNightMemberMissing fires
   interval: 1m
   input_series:

@@ -1,7 +1,7 @@
 rule_files: [../../charts/eventonight/files/rules/invariants.yaml]
 evaluation_interval: 1m
 tests:
-- name: EvenToNightPlacesDoNotAddUp fires
+- name: EvenToNightStockMismatch fires
   interval: 1m
   input_series:
   - {series: 'eventonight_sale_problems{namespace="n",kind="places"}', values: 1x10}
@@ -9,15 +9,15 @@ tests:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
     exp_samples:
-    - {labels: '{alertname="EvenToNightPlacesDoNotAddUp"}', value: 1}
-- name: EvenToNightPlacesDoNotAddUp does not fire
+    - {labels: '{alertname="EvenToNightStockMismatch"}', value: 1}
+- name: EvenToNightStockMismatch does not fire
   interval: 1m
   input_series:
   - {series: 'eventonight_sale_problems{namespace="n",kind="places"}', values: 0x10}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
-- name: EvenToNightMoneyDoesNotAddUp fires
+- name: EvenToNightLedgerMismatch fires
   interval: 1m
   input_series:
   - {series: 'eventonight_sale_problems{namespace="n",kind="money"}', values: 1x10}
@@ -25,8 +25,8 @@ tests:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
     exp_samples:
-    - {labels: '{alertname="EvenToNightMoneyDoesNotAddUp"}', value: 1}
-- name: EvenToNightMoneyDoesNotAddUp does not fire
+    - {labels: '{alertname="EvenToNightLedgerMismatch"}', value: 1}
+- name: EvenToNightLedgerMismatch does not fire
   interval: 1m
   input_series:
   - {series: 'eventonight_sale_problems{namespace="n",kind="money"}', values: 0 1 0x8}

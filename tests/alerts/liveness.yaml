@@ -97,7 +97,7 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 10m
-- name: EvenToNightServiceGone fires
+- name: EvenToNightServiceDown fires
   interval: 1m
   input_series:
   - {series: 'eventonight_build_info{namespace="n",instance="a",service="users"}', values: 1x10 stale}
@@ -108,8 +108,8 @@ tests:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 20m
     exp_samples:
-    - {labels: '{alertname="EvenToNightServiceGone"}', value: 1}
-- name: EvenToNightServiceGone does not fire
+    - {labels: '{alertname="EvenToNightServiceDown"}', value: 1}
+- name: EvenToNightServiceDown does not fire
   interval: 1m
   input_series:
   - {series: 'eventonight_build_info{namespace="n",instance="a",service="users"}', values: 1x10 stale}
@@ -119,7 +119,7 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 20m
-- name: EvenToNightGatewayGone fires
+- name: EvenToNightGatewayDown fires
   interval: 1m
   input_series:
   - {series: 'eventonight_build_info{service="users"}', values: 1x30}
@@ -128,8 +128,8 @@ tests:
   - expr: count by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 12m
     exp_samples:
-    - {labels: '{alertname="EvenToNightGatewayGone"}', value: 1}
-- name: EvenToNightGatewayGone fires when its Service does not reach its pods
+    - {labels: '{alertname="EvenToNightGatewayDown"}', value: 1}
+- name: EvenToNightGatewayDown fires when its Service does not reach its pods
   interval: 1m
   input_series:
   - {series: 'traefik_config_reloads_total{instance="a"}', values: 1x30}
@@ -138,8 +138,8 @@ tests:
   - expr: count by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 12m
     exp_samples:
-    - {labels: '{alertname="EvenToNightGatewayGone"}', value: 1}
-- name: EvenToNightGatewayGone does not fire
+    - {labels: '{alertname="EvenToNightGatewayDown"}', value: 1}
+- name: EvenToNightGatewayDown does not fire
   interval: 1m
   input_series:
   - {series: 'eventonight_gateway_probe_success{instance="c"}', values: 0x30}

@@ -145,7 +145,7 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m
-- name: EvenToNightNewsNotSent fires
+- name: EvenToNightNotificationsNotSent fires
   interval: 1m
   input_series:
   - {series: 'eventonight_news_total{namespace="n",channel="mail",outcome="sent"}', values: 0+10x90}
@@ -154,8 +154,8 @@ tests:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m
     exp_samples:
-    - {labels: '{alertname="EvenToNightNewsNotSent"}', value: 1}
-- name: EvenToNightNewsNotSent does not fire
+    - {labels: '{alertname="EvenToNightNotificationsNotSent"}', value: 1}
+- name: EvenToNightNotificationsNotSent does not fire
   interval: 1m
   input_series:
   - {series: 'eventonight_news_total{namespace="n",channel="mail",outcome="sent"}', values: 0+10x90}

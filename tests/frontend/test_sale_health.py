@@ -77,20 +77,20 @@ async def test_no_recent_sales_is_green_and_quiet() -> None:
     [
         (alert("EvenToNightServiceSlow", service="ticketing"), "amber", "slow"),
         (alert("EvenToNightServiceSlow", service="chat"), "amber", "troubled"),
-        (alert("EvenToNightCertificateEnds", severity="warning"), "amber", "troubled"),
+        (alert("EvenToNightCertificateExpiring", severity="warning"), "amber", "troubled"),
         (alert("EvenToNightDependencyDown", dependency="redis"), "amber", "troubled"),
         (alert("EvenToNightDependencyDown", dependency="mongodb"), "red", "failing"),
         (alert("EvenToNightDependencyDown", dependency="payments"), "red", "failing"),
         (alert("EvenToNightDependencyDown", dependency="rabbitmq"), "amber", "troubled"),
-        (alert("EvenToNightServiceGone", service="users"), "red", "failing"),
-        (alert("EvenToNightServiceGone", service="events"), "red", "failing"),
-        (alert("EvenToNightGatewayGone"), "red", "failing"),
-        (alert("EvenToNightPlacesDoNotAddUp"), "red", "miscounted"),
-        (alert("EvenToNightMoneyDoesNotAddUp"), "red", "miscounted"),
+        (alert("EvenToNightServiceDown", service="users"), "red", "failing"),
+        (alert("EvenToNightServiceDown", service="events"), "red", "failing"),
+        (alert("EvenToNightGatewayDown"), "red", "failing"),
+        (alert("EvenToNightStockMismatch"), "red", "miscounted"),
+        (alert("EvenToNightLedgerMismatch"), "red", "miscounted"),
         (alert("EvenToNightSaleFailing"), "red", "failing"),
-        (alert("EvenToNightServiceGone", service="ticketing"), "red", "failing"),
+        (alert("EvenToNightServiceDown", service="ticketing"), "red", "failing"),
         (
-            alert("EvenToNightServiceGone", service="ticketing", state="pending"),
+            alert("EvenToNightServiceDown", service="ticketing", state="pending"),
             "amber",
             "beginning",
         ),
@@ -111,7 +111,7 @@ async def test_sale_health_depends_on_alert_name_and_labels(
     [
         (alert("EvenToNightSaleFailing", level="sale"), "0e+00", "amber", "recovered"),
         (alert("EvenToNightSaleFailing", level="sale"), "7e+00", "red", "failing"),
-        (alert("EvenToNightGatewayGone"), "0e+00", "red", "failing"),
+        (alert("EvenToNightGatewayDown"), "0e+00", "red", "failing"),
     ],
 )
 async def test_slo_alert_without_recent_errors_reports_recovered(
@@ -125,7 +125,7 @@ async def test_slo_alert_without_recent_errors_reports_recovered(
 async def test_most_serious_alert_sets_state_and_is_listed_first() -> None:
     slow = alert("EvenToNightServiceSlow", service="ticketing")
     late = alert("EvenToNightDeadLetters", severity="warning")
-    stock = alert("EvenToNightPlacesDoNotAddUp")
+    stock = alert("EvenToNightStockMismatch")
     cache = alert("EvenToNightDependencyDown", dependency="redis")
     report = await get_report(prometheus(late, cache, slow, stock))
     assert (report.state, report.reason) == ("red", "miscounted")

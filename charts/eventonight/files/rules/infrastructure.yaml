@@ -94,7 +94,7 @@ groups:
     annotations:
       summary: "{{ $value | humanizePercentage }} of the database's disk is free"
       runbook_url: docs/alerts/infrastructure.md#eventonightdatabasediskfilling
-  - alert: EvenToNightBrokerDiskShort
+  - alert: EvenToNightBrokerDiskLow
     expr: >-
       min by (namespace, instance) (rabbitmq_disk_space_available_bytes
       / rabbitmq_disk_space_available_limit_bytes) < 2
@@ -102,10 +102,10 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "RabbitMQ at {{ $labels.instance }} is low on disk space and will block publishers"
-      runbook_url: docs/alerts/infrastructure.md#eventonightbrokerdiskshort
+      runbook_url: docs/alerts/infrastructure.md#eventonightbrokerdisklow
   # A cluster-wide cert-manager reports the certificate's namespace as exported_namespace. A
   # certificate that is not issued yet has expiry 0 and gets one hour.
-  - alert: EvenToNightCertificateEnds
+  - alert: EvenToNightCertificateExpiring
     expr: >-
       min by (namespace, certificate) (eventonight_certificate_ends_timestamp_seconds)
       - time() < 14 * 86400 or min by (namespace, name)
@@ -117,7 +117,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "the certificate {{ $labels.certificate }}{{ $labels.name }} expires within two weeks"
-      runbook_url: docs/alerts/infrastructure.md#eventonightcertificateends
+      runbook_url: docs/alerts/infrastructure.md#eventonightcertificateexpiring
   # Only a warning, because a restart looks the same. Silent until the installation was first Ready.
   - alert: EvenToNightMemberMissing
     expr: >-

@@ -1,20 +1,20 @@
 groups:
 - name: eventonight-invariants
   rules:
-  - alert: EvenToNightPlacesDoNotAddUp
+  - alert: EvenToNightStockMismatch
     expr: max by (namespace) (eventonight_sale_problems{kind="places"}) > 0
     for: 2m
     labels: {severity: critical}
     annotations:
       summary: "an event's available, held and sold tickets do not add up to its capacity"
-      runbook_url: docs/alerts/invariants.md#eventonightplacesdonotaddup
-  - alert: EvenToNightMoneyDoesNotAddUp
+      runbook_url: docs/alerts/invariants.md#eventonightstockmismatch
+  - alert: EvenToNightLedgerMismatch
     expr: max by (namespace) (eventonight_sale_problems{kind="money"}) > 0
     for: 2m
     labels: {severity: critical}
     annotations:
       summary: "an event's payments do not match its tickets and refunds"
-      runbook_url: docs/alerts/invariants.md#eventonightmoneydoesnotaddup
+      runbook_url: docs/alerts/invariants.md#eventonightledgermismatch
   - alert: EvenToNightSaleUnchecked
     expr: time() - max by (namespace) (eventonight_sale_checked_timestamp_seconds) > 300
     for: 5m

@@ -41,7 +41,7 @@ groups:
     annotations:
       summary: "{{ $labels.job }} at {{ $labels.instance }} cannot be scraped"
       runbook_url: docs/alerts/liveness.md#eventonightscrapefailing
-  - alert: EvenToNightServiceGone
+  - alert: EvenToNightServiceDown
     expr: >-
       group by (namespace, service) (last_over_time(eventonight_build_info[6h]))
       unless on (namespace, service) eventonight_build_info
@@ -49,8 +49,8 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.service }} is down: no replica is reporting metrics"
-      runbook_url: docs/alerts/liveness.md#eventonightservicegone
-  - alert: EvenToNightGatewayGone
+      runbook_url: docs/alerts/liveness.md#eventonightservicedown
+  - alert: EvenToNightGatewayDown
     expr: >-
       group by (namespace) (last_over_time(traefik_config_reloads_total[6h]))
       and on (namespace) eventonight_build_info unless on (namespace) traefik_config_reloads_total
@@ -59,4 +59,4 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "the gateway is down or unreachable, so the site is offline"
-      runbook_url: docs/alerts/liveness.md#eventonightgatewaygone
+      runbook_url: docs/alerts/liveness.md#eventonightgatewaydown

@@ -249,7 +249,7 @@ groups:
     annotations:
       summary: '{{ $labels.service }} receives too many messages more than 10 s late'
       runbook_url: docs/alerts/slo.md#eventonightdeliveryslow
-  - alert: EvenToNightNewsNotSent
+  - alert: EvenToNightNotificationsNotSent
     expr: (eventonight:burn_rate:5m{level="news"} == 0 and eventonight:burn_rate:6h{level="news"}
       > 6 and eventonight:burn_rate:30m{level="news"} > 6) or (eventonight:burn_rate:1h{level="news"}
       > 14.4 and eventonight:burn_rate:5m{level="news"} > 14.4) or (eventonight:burn_rate:6h{level="news"}
@@ -258,4 +258,4 @@ groups:
       severity: critical
     annotations:
       summary: notifications are not being delivered by {{ $labels.channel }}
-      runbook_url: docs/alerts/slo.md#eventonightnewsnotsent
+      runbook_url: docs/alerts/slo.md#eventonightnotificationsnotsent
