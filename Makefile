@@ -12,13 +12,13 @@ BIN := $(VENV)/bin
 export PYTHONDONTWRITEBYTECODE :=
 # A shell snippet that exports the URL of the web app: app=URL, or else the URL of `make up`.
 FIND_APP = APP=$(or $(app),$$($(BIN)/python -m local address)) && export APP
-# Large modules that a service imports not with its application, but as it starts to serve.
+# Modules that a service imports only when it starts serving. `make venv` precompiles them too.
 IMPORTED_LATE := services.kit.http.server, httpcore, anyio._backends._asyncio
 COMPILE := .cache/lock/bin/uv pip compile --quiet --upgrade --universal --python-version 3.11 --generate-hashes --no-header --no-annotate
 
-# An ignored LONG=1 would silently run fewer tests.
-$(foreach option,LONG SMOKE SHORT RECORD APP,$(if $(filter command,$(origin $(option))),\
-	$(error $(option): options are lower case, see make help)))
+# Make ignores unknown variables, so a mistake such as LONG=1 would silently run fewer tests.
+$(foreach option,LONG SMOKE SHORT RECORD APP NOSEED part do,$(if $(filter command,$(origin $(option))),\
+	$(error $(option): unknown option, see make help)))
 
 ##@ Local stack
 
@@ -67,7 +67,7 @@ $(VENV)/.stamp: requirements/dev.lock requirements/uv.lock pyproject.toml
 	@$(BIN)/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement requirements/uv.lock
 	@$(BIN)/uv pip sync --quiet --python $(BIN)/python --require-hashes requirements/dev.lock
 	@$(BIN)/uv pip install --quiet --python $(BIN)/python --no-deps --no-build-isolation --editable .
-	@# A service that compiles its libraries itself keeps some 13 MiB of that for as long as it runs.
+	@# Precompile the bytecode, so that the services do not all compile it during their first start.
 	-@$(BIN)/python -c 'import $(IMPORTED_LATE), services.catalogue; services.catalogue.dependencies()'
 	@touch $@
 
