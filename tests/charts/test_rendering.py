@@ -370,7 +370,7 @@ def test_secrets_are_random_and_outlive_the_release(dev: list[Object]) -> None:
 
 
 @pytest.mark.parametrize("component", EXTERNAL)
-def test_external_server_disables_bundled_objects(component: str) -> None:
+def test_disabled_server_is_replaced_by_external_address(component: str) -> None:
     objects = helm.render(**{f"{component}__enabled": False}, **EXTERNAL[component])
     left = [item for item in objects if item["metadata"]["name"].startswith(component)]
     assert left == []

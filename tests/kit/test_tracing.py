@@ -182,7 +182,7 @@ async def test_registration_produces_one_trace_across_services(
     consumed = {span.service: span for span in spans if span.kind == "consumer"}
     assert {span.parent for span in consumed.values()} == {sent.id}
     assert {span.attributes["eventonight.outcome"] for span in consumed.values()} == {"done"}
-    effect = [span for span in spans if span.name == "insert organizations"]
+    effect = [span for span in spans if span.name == "insert profiles" and span.service == "events"]
     assert [by_id[span.parent] for span in effect] == [consumed["events"]]
     assert not [span for span in spans if span.failed]
     request = [line for line in traced.lines("users") if line.get("route") == "/register"]

@@ -3,6 +3,7 @@
 import io
 import struct
 import zlib
+from random import Random
 
 import pytest
 from hypothesis import HealthCheck, given, settings
@@ -51,7 +52,7 @@ def difference(image: Image.Image, other: Image.Image) -> float:
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_sanitize_removes_metadata_and_preserves_pixels(kind: str) -> None:
+def test_sanitize_removes_metadata_and_preserves_appearance(kind: str) -> None:
     upload = with_metadata(kind)
     assert SECRET.encode() in upload or kind == "PNG"
     sanitized = sanitize(upload)
@@ -137,6 +138,22 @@ def test_sanitize_preserves_transparency_and_frame_timing(kind: str, frame_count
         assert difference(actual.convert("RGBA").getchannel("A"), expected.getchannel("A")) == 0
     if frame_count > 1:
         assert [frame.info["duration"] for frame in stored] == durations
+
+
+def test_sanitize_does_not_inflate_gif_with_static_transparent_background() -> None:
+    noise = Random(1)  # noqa: S311 - test data
+    background = Image.frombytes("P", (200, 200), noise.randbytes(200 * 200))
+    background.putpalette(noise.randbytes(768))
+    background.paste(1, (0, 0, 200, 10))
+    frames = [background.copy() for _ in range(20)]
+    for index, frame in enumerate(frames):
+        frame.paste(2, (index * 10, 0, index * 10 + 10, 10))
+    content = encode(frames[0], "GIF", append_images=frames[1:], transparency=255, disposal=1)
+    stored = sanitize(content)
+    assert len(stored) < 2 * len(content)
+    alpha = decode(content).convert("RGBA").getchannel("A")
+    for frame in ImageSequence.Iterator(decode(stored)):
+        assert difference(frame.convert("RGBA").getchannel("A"), alpha) == 0
 
 
 def test_sanitize_preserves_colours_of_gif_that_plays_once() -> None:

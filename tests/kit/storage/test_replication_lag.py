@@ -18,8 +18,8 @@ from services.kit.messaging.errors import DuplicateMessageError
 from services.kit.messaging.inbox import Inbox
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage import mongo
+from services.kit.storage.models import Block
 from services.kit.storage.mongo import Mongo
-from services.kit.storage.ports import Block
 from services.kit.storage.replica import MongoBlocks
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Payment, WebhookEvent
