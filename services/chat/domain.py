@@ -137,7 +137,7 @@ def ordered_party_ids(sender: Party, recipient: Party) -> tuple[str, str]:
         party.id for party in (sender, recipient) if party.user.role == ORGANIZATION
     )
     if sender.id == recipient.id:
-        raise InvalidError("recipientId: expected somebody else's id", field="recipientId")
+        raise InvalidError("recipientId: expected another user's id", field="recipientId")
     if not organizations:
         raise InvalidError(
             "recipientId: members can only message organizations", field="recipientId"

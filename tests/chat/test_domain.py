@@ -12,7 +12,7 @@ ANNA, BRUNO = (Party(name, User(role=MEMBER)) for name in ("anna", "bruno"))
 
 @pytest.mark.parametrize(
     ("sender", "recipient", "expected"),
-    [(CLUB, CLUB, "somebody else"), (ANNA, BRUNO, "only message organizations")],
+    [(CLUB, CLUB, "another user"), (ANNA, BRUNO, "only message organizations")],
 )
 def test_invalid_recipient_error_names_recipient_field(
     sender: Party, recipient: Party, expected: str

@@ -197,7 +197,7 @@ async def test_member_cannot_start_existing_conversation_again(context: Context)
     ("caller", "other", "field"),
     [
         (ANNA, "bruno", "recipientId: members can only message organizations"),
-        (CLUB, "club", "recipientId: expected somebody else"),
+        (CLUB, "club", "recipientId: expected another user"),
         (ANNA, "nobody", "recipientId: no such user"),
         (as_caller("stranger"), "club", "userId: no such user"),
     ],

@@ -171,7 +171,7 @@ async def test_pool_with_full_queue_rejects_upload(pool: ImageWorkerPool) -> Non
         for _ in range(MAX_WAITING)
     ]
     await eventually(lambda: _has_queue_length(pool, MAX_WAITING))
-    with pytest.raises(UnavailableError, match="at once"):
+    with pytest.raises(UnavailableError, match="too many pictures"):
         await pool.sanitize(io.BytesIO(picture()))
     for task in waiting[1:]:
         task.cancel()

@@ -156,7 +156,9 @@ class EventController(Controller):
     ) -> Confirmation:
         """Replace an event.
 
-        An omitted title, description, location or collaborator list is kept.
+        An omitted title, description, location or collaborator list is kept. Omitted tags and an
+        omitted date are removed. Without `endDate`, the event keeps its duration. The time zone is
+        kept unless the request has a time zone or a location.
         """
         await events.update(caller, event_id, schemas.event_values(data))
         return Confirmation("Event updated successfully")

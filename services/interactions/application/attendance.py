@@ -20,8 +20,9 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Outbox, Replica
 
-# Maximum follows read to sort a participant list, and maximum attended events read to filter them.
+# How many of the visitor's follows are read, to list followed participants first.
 MAX_FOLLOWED = Window(1_000, 0)
+# How many of a user's attended events a filtered list examines.
 MAX_FILTERED = Window(5_000, 0)
 
 

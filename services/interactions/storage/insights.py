@@ -14,7 +14,7 @@ from services.kit.http.paging import Window
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
 
-# The daily counter of each relation collection. The reviews repository maintains rating counts.
+# Maps a collection to the field that counts its documents per day.
 COUNTERS = {"likes": "likes", "attendance": "participants"}
 
 

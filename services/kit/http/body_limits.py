@@ -44,7 +44,7 @@ class BodyBudget:
             UnavailableError: The budget would be exceeded. Nothing is reserved.
         """
         if self._reserved + size > self._limit:
-            raise UnavailableError("too much is being uploaded at once", code="busy")
+            raise UnavailableError("too many uploads are in progress", code="busy")
         self._reserved += size
 
     def release(self, size: int) -> None:

@@ -162,7 +162,7 @@ class ImageWorkerPool:
     ) -> Encoded | Animated:
         """Wait for a free worker, then load the task's image and run the task."""
         if self._waiting >= MAX_WAITING:
-            raise UnavailableError("too many pictures at once")
+            raise UnavailableError("too many pictures are being processed")
         self._waiting += 1
         try:
             async with admission, self._slots:

@@ -15,7 +15,7 @@ from services.kit.storage.ports import Transaction
 from services.notifications.application.ports import Interests, Notifications, Realtime
 from services.notifications.domain import Notification, Preferences
 
-# Maximum number of notifications that are read to build one grouped page.
+# Maximum number of notifications that are grouped for one result page.
 MAX_GROUPED = 500
 
 

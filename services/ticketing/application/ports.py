@@ -117,7 +117,7 @@ class TicketTypes(Protocol):
         ...
 
     async def scheduled_refunds(self) -> Sequence[tuple[TicketType, TicketStatus]]:
-        """Return the ticket types marked for refund, each with the new status for its tickets."""
+        """Return a batch of the ticket types marked for refund, with their tickets' new status."""
         ...
 
     async def scheduled_refund_status(self, type_id: str) -> TicketStatus | None:

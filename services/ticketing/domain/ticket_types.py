@@ -18,7 +18,7 @@ MAX_DESCRIPTION = 1_000
 MAX_QUANTITY: Final = 1_000_000
 MAX_PHASES: Final = 10
 MAX_TYPES: Final = 50
-# The highest ticket price in US cents. The limit comes from the legacy API.
+# The highest price of a USD ticket, in cents, as in the legacy API. It applies only to USD.
 MAX_PRICE: Final = 100_000
 
 

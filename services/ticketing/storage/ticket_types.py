@@ -198,7 +198,7 @@ class MongoTicketTypes:
         await self._rows.update_many(query, change, session=mongo.session())
 
     async def scheduled_refunds(self) -> Sequence[tuple[TicketType, TicketStatus]]:
-        """Return the ticket types marked for refund, each with the new status for its tickets."""
+        """Return a batch of the ticket types marked for refund, with their tickets' new status."""
         rows = self._rows.find({"scheduledRefund": {"$exists": True}}).limit(MAX_SCHEDULED_REFUNDS)
         return [(from_document(row, TicketType), row["scheduledRefund"]) async for row in rows]
 

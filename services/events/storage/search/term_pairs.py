@@ -38,7 +38,7 @@ class Word(NamedTuple):
 
 
 def pair_hashes(terms: Iterable[str]) -> list[int] | None:
-    """Return the hashes of all pairs of an event's terms, or None if it has too many terms."""
+    """Hash each pair of an event's terms, except shingles. Return None above `MAX_TERMS` terms."""
     words = {term for term in terms if not term.startswith(shingles.PREFIX)}
     return _hashes(combinations(words, 2)) if len(words) <= MAX_TERMS else None
 
