@@ -18,6 +18,7 @@ pytestmark = pytest.mark.system
 
 OWNER = Ownership("default/local")
 DATABASE = "eventonight_events"
+SCRATCH_DATABASE = "drift_events"
 Client = AsyncMongoClient[dict[str, Any]]
 
 
@@ -42,19 +43,33 @@ async def run_pass(servers: Servers) -> Outcome:
     ("change", "expected"),
     [
         ({"authenticationRestrictions": [{"clientSource": ["192.0.2.1"]}]}, "192.0.2.1"),
-        ({"roles": ["read"]}, f"roles: ['read@{DATABASE}']"),
+        ({"roles": ["read"]}, f"roles: ['read@{SCRATCH_DATABASE}']"),
         ({"pwd": "other"}, "password"),
     ],
 )
 async def test_modified_database_user_is_repaired(
     servers: Servers, client: Client, change: dict[str, Any], expected: str
 ) -> None:
-    await client[DATABASE].command("updateUser", "events", **change)
-    (step,) = (await run_pass(servers)).done
-    assert str(step).startswith("mongodb: update user rs0/eventonight_events/events (")
+    # Use a separate account: restricting the running service's account logs out its connections.
+    spec = servers.setup.resource.spec.mongodb
+    (replica_set,) = spec.replica_sets
+    events = next(database for database in replica_set.databases if database.name == DATABASE)
+    scratch = msgspec.structs.replace(events, name=SCRATCH_DATABASE)
+    replica_set = msgspec.structs.replace(replica_set, databases=[scratch])
+    spec = msgspec.structs.replace(spec, replica_sets=[replica_set])
+    system = Mongo(spec, servers.setup.paths.secrets)
+    context = ReconcileContext(InMemoryInventory(), OWNER)
+    assert (await attempt(system, context)).settled
+
+    await client[SCRATCH_DATABASE].command("updateUser", "events", **change)
+    (step,) = (await attempt(system, context)).done
+    assert str(step).startswith(f"mongodb: update user rs0/{SCRATCH_DATABASE}/events (")
     assert expected in str(step)
-    outcome = await run_pass(servers)
+    outcome = await attempt(system, context)
+    assert not outcome.message, outcome
     assert outcome.done == outcome.remaining == ()
+    await client[SCRATCH_DATABASE].command("dropAllUsersFromDatabase")
+    await client.drop_database(SCRATCH_DATABASE)
 
 
 async def test_dropped_database_is_recreated(servers: Servers, client: Client) -> None:
