@@ -47,7 +47,8 @@ function collectResponseStrings(page: Page, path: string): Set<string> {
  */
 function isUntranslated(text: string, data: Set<string>): boolean {
   const isKnown = (part: string) =>
-    data.has(part) || (part.match(/[a-z]{2,}/gi) ?? []).every((word) => INTL_WORDS.has(word));
+    data.has(part.replace(/^@/, "")) ||
+    (part.match(/[a-z]{2,}/gi) ?? []).every((word) => INTL_WORDS.has(word));
   // The app joins independent strings with separators, so check each part on its own.
   return text
     .split(" · ")

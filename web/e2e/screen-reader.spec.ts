@@ -53,10 +53,9 @@ test("the event page presents details, actions and tickets in that order", async
         - definition
         - term: By
         - definition
-        - paragraph:
-          - button /^Like .+/
-          - button "Share"
-          - link "Ask a question"
+        - button /^Like .+/
+        - button "Share"
+        - link "Ask a question"
         - region "Tickets":
           - heading "Tickets" [level=2]
           - list
