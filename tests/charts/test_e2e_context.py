@@ -13,6 +13,7 @@ from cluster.helm import ROOT
 pytestmark = pytest.mark.charts
 
 QUICK = ("-p", "no:schemathesis", "-p", "no:hypothesispytest", "-p", "no:faker")
+E2E_TEST = "test_helm_upgrade_with_same_values_changes_nothing"
 
 
 @pytest.fixture
@@ -35,7 +36,7 @@ def kubeconfig(tmp_path: Path) -> Path:
 def run(kubeconfig: Path, *arguments: str) -> tuple[int, str]:
     environment = {k: v for k, v in os.environ.items() if not k.startswith("E2E_")}
     result = subprocess.run(
-        [sys.executable, "-m", "pytest", "e2e", "-k", "installing_twice", *QUICK, *arguments],
+        [sys.executable, "-m", "pytest", "e2e", "-k", E2E_TEST, *QUICK, *arguments],
         cwd=ROOT,
         env={**environment, "KUBECONFIG": str(kubeconfig)},
         capture_output=True,

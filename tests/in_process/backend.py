@@ -123,7 +123,7 @@ class Backend(Client):
         settings = load(module.Settings, self.servers.environment(name))
         with (
             patch("services.kit.context.Broker", return_value=self.broker),
-            patch.object(Keycloak, "of", return_value=SignedAccounts(self._issuer)),
+            patch.object(Keycloak, "from_settings", return_value=SignedAccounts(self._issuer)),
         ):
             service = module.build(settings)
         jobs = {key: job for key, job in service.jobs.items() if key not in disabled_jobs}

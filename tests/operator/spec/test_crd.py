@@ -141,4 +141,4 @@ def test_kubectl_explain_shows_fields_and_descriptions(api: ApiServer) -> None:
         assert field in result.stdout
     args[-2:] = ["etn.spec.mongodb.replicaSets.members"]
     result = subprocess.run(args, check=True, capture_output=True, text=True, timeout=60)
-    assert "members: 1, 3, 5 or 7" in result.stdout
+    assert "1, 3, 5 or 7 members" in result.stdout
