@@ -141,11 +141,11 @@ class HttpPageData:
         try:
             response = await self._client.get(url, params=params)
         except httpx.HTTPError as error:
-            raise UnavailableError(f"{url} does not answer") from error
+            raise UnavailableError(f"{url} is unreachable") from error
         if response.status_code in {HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST}:
             raise NotFoundError("nothing to show")
         if response.is_error:
-            raise UnavailableError(f"{url} answers {response.status_code}")
+            raise UnavailableError(f"{url} returned {response.status_code}")
         return response.content
 
 

@@ -101,7 +101,7 @@ def error_response(error: Exception) -> ErrorResponse:
     if is_outage(error):
         log.warning("database unavailable", error=str(error))
         return ErrorResponse(
-            HTTPStatus.SERVICE_UNAVAILABLE, "unavailable", "the database does not answer"
+            HTTPStatus.SERVICE_UNAVAILABLE, "unavailable", "the database is unavailable"
         )
     return _internal_error(error)
 

@@ -433,7 +433,7 @@ class Sockets:
         except TimeoutError:
             return {"error": "timed out: read the pending messages, then retry"}
         except mongo.FAILURES:
-            return {"error": "the database does not answer"}
+            return {"error": "the database is unavailable"}
 
     async def _dispatch_event(
         self, event: str, socket: str, connection: _Connection, arguments: Arguments
