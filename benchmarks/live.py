@@ -1,7 +1,6 @@
 """Benchmarks of chat throughput, message delivery latency and notification fan-out."""
 
 import asyncio
-import dataclasses
 import time
 from collections.abc import Sequence
 
@@ -69,7 +68,7 @@ async def _latency(env: Environment, member: Person, path: str, baseline: Progra
     p50 = []
     p99 = []
     baseline_p50 = []
-    token = await _token(env)
+    token = env.organizer.access
     async with (
         env.process("notifications", 0) as (port, pid),
         connected_client(env.servers.url("notifications"), token=token) as first,
@@ -139,18 +138,17 @@ async def _throughput(
 
 async def _fan_out(env: Environment, members: Sequence[Person]) -> list[Figure]:
     """Measure notifying 100,000 followers of an event while new follows share the queue."""
-    organizer = dataclasses.replace(env.organizer, access=await _token(env))
     followed = await env.client.register("organization")
     await env.client.wait_for_users(followed)
     await env.wait_until_idle()
     database = Mongo(env.setting("notifications", "MONGO_URL"), service="bench")
     for start in range(0, FOLLOWERS, BATCH):
-        rows = [_follow(f"f{n:06}", organizer.id) for n in range(start, start + BATCH)]
+        rows = [_follow(f"f{n:06}", env.organizer.id) for n in range(start, start + BATCH)]
         await database["interests"].insert_many(rows)
     pid = env.pid("notifications")
     started = time.monotonic()
     before = memory(pid)
-    event_id = await env.client.create_event(organizer)
+    event_id = await env.client.create_event(env.organizer)
     async with connected_client(env.servers.url("notifications"), token=followed.access) as socket:
         latencies = [await _follow_latency(env, member, followed, socket) for member in members]
 
@@ -184,10 +182,6 @@ async def _follow_latency(
     latency = 1_000 * (socket.received_at - started)
     await asyncio.sleep(FOLLOW_SECONDS)
     return latency
-
-
-async def _token(env: Environment) -> str:
-    return (await env.sign_in())["Authorization"].removeprefix("Bearer ")
 
 
 def _follow(follower_id: str, followed_id: str) -> dict[str, object]:

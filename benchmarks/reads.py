@@ -20,7 +20,7 @@ PortAndPid = tuple[int, int]
 async def measure(env: Environment) -> list[Figure]:
     """Measure the CPU time per event read and the latency under low load."""
     event = await env.client.create_event(env.organizer)
-    request = http_client.request("GET", f"/{event}", await env.sign_in())
+    request = http_client.request("GET", f"/{event}", env.organizer.auth)
     port = ports.free_ports()["events"]
     settings = {"PORT": str(port), "MONGO_URL": env.setting("events", "MONGO_URL")}
     async with processes.program("benchmarks.baselines.event_server", settings) as baseline:

@@ -33,7 +33,7 @@ class VerifierFactory:
 
 async def measure(env: Environment) -> list[Figure]:
     """Measure the CPU time of a token verification with and without the cache."""
-    token = (await env.sign_in())["Authorization"].removeprefix("Bearer ")
+    token = env.organizer.access
     realm = f"{env.setting('events', 'KEYCLOAK_URL')}/realms/eventonight"
     names = ("TOKEN_ISSUER", "TOKEN_AUDIENCE")
     async with httpx.AsyncClient() as client:

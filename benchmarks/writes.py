@@ -36,7 +36,7 @@ WallAndCpuSeconds = tuple[float, float]
 
 async def measure(env: Environment) -> list[Figure]:
     """Measure event creation throughput for the events service and for the driver baseline."""
-    auth = await env.sign_in()
+    auth = env.organizer.auth
     requests = _forms(env.organizer.id, auth)
     created = json.loads(await http_client.once(env.port("events"), requests[0], 201))
     url = await _prepare_baseline(env, created["eventId"])

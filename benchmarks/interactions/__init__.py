@@ -57,7 +57,7 @@ async def measure(env: Environment) -> list[Figure]:
 
 
 async def _throughput(env: Environment, database: Mongo) -> list[Figure]:
-    auth = await env.sign_in()
+    auth = env.organizer.auth
     await env.client.wait_for_users(env.organizer)
     url = f"{await env.servers.mongodb()}/bare_likes?authSource=admin&replicaSet=rs0"
     await _prepare_baseline(env, database, url, auth)

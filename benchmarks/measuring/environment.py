@@ -28,11 +28,10 @@ class Environment:
     client: Client
     organizer: Person
 
-    async def sign_in(self) -> dict[str, str]:
-        """Sign in as the organizer and return an Authorization header, valid for a few minutes."""
+    async def _renew_organizer_token(self) -> None:
         login = {"username": self.organizer.username, "password": PASSWORD}
         response = await self.client.users("POST", "/login", json=login)
-        return {"Authorization": f"Bearer {response.json()['accessToken']}"}
+        self.organizer.access = response.json()["accessToken"]
 
     def port(self, name: str) -> int:
         """Return the port of a component."""
@@ -88,10 +87,12 @@ class Environment:
                     (await broker.delete(f"queues/{vhost}/{name}/contents")).raise_for_status()
 
     async def reset(self) -> None:
-        """Undo the CPU pinning of the previous benchmark and wait for its backlog to drain."""
+        """Prepare for the next benchmark: undo CPU pinning, drain the queues and sign in again."""
         for service in SERVICES:
             processes.pin(self.pid(service), processes.SERVER_CORE, processes.load_core())
         await self.wait_until_idle()
+        # A run of all benchmarks takes longer than the lifetime of an access token.
+        await self._renew_organizer_token()
 
     async def wait_until_idle(self, *extra_pids: int) -> None:
         """Wait until the services and the given extra processes use almost no CPU."""

@@ -138,7 +138,7 @@ async def _sending_messages(
 ) -> AsyncIterator[list[SentMessage]]:
     """Send chat messages in the background. On exit, wait for late or duplicate deliveries."""
     sent: list[SentMessage] = []
-    auth = await env.sign_in()
+    auth = env.organizer.auth
     done = asyncio.Event()
 
     async def write(index: int) -> None:
