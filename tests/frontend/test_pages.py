@@ -144,7 +144,7 @@ def test_poster_preload_sizes_match_web_app() -> None:
 async def test_public_page_embeds_initial_api_response(site: httpx.AsyncClient, path: str) -> None:
     text = (await site.get(path)).text
     assert 'imagesrcset="/api/media/events/e1/poster.jpg?width=320 320w, ' in text
-    (embedded_path,) = re.findall(r'data-answer="([^"]+)">.*?</script></body>', text)
+    (embedded_path,) = re.findall(r'data-path="([^"]+)">.*?</script></body>', text)
     assert embedded_path.startswith("/api/events/")
     assert "<script>alert" not in text
 
@@ -153,7 +153,7 @@ async def test_filtered_or_static_page_embeds_no_search_results(
     site: httpx.AsyncClient, page_data: PageData
 ) -> None:
     for path in ("/en/explore?when=weekend", "/en/help"):
-        assert "data-answer" not in (await site.get(path)).text
+        assert "data-path" not in (await site.get(path)).text
     assert page_data.calls == 0
 
 
@@ -164,7 +164,7 @@ async def test_home_page_is_served_when_event_search_hangs(
     async with asyncio.timeout(5):
         response = await site.get("/en")
     assert response.status_code == 200
-    assert "data-answer" not in response.text
+    assert "data-path" not in response.text
     assert 'content="Of the site"' in response.text
 
 

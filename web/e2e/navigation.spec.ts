@@ -16,16 +16,16 @@ for (const path of ["", "explore", "EVENT"]) {
   test(`visitors use the API responses embedded in the HTML: /${path}`, async ({ page }) => {
     // The server omits a search that takes over 250 ms, so poll until the response is embedded.
     const fetchHtml = async () => (await page.request.get(`/en/${path}`)).text();
-    if (path !== "EVENT") await expect.poll(fetchHtml).toContain("data-answer=");
+    if (path !== "EVENT") await expect.poll(fetchHtml).toContain("data-path=");
     const requestedUrls: string[] = [];
     page.on("request", (request) => {
       if (request.resourceType() !== "image") requestedUrls.push(request.url());
     });
     await visit(page, "visitor", path);
     await expect(page.locator("article").first()).toBeVisible();
-    const scripts = page.locator("script[data-answer]");
+    const scripts = page.locator("script[data-path]");
     const embeddedUrls = await scripts.evaluateAll((elements) =>
-      elements.map((script) => script.dataset.answer),
+      elements.map((script) => script.dataset.path),
     );
     expect(embeddedUrls).not.toEqual([]);
     const origin = new URL(page.url()).origin;

@@ -244,7 +244,7 @@ def _json_ld(data: Mapping[str, Any]) -> str:
 def _embedded_response(path: str, text: str) -> str:
     """Return a script element that embeds an API response for the web app to read."""
     content = _escape_json(text)
-    return f'<script type="application/json" data-answer="{escape(path)}">{content}</script>'
+    return f'<script type="application/json" data-path="{escape(path)}">{content}</script>'
 
 
 def _escape_json(text: str) -> str:

@@ -63,7 +63,7 @@ async function stripEmbeddedResponses(page: Page): Promise<void> {
   await page.route("**/en/**", async (route) => {
     if (route.request().resourceType() !== "document") return route.fallback();
     const response = await route.fetch();
-    const body = (await response.text()).replace(/<script [^>]*data-answer.*?<\/script>/g, "");
+    const body = (await response.text()).replace(/<script [^>]*data-path.*?<\/script>/g, "");
     return route.fulfill({ status: response.status(), contentType: "text/html", body });
   });
 }

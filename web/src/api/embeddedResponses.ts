@@ -9,8 +9,8 @@ import { mayBeSignedIn } from "@/users/session";
 const MAX_AGE_MS = 10_000;
 
 const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
-const elements = document.querySelectorAll<HTMLScriptElement>("script[data-answer]");
-const responses = new Map([...elements].map((script) => [script.dataset.answer, script.text]));
+const elements = document.querySelectorAll<HTMLScriptElement>("script[data-path]");
+const responses = new Map([...elements].map((script) => [script.dataset.path, script.text]));
 // Back and forward navigations reuse cached HTML, whose embedded responses are outdated.
 if (navigation?.type === "back_forward") responses.clear();
 
