@@ -175,10 +175,10 @@ LEVELS = (
         summary="{{ $labels.service }} receives too many messages more than 10 s late",
     ),
     ServiceLevel(
-        name="news",
+        name="notifications",
         alert="EvenToNightNotificationsNotSent",
-        all='eventonight_news_total{outcome!="needless"}',
-        bad='eventonight_news_total{outcome=~"postponed|given_up"}',
+        all='eventonight_notification_deliveries_total{outcome!="skipped"}',
+        bad='eventonight_notification_deliveries_total{outcome=~"postponed|failed"}',
         by=("channel",),
         error_budget=0.01,
         summary="notifications are not being delivered by {{ $labels.channel }}",

@@ -150,10 +150,10 @@ live:
         histogram_quantile(0.95, sum by (service, le) (rate(eventonight_message_delivery_seconds_bucket{@}[$__rate_interval])))
     alert: EvenToNightDeliverySlow
   - title: Email and push notifications
-    description: Deliveries by outcome. "needless" means that the user had already read the notification.
+    description: Deliveries by outcome. "skipped" means that the user had already read the notification.
     unit: ops
     queries:
-      "{{channel}} {{outcome}}": sum by (channel, outcome) (rate(eventonight_news_total{@}[$__rate_interval]))
+      "{{channel}} {{outcome}}": sum by (channel, outcome) (rate(eventonight_notification_deliveries_total{@}[$__rate_interval]))
     alert: EvenToNightNotificationsNotSent
   - *outbox
   - &queues

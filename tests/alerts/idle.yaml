@@ -42,7 +42,7 @@ tests:
   - {series: 'eventonight_failed_refunds_total{namespace="etn",instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_unmatched_payments_total{namespace="etn",instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_sale_checked_timestamp_seconds{namespace="etn",instance="ticketing"}', values: 0 60+60x370}
-  - {series: 'eventonight_news_total{namespace="etn",channel="mail",outcome="sent"}', values: 1x370}
+  - {series: 'eventonight_notification_deliveries_total{namespace="etn",channel="mail",outcome="sent"}', values: 1x370}
   - {series: 'traefik_entrypoint_requests_total{namespace="etn",entrypoint="web",method="HEAD",code="502"}', values: 0 300 600x368}
   - {series: 'eventonight_gateway_probe_success{namespace="etn",service="frontend"}', values: 1x370}
   - {series: 'traefik_config_reloads_total{namespace="etn"}', values: 1x370}
@@ -110,7 +110,7 @@ tests:
   - {series: 'eventonight_failed_refunds_total{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_unmatched_payments_total{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_sale_checked_timestamp_seconds{instance="ticketing"}', values: 0 60+60x370}
-  - {series: 'eventonight_news_total{channel="mail",outcome="sent"}', values: 1x370}
+  - {series: 'eventonight_notification_deliveries_total{channel="mail",outcome="sent"}', values: 1x370}
   - {series: 'traefik_config_reloads_total{}', values: 1x370}
   - {series: 'traefik_entrypoint_requests_total{entrypoint="web",code="200"}', values: 0+4x370}
   - {series: 'rabbitmq_disk_space_available_bytes{}', values: 5e10x370}

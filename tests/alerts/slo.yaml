@@ -148,8 +148,8 @@ tests:
 - name: EvenToNightNotificationsNotSent fires
   interval: 1m
   input_series:
-  - {series: 'eventonight_news_total{namespace="n",channel="mail",outcome="sent"}', values: 0+10x90}
-  - {series: 'eventonight_news_total{namespace="n",channel="mail",outcome="postponed"}', values: 0+5x90}
+  - {series: 'eventonight_notification_deliveries_total{namespace="n",channel="mail",outcome="sent"}', values: 0+10x90}
+  - {series: 'eventonight_notification_deliveries_total{namespace="n",channel="mail",outcome="postponed"}', values: 0+5x90}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m
@@ -158,9 +158,9 @@ tests:
 - name: EvenToNightNotificationsNotSent does not fire
   interval: 1m
   input_series:
-  - {series: 'eventonight_news_total{namespace="n",channel="mail",outcome="sent"}', values: 0+10x90}
-  - {series: 'eventonight_news_total{namespace="n",channel="mail",outcome="needless"}', values: 0+90x90}
-  - {series: 'eventonight_news_total{namespace="n",channel="mail",outcome="postponed"}', values: 0 1 2 3 4 5 6 7 8x80}
+  - {series: 'eventonight_notification_deliveries_total{namespace="n",channel="mail",outcome="sent"}', values: 0+10x90}
+  - {series: 'eventonight_notification_deliveries_total{namespace="n",channel="mail",outcome="skipped"}', values: 0+90x90}
+  - {series: 'eventonight_notification_deliveries_total{namespace="n",channel="mail",outcome="postponed"}', values: 0 1 2 3 4 5 6 7 8x80}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m

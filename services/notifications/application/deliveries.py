@@ -33,11 +33,11 @@ MAX_TRIES = 40
 # These kinds are delivered only while the user still likes the event or has tickets. Cancellations
 # are not listed, because cancelling an event refunds its tickets.
 KINDS_REQUIRING_INTEREST = frozenset({"reminder", "event-changed"})
-OUTCOMES = ("sent", "needless", "postponed", "given_up")
+OUTCOMES = ("sent", "skipped", "postponed", "failed")
 
 DELIVERIES = Counter(
-    "eventonight_news_total",
-    "Notification deliveries: sent, needless (already read or outdated), postponed, given_up.",
+    "eventonight_notification_deliveries_total",
+    "Notification deliveries: sent, skipped (already read or outdated), postponed, failed.",
     ["channel", "outcome"],
 )
 
@@ -68,7 +68,7 @@ class DeliveryWorker:
             return False
         now = self.clock()
         if await self.sender.should_skip(recipient):
-            outcome = "needless"
+            outcome = "skipped"
         elif (send_at := recipient.preferences.after_quiet_hours(now)) > now:
             await self.recipients.postpone(recipient, send_at)
             return True
@@ -84,16 +84,16 @@ class DeliveryWorker:
     async def _attempt(self, recipient: Recipient) -> str:
         """Attempt a delivery, and return one of `OUTCOMES`."""
         if recipient.tries > MAX_TRIES:  # The process crashed during the final attempt.
-            return "given_up"
+            return "failed"
         try:
-            return "sent" if await self.sender.send(recipient) else "needless"
+            return "sent" if await self.sender.send(recipient) else "skipped"
         except UnavailableError as error:
             log.info(
                 "notification delivery postponed", user_id=recipient.user_id, error=error.message
             )
         except Exception:  # One recipient's failure must not stop the worker.
             log.exception("notification delivery failed", user_id=recipient.user_id)
-        return "postponed" if recipient.tries < MAX_TRIES else "given_up"
+        return "postponed" if recipient.tries < MAX_TRIES else "failed"
 
 
 @dataclass(frozen=True, kw_only=True)

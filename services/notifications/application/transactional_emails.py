@@ -53,11 +53,11 @@ class TransactionalEmails:
         if notification is None:
             return False
         age = self.clock() - notification.created_at
-        outcome = "postponed" if age < MAX_AGE else "given_up"
+        outcome = "postponed" if age < MAX_AGE else "failed"
         try:
-            outcome = "sent" if await self._send(notification) else "needless"
+            outcome = "sent" if await self._send(notification) else "skipped"
         except NotFoundError:  # The account was deleted, or the order was refunded.
-            outcome = "needless"
+            outcome = "skipped"
         except UnavailableError as error:
             log.warning("email not sent", id=notification.id, outcome=outcome, error=error.message)
         except Exception:

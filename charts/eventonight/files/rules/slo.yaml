@@ -158,29 +158,29 @@ groups:
     labels:
       level: delivery
   - record: eventonight:burn_rate:5m
-    expr: (sum by (namespace, channel) (increase(eventonight_news_total{outcome=~"postponed|given_up"}[5m])))
-      / sum by (namespace, channel) (increase(eventonight_news_total{outcome!="needless"}[5m])) /
-      0.01
+    expr: (sum by (namespace, channel) (increase(eventonight_notification_deliveries_total{outcome=~"postponed|failed"}[5m])))
+      / sum by (namespace, channel) (increase(eventonight_notification_deliveries_total{outcome!="skipped"}[5m]))
+      / 0.01
     labels:
-      level: news
+      level: notifications
   - record: eventonight:burn_rate:30m
-    expr: (sum by (namespace, channel) (increase(eventonight_news_total{outcome=~"postponed|given_up"}[30m])))
-      / sum by (namespace, channel) (increase(eventonight_news_total{outcome!="needless"}[30m])) /
-      0.01
+    expr: (sum by (namespace, channel) (increase(eventonight_notification_deliveries_total{outcome=~"postponed|failed"}[30m])))
+      / sum by (namespace, channel) (increase(eventonight_notification_deliveries_total{outcome!="skipped"}[30m]))
+      / 0.01
     labels:
-      level: news
+      level: notifications
   - record: eventonight:burn_rate:1h
-    expr: (sum by (namespace, channel) (increase(eventonight_news_total{outcome=~"postponed|given_up"}[1h]))
-      > 10) / sum by (namespace, channel) (increase(eventonight_news_total{outcome!="needless"}[1h]))
+    expr: (sum by (namespace, channel) (increase(eventonight_notification_deliveries_total{outcome=~"postponed|failed"}[1h]))
+      > 10) / sum by (namespace, channel) (increase(eventonight_notification_deliveries_total{outcome!="skipped"}[1h]))
       / 0.01
     labels:
-      level: news
+      level: notifications
   - record: eventonight:burn_rate:6h
-    expr: (sum by (namespace, channel) (increase(eventonight_news_total{outcome=~"postponed|given_up"}[6h]))
-      > 10) / sum by (namespace, channel) (increase(eventonight_news_total{outcome!="needless"}[6h]))
+    expr: (sum by (namespace, channel) (increase(eventonight_notification_deliveries_total{outcome=~"postponed|failed"}[6h]))
+      > 10) / sum by (namespace, channel) (increase(eventonight_notification_deliveries_total{outcome!="skipped"}[6h]))
       / 0.01
     labels:
-      level: news
+      level: notifications
   - alert: EvenToNightServiceFailing
     expr: (eventonight:burn_rate:5m{level="availability"} == 0 and eventonight:burn_rate:6h{level="availability"}
       > 6 and eventonight:burn_rate:30m{level="availability"} > 6) or (eventonight:burn_rate:1h{level="availability"}
@@ -250,10 +250,10 @@ groups:
       summary: '{{ $labels.service }} receives too many messages more than 10 s late'
       runbook_url: docs/alerts/slo.md#eventonightdeliveryslow
   - alert: EvenToNightNotificationsNotSent
-    expr: (eventonight:burn_rate:5m{level="news"} == 0 and eventonight:burn_rate:6h{level="news"}
-      > 6 and eventonight:burn_rate:30m{level="news"} > 6) or (eventonight:burn_rate:1h{level="news"}
-      > 14.4 and eventonight:burn_rate:5m{level="news"} > 14.4) or (eventonight:burn_rate:6h{level="news"}
-      > 6 and eventonight:burn_rate:30m{level="news"} > 6)
+    expr: (eventonight:burn_rate:5m{level="notifications"} == 0 and eventonight:burn_rate:6h{level="notifications"}
+      > 6 and eventonight:burn_rate:30m{level="notifications"} > 6) or (eventonight:burn_rate:1h{level="notifications"}
+      > 14.4 and eventonight:burn_rate:5m{level="notifications"} > 14.4) or (eventonight:burn_rate:6h{level="notifications"}
+      > 6 and eventonight:burn_rate:30m{level="notifications"} > 6)
     labels:
       severity: critical
     annotations:
