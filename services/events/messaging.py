@@ -18,6 +18,7 @@ from services.contracts.messages import (
     OrderConfirmed,
     OrderRefunded,
     PrivacyUpdated,
+    TicketOffer,
     TicketTypeCreated,
     TicketTypeDeleted,
     TicketTypeUpdated,
@@ -26,10 +27,12 @@ from services.contracts.messages import (
     UserProfile,
     UserUpdated,
 )
+from services.contracts.roles import ORGANIZATION
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile, Relation, RelationKind, TicketType
 from services.events.application.user_data import UserData
+from services.events.domain.offers import Availability
 from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
@@ -49,6 +52,7 @@ class UseCases(NamedTuple):
     erasure: Erasure
     event_erasure: ChunkedJob
     rescheduling: ChunkedJob
+    renaming: ChunkedJob
 
 
 # The queue is partitioned because, under CPU load, one consumer is too slow to clear a backlog.
@@ -59,6 +63,8 @@ subscriptions = Subscriptions[UseCases]("events-service-queue", owner="events", 
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
     profile = Profile(message.role, message.name, tuple(message.interests or ()))
     await use_cases.profiles.put(message.id, profile, delivery.version)
+    if message.role == ORGANIZATION:
+        await use_cases.renaming.run_pass(message.id)
 
 
 @subscriptions.on(UserDeleted)
@@ -67,20 +73,23 @@ async def _user_deleted(use_cases: UseCases, message: UserDeleted, delivery: Del
     await use_cases.erasure.user_deleted(message.id)
 
 
-@subscriptions.on(TicketTypeCreated)
-async def _price_added(use_cases: UseCases, message: TicketTypeCreated, delivery: Delivery) -> None:
+@subscriptions.on(TicketTypeCreated, TicketTypeUpdated)
+async def _price_changed(use_cases: UseCases, message: TicketOffer, delivery: Delivery) -> None:
     ticket_type = TicketType(
-        message.price, message.event_id, message.currency, message.is_available
+        price=message.price if message.upcoming_price is None else message.upcoming_price,
+        event_id=message.event_id if isinstance(message, TicketTypeCreated) else None,
+        currency=message.currency,
+        availability=_availability(message),
     )
     await use_cases.background.set_price(message.ticket_type_id, ticket_type, delivery.version)
 
 
-@subscriptions.on(TicketTypeUpdated)
-async def _price_changed(
-    use_cases: UseCases, message: TicketTypeUpdated, delivery: Delivery
-) -> None:
-    ticket_type = TicketType(message.price, None, message.currency, message.is_available)
-    await use_cases.background.set_price(message.ticket_type_id, ticket_type, delivery.version)
+def _availability(offer: TicketOffer) -> Availability:
+    if offer.is_available:
+        return Availability.ON_SALE
+    if offer.is_sold_out:
+        return Availability.ENDED_SOLD_OUT if offer.is_sale_over else Availability.SOLD_OUT
+    return Availability.ENDED if offer.upcoming_price is None else Availability.UPCOMING
 
 
 @subscriptions.on(TicketTypeDeleted)
@@ -149,7 +158,9 @@ async def _privacy_updated(
 
 
 @subscriptions.on(EventPublished)
-async def _published(use_cases: UseCases, _: EventPublished, __: Delivery) -> None:
+async def _published(use_cases: UseCases, message: EventPublished, _: Delivery) -> None:
+    # The creator's profile may have arrived or changed while the event was being created.
+    await use_cases.renaming.run_pass(message.creator_id)
     await use_cases.feed.invalidate_all()
 
 

@@ -120,7 +120,7 @@ def test_update_can_clear_title_and_location_only_on_draft() -> None:
 
 
 def test_tags_are_normalized_and_unknown_tags_dropped() -> None:
-    assert len(event.TAG_BY_NAME) == 33
+    assert len(event.TAG_BY_NAME) == 50
     assert event.tags([" live MUSIC", "nope", "Live Music"]) == ("Live Music",)
 
 

@@ -32,7 +32,7 @@ EVENT = Event(
     created_at=NOW,
     title="Notte Elettronica",
     tags=("Club",),
-    location=Location(name="Cocoricò", city="Riccione"),
+    location=Location(name="Lunaricò", city="Riccione"),
     date=(NOW + timedelta(days=3)).replace(tzinfo=None),
 )
 
@@ -79,7 +79,7 @@ async def test_unused_word_is_deleted_after_retention(
         words = TermIndex(database, database["events"], clock=later(hours=hours))
         await words.recount(100)
         assert ("elettronica" in await indexed_words(database)) is expected
-    assert {"notte", "jazz", "cocorico", "riccione", "Club"} <= await indexed_words(database)
+    assert {"notte", "jazz", "lunarico", "riccione", "Club"} <= await indexed_words(database)
     counted = await database["search_words"].find_one({"_id": "notte"})
     assert counted is not None
     assert counted["events"] == 1

@@ -75,6 +75,15 @@ async def search_titles(events_api: Backend, **criteria: Any) -> set[str]:
     return {event.title or "" for event in result.page.items}
 
 
+async def test_when_filter_with_date_finds_events_of_that_night(
+    events_api: Backend, organizer: str
+) -> None:
+    sunday = await search_titles(events_api, organization_id=organizer, when="2026-06-07")
+    assert sunday == {"sunday's", "sunday's, after midnight"}
+    monday = await search_titles(events_api, organization_id=organizer, when="2026-06-08")
+    assert monday == {"monday's"}
+
+
 async def test_when_filter_finds_events_now_tonight_and_this_weekend(
     events_api: Backend, organizer: str
 ) -> None:

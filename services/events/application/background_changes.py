@@ -1,4 +1,4 @@
-"""Event updates triggered by time or by messages: completion, prices and popularity."""
+"""Event updates triggered by time or by messages: completion, names, prices and popularity."""
 
 import asyncio
 from collections.abc import Sequence
@@ -6,12 +6,12 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from services.contracts.messages import EventCompleted
-from services.events.application.models import Relation, TicketType
+from services.events.application.models import Profile, Relation, TicketType
 from services.events.application.ports import EventRepository
 from services.events.domain.event import Status, first_popularity, with_vote, without_vote
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.models import Change
-from services.kit.storage.ports import Outbox, Transaction
+from services.kit.storage.ports import Outbox, Replica, Transaction
 
 BATCH = 100
 # One order adds as much to an event's popularity as this many likes.
@@ -20,9 +20,10 @@ ORDER_WEIGHT = 3.0
 
 @dataclass(frozen=True, kw_only=True)
 class BackgroundChanges:
-    """Completes past events and updates the prices and popularity of events."""
+    """Completes past events and updates the organizer names, prices and popularity of events."""
 
     events: EventRepository
+    profiles: Replica[Profile]
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -60,8 +61,14 @@ class BackgroundChanges:
 
         return await self.transaction(work)
 
+    async def copy_creator_name(self, creator_id: str) -> None:
+        """Copy an organization's current name to its events, as many as the write budget allows."""
+        profile = await self.profiles.get(creator_id)
+        if profile is not None:
+            await self.events.set_creator_name(creator_id, profile.name)
+
     async def set_price(self, ticket_type_id: str, ticket_type: TicketType, version: int) -> None:
-        """Store a ticket type's price on its event, for searching by price."""
+        """Store a ticket type's price on its event, for display and for searching by price."""
         await self.events.set_price(ticket_type_id, ticket_type, version)
 
     async def drop_price(self, ticket_type_id: str) -> None:

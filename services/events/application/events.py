@@ -31,7 +31,7 @@ from services.events.application import outgoing_messages
 from services.events.application.cancellation import EventCanceller
 from services.events.application.models import KeyedRequest, Profile
 from services.events.application.ports import EventRepository, Orders, PosterAccess, UserRelations
-from services.events.domain import rescheduling, times
+from services.events.domain import rescheduling, slugs, times
 from services.events.domain.event import Event, EventValues, Status, first_popularity
 from services.kit.http.paging import Page
 from services.kit.identity.verifier import Identity
@@ -112,7 +112,7 @@ class EventUseCases:
         request = None if key is None else _keyed_request(creator_id, key, values, poster)
         if existing := await self._find_by_request(request):
             return _created(existing, poster)
-        event = self._build_event(creator_id, values)
+        event = self._build_event(creator_id, await self.profiles.get(creator_id), values)
         poster_error = None
         await self._check_invitees(creator_id, event.invited_ids)
         # Check the account concurrently with the insert. Doing both in sequence took 10% longer.
@@ -144,7 +144,7 @@ class EventUseCases:
         if await self.profiles.is_deleted(creator_id):
             raise ForbiddenError("creatorId: this account was deleted")
 
-    def _build_event(self, creator_id: str, values: EventValues) -> Event:
+    def _build_event(self, creator_id: str, creator: Profile | None, values: EventValues) -> Event:
         now = self.clock()
         event = Event(
             id=str(uuid.uuid4()),
@@ -158,10 +158,17 @@ class EventUseCases:
             date=values.date,
             end_date=values.end_date,
             time_zone=values.time_zone or values.place_zone,
+            lineup=values.lineup or (),
+            minimum_age=values.minimum_age,
+            last_entry=values.last_entry,
+            dress_code=values.dress_code,
+            accessibility=values.accessibility,
+            is_unlisted=bool(values.is_unlisted),
+            creator_name=creator.name if creator else None,
             preview_token=secrets.token_urlsafe(16) if values.status is Status.DRAFT else "",
         ).with_collaborators(values.collaborator_ids or ())
         times.check_end(event.date, event.end_date)
-        return event.with_status(values.status, now)
+        return _with_slug(event.with_status(values.status, now))
 
     async def _restrict_draft_poster(self, event: Event) -> None:
         if event.status is Status.DRAFT and event.preview_token:
@@ -203,7 +210,7 @@ class EventUseCases:
             await self.events.insert(event, first_popularity(event.created_at), request)
             outgoing = [
                 outgoing_messages.created(event),
-                *await self._status_changed(Status.DRAFT, event),
+                *outgoing_messages.status_changed(None, event),
                 *await self._invitations(event, event.invited_ids),
             ]
             await self.outbox.append(*outgoing, key=event.id, version=event.version)
@@ -214,12 +221,6 @@ class EventUseCases:
 
         return await self.group_commit(work)
 
-    async def _status_changed(self, old: Status, event: Event) -> list[Message]:
-        if event.status == old:
-            return []
-        creator = await self.profiles.get(event.creator_id)
-        return outgoing_messages.status_changed(old, event, "" if creator is None else creator.name)
-
     async def _save_poster(self, event: Event, poster: str | None) -> None:
         """Save an event's poster URL and publish `event.updated`, in the caller's transaction."""
         changed = event.next(poster=poster)
@@ -227,13 +228,14 @@ class EventUseCases:
         outgoing = outgoing_messages.updated(changed)
         await self.outbox.append(outgoing, key=event.id, version=changed.version)
 
-    async def get(self, visitor: Identity | None, event_id: str) -> Event:
+    async def get(self, visitor: Identity | None, id_or_slug: str) -> Event:
         """Return an event with its current status.
 
         Raises:
             NotFoundError: the event does not exist, or is a draft that the visitor cannot edit.
         """
-        event = await self.events.get(event_id)
+        code = slugs.code_of(id_or_slug)
+        event = await (self.events.by_slug_code(code) if code else self.events.get(id_or_slug))
         if event is None or not event.is_visible_to(visitor.user_id if visitor else None):
             raise NotFoundError("no such event")
         return event.with_current_status(self.clock())
@@ -288,7 +290,7 @@ class EventUseCases:
             await self.events.save(event)
             outgoing = [
                 outgoing_messages.updated(event),
-                *await self._status_changed(old.status, event),
+                *outgoing_messages.status_changed(old, event),
                 *await self._invitations(event, invitee_ids),
             ]
             await self.outbox.append(*outgoing, key=event.id, version=event.version)
@@ -300,7 +302,7 @@ class EventUseCases:
                 await self.poster_access.make_public(event_id)
 
     def _edited(self, caller: Identity, old: Event, values: EventValues) -> Event:
-        event = values.applied_to(old, self.clock())
+        event = _with_slug(values.applied_to(old, self.clock()))
         if caller.user_id != old.creator_id and not event.invited_ids:
             # Collaborators cannot see pending invitations, so their requests leave them out.
             event = replace(event, invited_ids=old.invited_ids)
@@ -371,9 +373,16 @@ class EventUseCases:
         editable = partial(self._get_editable, caller)
         if poster:
             await self._restrict_draft_poster(event)
-            await self.poster.replace(event_id, poster, editable)
+            await self.poster.replace(event.id, poster, editable)
         else:
-            await self.poster.remove(event_id, editable)
+            await self.poster.remove(event.id, editable)
+
+
+def _with_slug(event: Event) -> Event:
+    """Assign a slug when an event is first listed. Until then, only its random ID leads to it."""
+    if event.slug_code or event.status is not Status.PUBLISHED or event.is_unlisted:
+        return event
+    return replace(event, slug_code=slugs.new_code())
 
 
 def _check_creation(

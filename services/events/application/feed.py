@@ -72,9 +72,15 @@ class FeedUseCases:
     clock: Clock = utc_now
 
     async def page(
-        self, caller: Identity, limit: int, *, origin: Position | None, cursor: str | None
+        self,
+        caller: Identity,
+        limit: int,
+        *,
+        origin: Position | None,
+        cursor: str | None,
+        city: str | None = None,
     ) -> FeedPage:
-        """Return a page of the caller's feed.
+        """Return a page of the caller's feed, optionally for one city, given by its folded name.
 
         Raises:
             ForbiddenError: the caller is a service.
@@ -82,15 +88,19 @@ class FeedUseCases:
             InvalidError: the cursor belongs to another feed or to an expired feed.
         """
         user_id = caller.as_user()
-        scope = repr((user_id, origin)).encode()
+        scope = repr((user_id, origin, city)).encode()
         muted = await self._muted(user_id)
         if cursor:
             position = self.cursors.decode(scope, cursor)
             feed_id, start = msgspec.json.decode(position, type=tuple[str, int])
             entries = await self.feeds.entries(feed_id, start, limit + 1)
         else:
-            fresh = await self.feeds.latest(user_id, origin, self.clock() - FRESH_FOR, limit + 1)
-            feed_id, entries = fresh or await self._build_feed(user_id, origin, muted, limit + 1)
+            fresh = await self.feeds.latest(
+                user_id, origin, self.clock() - FRESH_FOR, limit + 1, city=city
+            )
+            feed_id, entries = fresh or await self._build_feed(
+                user_id, origin, city, muted, limit + 1
+            )
             start = 0
         if entries is None:
             await self._check_not_deleted(user_id)
@@ -176,21 +186,22 @@ class FeedUseCases:
         }
 
     async def _build_feed(
-        self, user_id: str, origin: Position | None, muted: Muted, limit: int
+        self, user_id: str, origin: Position | None, city: str | None, muted: Muted, limit: int
     ) -> tuple[str, Sequence[Entry]]:
         """Rank and store a new feed. Return its ID and its first `limit` entries."""
         await self._check_not_deleted(user_id)
         now = self.clock()
-        signals = await self._load_signals(user_id, origin, muted)
+        signals = await self._load_signals(user_id, origin, city, muted)
         events, popular = await self.feeds.candidates(signals, now)
         if origin is not None:
-            near = await self.events.search(Criteria(near=origin), MAX_NEAR, now)
+            criteria = Criteria(near=origin, cities=(city,) if city else ())
+            near = await self.events.search(criteria, MAX_NEAR, now)
             events = [*events, *near.items]
         entries = ranked(events, replace(signals, popular=popular), now)[:MAX_ENTRIES]
-        return await self.feeds.store(user_id, origin, now, entries), entries[:limit]
+        return await self.feeds.store(user_id, origin, now, entries, city=city), entries[:limit]
 
     async def _load_signals(
-        self, user_id: str, origin: Position | None, muted: Muted
+        self, user_id: str, origin: Position | None, city: str | None, muted: Muted
     ) -> FeedSignals:
         profile, followed, liked = await asyncio.gather(
             self.profiles.get(user_id),
@@ -211,6 +222,7 @@ class FeedUseCases:
                 for event_id, friends in going.items()
             },
             origin=origin,
+            city=city,
             muted=muted,
         )
 

@@ -5,6 +5,8 @@ from enum import StrEnum
 
 import msgspec
 
+from services.events.domain.offers import Availability
+
 
 class Profile(msgspec.Struct, frozen=True):
     """The fields of a user's profile that the events service replicates."""
@@ -28,7 +30,7 @@ class TicketType(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True
     event_id: str | None = None
     # These two fields default to None because values equal to the default are not stored.
     currency: str | None = None
-    is_available: bool | None = None
+    availability: Availability | None = None
 
 
 class RelationKind(StrEnum):

@@ -41,25 +41,32 @@ def _details(event: Event) -> dict[str, Any]:
         "end_date": _date(event.end_date),
         "time_zone": event.time_zone,
         "night_of": None if date is None else str(night_of(date, event.time_zone)),
+        "poster": event.poster,
+        "unlisted": event.is_unlisted,
     }
 
 
-def published(event: Event, creator_name: str) -> EventPublished:
+def published(event: Event) -> EventPublished:
     """Build the `event.published` message."""
     return EventPublished(
         event_id=event.id,
         name=event.title or "",
         creator_id=event.creator_id,
-        creator_name=creator_name,
+        creator_name=event.creator_name or "",
+        unlisted=event.is_unlisted,
     )
 
 
-def status_changed(old: Status | None, event: Event, creator_name: str) -> list[Message]:
-    """Build the messages for an event's status change, or none if the status is unchanged."""
-    if event.status == old:
-        return []
+def status_changed(old: Event | None, event: Event) -> list[Message]:
+    """Build the messages for an event's status change. `old` is None for a new event.
+
+    An unlisted event is published again when it is first listed, so that followers are notified.
+    """
+    if old is not None and old.status is event.status:
+        is_first_listing = old.is_unlisted and old.slug_code != event.slug_code
+        return [published(event)] if is_first_listing else []
     if event.status is Status.PUBLISHED:
-        return [published(event, creator_name)]
+        return [published(event)]
     if event.status is Status.CANCELLED:
         return [EventCancelled(event_id=event.id)]
     return []

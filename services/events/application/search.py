@@ -47,7 +47,7 @@ class SearchResult:
 
 @dataclass(frozen=True, kw_only=True)
 class SearchEvents:
-    """Searches events on behalf of a visitor, enforcing who may see drafts."""
+    """Searches events on behalf of a visitor, enforcing who may see drafts and unlisted events."""
 
     events: EventRepository
     cursors: Cursors
@@ -111,7 +111,7 @@ class SearchEvents:
         if not criteria.city_lists:
             return criteria
         ambiguous = list_parameters.ambiguous_values(criteria.city_lists)
-        drafts_of = criteria.organization_id if criteria.includes_drafts else None
+        drafts_of = criteria.organization_id if criteria.includes_private else None
         known = await self.events.cities(ambiguous, drafts_of) if ambiguous else ()
         cities = list_parameters.values(criteria.city_lists, known)
         unparsable = criteria.unparsable if cities else (*criteria.unparsable, "cities")
@@ -162,7 +162,7 @@ def _authorize(visitor: Identity | None, criteria: Criteria) -> Criteria:
     if Status.DRAFT in requested and not is_owner:
         raise ForbiddenError("drafts are visible only to their organization")
     if visitor is not None and may_have_written(visitor):
-        criteria = replace(criteria, is_fresh=True)
+        criteria = replace(criteria, is_fresh=True, includes_unlisted=is_owner)
     if criteria.when is not None:
         return _with_when_statuses(criteria, requested)
     return replace(
@@ -171,7 +171,7 @@ def _authorize(visitor: Identity | None, criteria: Criteria) -> Criteria:
 
 
 def _with_when_statuses(criteria: Criteria, requested: frozenset[Status]) -> Criteria:
-    """Set the statuses to match in a search for "now", "tonight" or "weekend".
+    """Set the statuses to match in a search with the `when` parameter.
 
     The default includes COMPLETED, because an event without an end date has that status from its
     start, while it is still in progress.

@@ -14,11 +14,37 @@ from msgspec.structs import asdict, replace
 from services.contracts import nights, texts
 from services.contracts.errors import ForbiddenError, InvalidError
 from services.events.domain import times
+from services.events.domain.lineup import Act
+from services.events.domain.offers import Offer
 
 TAGS: Final[dict[str, tuple[str, ...]]] = {
     "EventType": ("Live Music", "Concert", "DJ Set", "Party", "Dinner", "Karaoke", "Show"),
     "Venue": ("Club", "Pub", "Bar", "Restaurant", "Theatre", "Outdoor"),
-    "MusicStyle": ("Electronic", "Pop", "Hip Hop", "Rock", "Reggaeton", "Commercial"),
+    "MusicStyle": (
+        "Electronic",
+        "Pop",
+        "Hip Hop",
+        "Rock",
+        "Reggaeton",
+        "Commercial",
+        "Techno",
+        "House",
+        "Drum and Bass",
+        "Trance",
+        "Disco",
+        "Dubstep",
+        "UK Garage",
+        "Afrobeats",
+        "R&B",
+        "Latin",
+        "Reggae",
+        "Jazz",
+        "Funk and Soul",
+        "Indie",
+        "Punk",
+        "Metal",
+        "Ambient",
+    ),
     "Special": ("Halloween", "Christmas", "New Year", "Carnival", "Private Event"),
     "Target": ("Students", "Over 18", "Over 30", "Family Friendly"),
     "Extra": ("Dress Code", "White Party", "Black Party", "Free Entry", "Reservations Required"),
@@ -31,6 +57,18 @@ MAX_LOCATION_TEXT = 500
 MAX_COLLABORATORS = 50
 MAX_ID = 100
 HALF_LIFE_SECONDS = 7 * 86_400.0
+# The attributes that an update keeps unless it sets or clears them, each with its cleared value.
+KEPT_IF_OMITTED: Final[dict[str, object]] = {
+    "title": None,
+    "description": None,
+    "location": None,
+    "lineup": (),
+    "minimum_age": None,
+    "last_entry": None,
+    "dress_code": None,
+    "accessibility": None,
+    "is_unlisted": False,
+}
 
 
 class Status(StrEnum):
@@ -90,8 +128,13 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         sold_date: the start before the first edit that followed an order.
         sold_end_date: the end before that edit.
         has_orders: whether an order confirmation was received. It can lag behind ticketing.
-        is_archived: the event was deleted but has orders. It is unlisted and read-only.
+        is_archived: the event was deleted but has orders. It is read-only and in no list.
         preview_token: the secret in the poster's URL while the event is a draft.
+        last_entry: the time of last entry, as "HH:MM" at the venue.
+        is_unlisted: the event can be reached only by its link (ADR 53).
+        slug_code: the permanent part of the slug, assigned when the event is first listed.
+        creator_name: a copy of the creator's display name.
+        offers: the prices of the ticket types. Saving the event does not change them.
     """
 
     id: str
@@ -118,6 +161,15 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     has_orders: bool = False
     is_archived: bool = False
     preview_token: str = ""
+    lineup: tuple[Act, ...] = ()
+    minimum_age: int | None = None
+    last_entry: str | None = None
+    dress_code: str | None = None
+    accessibility: str | None = None
+    is_unlisted: bool = False
+    slug_code: str | None = None
+    creator_name: str | None = None
+    offers: tuple[Offer, ...] = ()
 
     @property
     def ends_at(self) -> datetime | None:
@@ -152,7 +204,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         return self.status
 
     def with_collaborators(self, user_ids: Sequence[str]) -> "Event":
-        """Return a copy that invites newly listed organizations and removes unlisted ones."""
+        """Return a copy that invites newly listed organizations and removes all others."""
         members = {self.creator_id, *self.collaborator_ids}
         return replace(
             self,
@@ -200,9 +252,10 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     def check_permission(self, user_id: str | None, changed: "Event | None") -> None:
         """Check that a user may make a change to the event.
 
-        Collaborators may edit the title, description, tags and poster. Only the creator may delete
-        the event or change its status, dates, time zone, location or collaborators. Dates are
-        restricted because moving an event to the present would complete it irreversibly.
+        Collaborators may edit the content, such as the title, line-up and poster. Only the creator
+        may delete the event or change its status, visibility, dates, time zone, location or
+        collaborators. Dates are restricted because moving an event to the present would complete
+        it irreversibly.
 
         Args:
             user_id: the user making the change.
@@ -219,6 +272,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             raise ForbiddenError("only the creator can delete an event")
         if changed.status is not self.status:
             raise ForbiddenError("only the creator can publish or cancel an event")
+        if changed.is_unlisted != self.is_unlisted:
+            raise ForbiddenError("only the creator can change an event's visibility")
         if (changed.date, changed.end_date) != (self.date, self.end_date):
             raise ForbiddenError("only the creator can change an event's date")
         # The time zone is restricted because it determines the end of an event without an end date.
@@ -256,7 +311,7 @@ class EventValues:
     Attributes:
         keeps_duration: the request omitted the end date, so the event keeps its duration.
         place_zone: the time zone derived from the location.
-        cleared: the fields to remove: title, description or location.
+        cleared: the names of the attributes to remove, from `KEPT_IF_OMITTED`.
     """
 
     status: Status
@@ -270,13 +325,19 @@ class EventValues:
     time_zone: str | None = None
     place_zone: str | None = None
     collaborator_ids: tuple[str, ...] | None = None
+    lineup: tuple[Act, ...] | None = None
+    minimum_age: int | None = None
+    last_entry: str | None = None
+    dress_code: str | None = None
+    accessibility: str | None = None
+    is_unlisted: bool | None = None
     cleared: frozenset[str] = frozenset()
 
     def applied_to(self, event: Event, now: datetime) -> Event:
         """Return the next version of an event, with these values applied.
 
-        An omitted title, description, location or collaborator list is kept. Omitted tags and date
-        are removed. The time zone is kept unless a new zone or location is given.
+        Omitted tags and an omitted date are removed. Other omitted fields are kept. The time zone
+        is kept unless a new zone or location is given.
 
         Raises:
             InvalidError: the status change is not allowed, or the resulting event is invalid.
@@ -290,10 +351,7 @@ class EventValues:
             if name in self.cleared and self.status is not Status.DRAFT:
                 raise InvalidError(f"{name}: can only be removed from a draft", field=name)
         changed = event.next(
-            **{
-                name: None if name in self.cleared else getattr(self, name) or getattr(event, name)
-                for name in ("title", "description", "location")
-            },
+            **{name: self._value_after(event, name) for name in KEPT_IF_OMITTED},
             tags=self.tags,
             date=self.date,
             end_date=self._end_after(event),
@@ -308,6 +366,12 @@ class EventValues:
         elif changed.status is Status.PUBLISHED:
             changed.check_publishable(now)
         return changed
+
+    def _value_after(self, event: Event, name: str) -> object:
+        if name in self.cleared:
+            return KEPT_IF_OMITTED[name]
+        value = getattr(self, name)
+        return getattr(event, name) if value is None else value
 
     def _zone_after(self, event: Event) -> str | None:
         """Return the event's time zone after the update. A new location can change the zone."""

@@ -70,6 +70,7 @@ class FeedSignals(msgspec.Struct, frozen=True, kw_only=True):
         going: per event ID, the followed users who attend and share their attendance.
         popular: the IDs of events with many recent likes and orders.
         origin: the user's position, if provided.
+        city: the case- and accent-folded name of the only city to include, if any.
         muted: the organizations and tags to exclude.
     """
 
@@ -78,6 +79,7 @@ class FeedSignals(msgspec.Struct, frozen=True, kw_only=True):
     going: Mapping[str, Sequence[str]] = {}
     popular: frozenset[str] = frozenset()
     origin: Position | None = None
+    city: str | None = None
     muted: Muted = Muted()
 
 
@@ -96,8 +98,12 @@ def ranked(events: Iterable[Event], signals: FeedSignals, now: datetime) -> list
 
 
 def is_published(event: Event, now: datetime) -> bool:
-    """Return whether an event has a date and its status at time `now` is PUBLISHED."""
-    return event.date is not None and event.status_at(now) is Status.PUBLISHED
+    """Return whether an event is listed, has a date and has the status PUBLISHED at time `now`."""
+    return (
+        not event.is_unlisted
+        and event.date is not None
+        and event.status_at(now) is Status.PUBLISHED
+    )
 
 
 def reasons(event: Event, signals: FeedSignals) -> tuple[Reason, ...]:

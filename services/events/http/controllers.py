@@ -131,7 +131,10 @@ class EventController(Controller):
         events: NamedDependency[EventUseCases],
         media: NamedDependency[MediaUrl],
     ) -> EventView:
-        """Return an event. Drafts are visible only to their creator and collaborators."""
+        """Return an event by its ID, or by its current or any earlier slug.
+
+        Drafts are visible only to their creator and collaborators.
+        """
         requested_at = utc_now()
         event = await events.get(visitor, event_id)
         cache_event_response(event, requested_at)
@@ -156,9 +159,9 @@ class EventController(Controller):
     ) -> Confirmation:
         """Replace an event.
 
-        An omitted title, description, location or collaborator list is kept. Omitted tags and an
-        omitted date are removed. Without `endDate`, the event keeps its duration. The time zone is
-        kept unless the request has a time zone or a location.
+        Omitted tags and an omitted date are removed. Other omitted fields are kept: use `clear` to
+        remove them. Without `endDate`, the event keeps its duration. The time zone is kept unless
+        the request has a time zone or a location.
         """
         await events.update(caller, event_id, schemas.event_values(data))
         return Confirmation("Event updated successfully")

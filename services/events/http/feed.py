@@ -45,14 +45,23 @@ class FeedController(Controller):
         limit: FromQuery[str | None] = None,
         cursor: FromQuery[str | None] = None,
         near: FromQuery[str | None] = None,
+        city: FromQuery[str | None] = None,
     ) -> FeedView:
         """Return recommended upcoming events, best match first, each with up to three reasons.
 
-        To get the next page, pass `nextCursor` as `cursor` with the same `near`. The order is
-        stable across pages. Cursors expire one hour after the feed was built.
+        `city` limits the feed to one city, ignoring case and accents.
+
+        To get the next page, pass `nextCursor` as `cursor` with the same `near` and `city`. The
+        order is stable across pages. Cursors expire one hour after the feed was built.
         """
         page_size = paging.window(limit, None, default=DEFAULT_LIMIT, maximum=MAX_PAGE_SIZE).limit
-        page = await feed.page(caller, page_size, origin=criteria.near(near), cursor=cursor or None)
+        page = await feed.page(
+            caller,
+            page_size,
+            origin=criteria.near(near),
+            cursor=cursor or None,
+            city=criteria.city_key(city),
+        )
         return FeedView(
             items=[_event(item, page, media.url) for item in page.items],
             limit=page_size,

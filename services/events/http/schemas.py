@@ -13,16 +13,42 @@ from services.contracts import nights, texts
 from services.contracts.errors import InvalidError
 from services.contracts.pictures import current_picture_url
 from services.events.domain import event as domain
-from services.events.domain import times
+from services.events.domain import lineup, offers, slugs, times
 from services.events.domain.event import Event, EventValues, Location, Status
+from services.events.domain.lineup import (
+    MAX_ACCESSIBILITY,
+    MAX_ACTS,
+    MAX_DRESS_CODE,
+    MAX_MINIMUM_AGE,
+    Act,
+)
 from services.kit.http.schemas import Input, PageView, View, about
 from services.kit.runtime.clock import instant_text, local_text, parse_local
 from services.kit.runtime.time_zones import zone_at, zone_of
 
-# Size of the LRU cache of event views. An entry takes about 2 kB, and at most 30 kB.
+# Size of the LRU cache of event views. An entry takes about 2 kB, and at most 80 kB.
 VIEW_CACHE_SIZE = 512
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
+
+Clearable = Literal[
+    "title",
+    "description",
+    "location",
+    "lineup",
+    "minimumAge",
+    "lastEntry",
+    "dressCode",
+    "accessibility",
+    "unlisted",
+]
+# The values of `clear` whose attribute has a different name.
+CLEARED_ATTRIBUTES = {
+    "minimumAge": "minimum_age",
+    "lastEntry": "last_entry",
+    "dressCode": "dress_code",
+    "unlisted": "is_unlisted",
+}
 
 
 class EventInput(Input, frozen=True, kw_only=True):
@@ -53,11 +79,38 @@ class EventInput(Input, frozen=True, kw_only=True):
         Location | None,
         about(
             "The venue. `lat` and `lon` are in degrees and must be given together.",
-            {"name": "Teatro Verdi", "city": "Cesena", "lat": 44.14, "lon": 12.24},
+            {"name": "Teatro Brina", "city": "Cesena", "lat": 44.14, "lon": 12.24},
         ),
     ] = None
+    lineup: Annotated[
+        list[Act] | None,
+        about(
+            f"At most {MAX_ACTS} acts, in display order. Replaces the whole line-up.",
+            [{"name": "Mara Volt", "startTime": "23:30", "endTime": "01:00", "stage": "Main room"}],
+        ),
+    ] = None
+    minimum_age: Annotated[
+        int | None, about(f"Minimum age in years, 1 to {MAX_MINIMUM_AGE}.", 18)
+    ] = None
+    last_entry: Annotated[
+        str | None, about("Time of last entry as `HH:MM`, in the venue's time zone.", "02:00")
+    ] = None
+    dress_code: Annotated[
+        str | None, about(f"Dress code, at most {MAX_DRESS_CODE} characters.", "No sportswear")
+    ] = None
+    accessibility: Annotated[
+        str | None,
+        about(
+            f"Accessibility information, at most {MAX_ACCESSIBILITY} characters.",
+            "Step-free entrance",
+        ),
+    ] = None
+    unlisted: Annotated[
+        bool | None,
+        Meta(description="Whether the event can be reached only by its link.", examples=[False]),
+    ] = None
     clear: Annotated[
-        tuple[Literal["title", "description", "location"], ...],
+        tuple[Clearable, ...],
         about(
             "Fields to remove in an update, since omitting them keeps their values. The title and "
             "location can only be removed from a draft.",
@@ -89,12 +142,31 @@ class EventInput(Input, frozen=True, kw_only=True):
     ] = None
 
 
+class NamedView(View, frozen=True, kw_only=True):
+    """A user's ID and display name."""
+
+    user_id: str
+    name: str
+
+
+class PriceView(View, frozen=True, kw_only=True):
+    """A ticket price in major units of an ISO 4217 currency."""
+
+    amount: float
+    currency: str
+
+
 class EventView(View, frozen=True, kw_only=True):
     """An event. `ongoing` is present and true only while the event is in progress.
 
     `nightOf` is the local date of the event. A start before 06:00 counts as the previous day.
 
     Only the creator receives `invitedIds`, and only when reading a single event.
+
+    - `slug` identifies the event in URLs. An event that was never listed has none.
+    - `organizer` is the creator. It is absent if the creator's account was deleted.
+    - `priceFrom` is the cheapest ticket on sale, or else the cheapest that will go on sale.
+    - `soldOut` is true if no tickets are left and no more will go on sale.
     """
 
     event_id: str
@@ -115,6 +187,16 @@ class EventView(View, frozen=True, kw_only=True):
     archived: bool | None = None
     invited_ids: list[str] | None = None
     location: Location | None = None
+    slug: str | None = None
+    organizer: NamedView | None = None
+    price_from: PriceView | None = None
+    sold_out: bool | None = None
+    unlisted: bool | None = None
+    lineup: list[Act] | None = None
+    minimum_age: int | None = None
+    last_entry: str | None = None
+    dress_code: str | None = None
+    accessibility: str | None = None
 
 
 class EventPage(PageView[EventView], frozen=True, kw_only=True):
@@ -148,13 +230,6 @@ class SearchPage(EventPage, frozen=True, kw_only=True):
     facets: dict[str, list[FacetValue]] | None = None
     did_you_mean: dict[str, str] | None = None
     time_zone: str | None = None
-
-
-class NamedView(View, frozen=True, kw_only=True):
-    """A user's ID and display name."""
-
-    user_id: str
-    name: str
 
 
 class ReasonView(View, frozen=True, kw_only=True):
@@ -241,7 +316,13 @@ def event_values(event_input: EventInput) -> EventValues:
         keeps_duration=event_input.end_date is msgspec.UNSET,
         time_zone=texts.time_zone(event_input.time_zone),
         collaborator_ids=domain.collaborators(event_input.collaborator_ids),
-        cleared=frozenset(event_input.clear),
+        lineup=lineup.acts(event_input.lineup),
+        minimum_age=lineup.minimum_age(event_input.minimum_age),
+        last_entry=lineup.clock_time("lastEntry", event_input.last_entry),
+        dress_code=lineup.dress_code(event_input.dress_code),
+        accessibility=lineup.accessibility(event_input.accessibility),
+        is_unlisted=event_input.unlisted,
+        cleared=frozenset(CLEARED_ATTRIBUTES.get(name, name) for name in event_input.clear),
     )
 
 
@@ -289,7 +370,30 @@ def view(event: Event, media: str) -> EventView:
         ongoing=event.ongoing or None,
         archived=event.is_archived or None,
         location=event.location,
+        slug=event.slug_code and slugs.build(event.title, event.slug_code),
+        organizer=_organizer(event),
+        price_from=_price_from(event),
+        sold_out=(event.status is not Status.CANCELLED and offers.is_sold_out(event.offers))
+        or None,
+        unlisted=event.is_unlisted or None,
+        lineup=list(event.lineup) or None,
+        minimum_age=event.minimum_age,
+        last_entry=event.last_entry,
+        dress_code=event.dress_code,
+        accessibility=event.accessibility,
     )
+
+
+def _organizer(event: Event) -> NamedView | None:
+    name = event.creator_name
+    return NamedView(user_id=event.creator_id, name=name) if name else None
+
+
+def _price_from(event: Event) -> PriceView | None:
+    offer = offers.cheapest(event.offers)
+    if offer is None or event.status in {Status.CANCELLED, Status.COMPLETED}:
+        return None
+    return PriceView(amount=offer.amount, currency=offer.currency)
 
 
 def _poster_url(event: Event, media: str) -> str:
@@ -311,7 +415,7 @@ EVENT_EXAMPLE = json.dumps(
         "title": "Mezzanotte in Piazza",
         "description": "Musica dal vivo fino all'alba",
         "date": "2030-06-01T20:00:00",
-        "location": {"name": "Teatro Verdi", "city": "Cesena", "lat": 44.14, "lon": 12.24},
+        "location": {"name": "Teatro Brina", "city": "Cesena", "lat": 44.14, "lon": 12.24},
         "tags": ["Party", "Club"],
         "collaboratorIds": [],
     }

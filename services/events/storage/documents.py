@@ -10,15 +10,17 @@ from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document
 
 # Event fields that are computed on every read, from the prices and the current time.
-COMPUTED = {"isFree", "ongoing"}
+COMPUTED = {"isFree", "ongoing", "offers"}
 NAIVE_DATES = ("date", "endDate", "announcedDate", "soldDate", "soldEndDate")
 # Limit the title sort key so that it fits in a pagination cursor. Unicode normalization can expand
 # one character into as many as 18.
 MAX_TITLE_KEY = 200
+# Limit the indexed words of each organizer and artist name, because a line-up can have many names.
+MAX_NAME_WORDS = 8
 
 
 def new_document(event: Event, popularity: float, prices: Sequence[Document] = ()) -> Document:
-    """Build the document of a new event. Each entry of `prices` has an `id` and a `price`."""
+    """Build the document of a new event. See `MongoEvents.set_price` for the `prices` format."""
     return {"_id": event.id, "popularity": popularity, **price_fields(prices), **document(event)}
 
 
@@ -49,19 +51,26 @@ def search_fields(event: Event) -> Document:
 
 
 def search_terms(event: Event) -> list[tuple[str, str]]:
-    """Return (field code, word) pairs for the title (t), venue (n), city (c) and tags (g)."""
+    """Return (field code, word) pairs for title (t), venue (n), city (c), people (p), tags (g)."""
     place = event.location
     texts = {
         "t": event.title,
         "n": None if place is None else place.name,
         "c": None if place is None else place.city,
     }
-    words = [
-        (field, word)
-        for field, text in texts.items()
-        for word in dict.fromkeys([*tokenizer.tokens(text), *tokenizer.compound_tokens(text)])
-    ]
-    return [*words, *(("g", tag) for tag in event.tags)]
+    words = [(field, word) for field, text in texts.items() for word in _words(text)]
+    names = [event.creator_name, *(act.name for act in event.lineup)]
+    people = dict.fromkeys(("p", word) for name in names for word in name_words(name))
+    return [*words, *people, *(("g", tag) for tag in event.tags)]
+
+
+def name_words(name: str | None) -> list[str]:
+    """Return the indexed words of an organizer's or artist's name."""
+    return _words(name)[:MAX_NAME_WORDS]
+
+
+def _words(text: str | None) -> list[str]:
+    return list(dict.fromkeys([*tokenizer.tokens(text), *tokenizer.compound_tokens(text)]))
 
 
 def price_fields(prices: Sequence[Document]) -> Document:
@@ -79,7 +88,8 @@ def event(row: Document) -> Event:
     """Convert a MongoDB document to an event."""
     # PyMongo returns timezone-aware datetimes, but event dates are naive UTC.
     dates = {name: row[name].replace(tzinfo=None) for name in NAIVE_DATES if row.get(name)}
-    return from_document({**row, **dates, "isFree": not row["prices"]}, Event)
+    offers = [entry for entry in row["prices"] if "amount" in entry]
+    return from_document({**row, **dates, "isFree": not row["prices"], "offers": offers}, Event)
 
 
 def point(event: Event) -> Document | None:

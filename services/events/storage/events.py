@@ -5,10 +5,12 @@ from datetime import datetime
 from typing import Any
 
 import pymongo
+from msgspec.structs import replace
 from pymongo import ASCENDING, DESCENDING, IndexModel, ReturnDocument, UpdateOne
 
 from services.events.application.models import KeyedRequest, TicketType
 from services.events.domain.event import Event, Status
+from services.events.domain.offers import Availability
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.storage import documents
@@ -21,6 +23,7 @@ from services.events.storage.search.maintenance import IndexMaintenance
 from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
 from services.kit.http.paging import Page, Window, page_from_lookahead
+from services.kit.runtime import write_budget
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
@@ -49,6 +52,8 @@ INDEXES: Indexes = {
         IndexModel(["terms", "date", "_id"], name=TERMS_INDEX),
         IndexModel([term_pairs.FIELD, "date", "_id"], name=PAIRS_INDEX),
         IndexModel(["creatorId", "status"]),
+        IndexModel(["creatorId", "creatorName"]),
+        IndexModel("slugCode", unique=True, partialFilterExpression={"slugCode": {"$gt": ""}}),
         IndexModel("collaboratorIds"),
         IndexModel(["invitedIds", "createdAt"]),
         # This index serves narrow price ranges, for which `priceBins` matches too many events.
@@ -95,6 +100,11 @@ class MongoEvents:
         )
         return {row["_id"]: documents.event(row) async for row in rows}
 
+    async def by_slug_code(self, code: str) -> Event | None:
+        """Return the event whose slug ends with a code, or None if there is none."""
+        row = await self._rows.find_one({"slugCode": code}, EVENT_PROJECTION)
+        return None if row is None else documents.event(row)
+
     async def by_request_key(self, key: str) -> tuple[Event, str] | None:
         """Return the event created with an idempotency key, and the hash of that request."""
         row = await self._rows.find_one({"request.key": key}, session=mongo.session())
@@ -120,16 +130,30 @@ class MongoEvents:
         """Delete an event."""
         await self._rows.delete_one({"_id": event_id}, session=mongo.session())
 
+    async def set_creator_name(self, creator_id: str, name: str | None) -> None:
+        """Store a creator's name on as many of their events as the write budget allows."""
+        outdated = {"creatorId": creator_id, "creatorName": {"$ne": name}}
+        batch = await mongo.within_budget(self._rows, outdated, write_budget.LARGE_ROW)
+        cursor = self._rows.find(batch, EVENT_PROJECTION, session=mongo.session())
+        events = [documents.event(row) async for row in cursor]
+        if not events:
+            return
+        renamed = [documents.document(replace(event, creator_name=name)) for event in events]
+        await self.index_maintenance.index(renamed)
+        updates = [UpdateOne({"_id": row["_id"]}, {"$set": row}) for row in renamed]
+        await self._rows.bulk_write(updates, session=mongo.session())
+        for old_name in {event.creator_name for event in events}:
+            await self._term_index.remove_unused_names(documents.name_words(old_name))
+
     async def mark_ordered(self, event_id: str) -> None:
         """Record that an event has a confirmed order."""
         change = {"$set": {"hasOrders": True}}
         await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 
     async def list_published(self, limit: int) -> Page[Event]:
-        """Return published events, newest first."""
-        rows = self._rows.find({"status": "PUBLISHED"}, EVENT_PROJECTION).sort(
-            "createdAt", DESCENDING
-        )
+        """Return published events that are listed, newest first."""
+        query = {"status": "PUBLISHED", **filters.LISTED}
+        rows = self._rows.find(query, EVENT_PROJECTION).sort("createdAt", DESCENDING)
         fetched = await rows.limit(limit + 1).to_list()
         return page_from_lookahead([documents.event(row) for row in fetched], Window(limit, 0))
 
@@ -169,10 +193,10 @@ class MongoEvents:
     async def cities(self, keys: Sequence[str], drafts_of: str | None) -> set[str]:
         """Return which of the normalized city names in `keys` have at least one event.
 
-        Drafts count only if they belong to the organization with the ID `drafts_of`.
+        Drafts and unlisted events count only if they belong to the organization `drafts_of`.
         """
         own = [{"organizations": drafts_of}] if drafts_of else []
-        query = {"cityKey": {"$in": list(keys)}, "$or": [filters.NO_DRAFT, *own]}
+        query = {"cityKey": {"$in": list(keys)}, "$or": [filters.PUBLIC, *own]}
         with pymongo.timeout(SEARCH_SECONDS):
             return set(await self._rows.distinct("cityKey", query))
 
@@ -210,9 +234,15 @@ class MongoEvents:
             {"prices.id": ticket_type_id} if stored.event_id is None else {"_id": stored.event_id}
         )
         others = _prices_without(ticket_type_id)
-        entry: Document = {"id": ticket_type_id, "price": price_bins.UNAVAILABLE}
-        if stored.is_available is not False:
-            entry |= {"amount": stored.price, "currency": stored.currency or "USD"}
+        availability = stored.availability or Availability.ON_SALE
+        entry: Document = {
+            "id": ticket_type_id,
+            "amount": stored.price,
+            "currency": stored.currency or "USD",
+            "availability": availability.value,
+        }
+        if availability is not Availability.ON_SALE:
+            entry["price"] = price_bins.UNAVAILABLE
         prices = {"$concatArrays": [others, [price_bins.with_dollar_price(entry)]]}
         await self._rows.update_one(query, price_bins.update(prices), session=mongo.session())
 

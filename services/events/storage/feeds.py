@@ -25,7 +25,7 @@ FEEDS: Final = "feeds"
 RETENTION: Final = timedelta(hours=1)
 # The ID of a marker document. All feeds built before the marker's `createdAt` are stale.
 INVALIDATION_MARKER: Final = "oldest"
-# Limit the stored feeds per user, because every distinct `near` position creates a feed.
+# Limit the stored feeds per user, because every distinct `near` position or city creates a feed.
 MAX_PER_USER: Final = 20
 MAX_CANDIDATES_PER_QUERY: Final = 80
 # An organization with more feed candidates than this crowds out other followed organizations.
@@ -59,16 +59,15 @@ class MongoFeeds:
         friends attend, and the next events overall.
         """
         votes = now.timestamp() / HALF_LIFE_SECONDS + POPULAR_VOTES_LOG2
-        muted = signals.muted
         conditions: list[Document] = [
             {"tags": {"$in": sorted(set(signals.tags).difference(signals.muted.tags))}},
             {"_id": {"$in": sorted(signals.going)}},
             {},
         ]
         popular, *others = await asyncio.gather(
-            self._find_upcoming({"popularity": {"$gte": votes}}, muted, now, MOST_POPULAR),
+            self._find_upcoming({"popularity": {"$gte": votes}}, signals, now, MOST_POPULAR),
             self._find_followed_events(signals, now),
-            *(self._find_upcoming(condition, muted, now) for condition in conditions),
+            *(self._find_upcoming(condition, signals, now) for condition in conditions),
         )
         events = [event for batch in (popular, *others) for event in batch]
         return events, frozenset(event.id for event in popular)
@@ -78,21 +77,25 @@ class MongoFeeds:
 
         If a few organizations fill the result, a second query adds the events of the others.
         """
-        muted = signals.muted
-        followed = signals.followed.difference(muted.organizations)
-        events = await self._find_upcoming({"organizations": {"$in": sorted(followed)}}, muted, now)
+        followed = signals.followed.difference(signals.muted.organizations)
+        events = await self._find_upcoming(
+            {"organizations": {"$in": sorted(followed)}}, signals, now
+        )
         counts = Counter(
             user_id for event in events for user_id in (event.creator_id, *event.collaborator_ids)
         )
         others = sorted(user_id for user_id in followed if counts[user_id] <= FAIR_SHARE)
         if len(events) == MAX_CANDIDATES_PER_QUERY and 0 < len(others) < len(followed):
-            events += await self._find_upcoming({"organizations": {"$in": others}}, muted, now)
+            events += await self._find_upcoming({"organizations": {"$in": others}}, signals, now)
         return events
 
     async def _find_upcoming(
-        self, condition: Document, muted: Muted, now: datetime, order: Document = SOONEST
+        self, condition: Document, signals: FeedSignals, now: datetime, order: Document = SOONEST
     ) -> list[Event]:
-        query = {**filters.published(now), **condition}
+        muted = signals.muted
+        query = {**filters.published(now), **filters.LISTED, **condition}
+        if signals.city is not None:
+            query["cityKey"] = signals.city
         if muted != Muted():  # `$nor` stops the query planner from trying these fields' indexes.
             query["$nor"] = [
                 {"organizations": {"$in": muted.organizations}},
@@ -104,7 +107,13 @@ class MongoFeeds:
         return [documents.event(row) async for row in rows]
 
     async def store(
-        self, user_id: str, origin: Position | None, now: datetime, entries: Sequence[Entry]
+        self,
+        user_id: str,
+        origin: Position | None,
+        now: datetime,
+        entries: Sequence[Entry],
+        *,
+        city: str | None = None,
     ) -> str:
         """Store a feed and return its ID. Only a user's 20 newest feeds are retained."""
         feed_id = uuid.uuid4().hex
@@ -114,17 +123,29 @@ class MongoFeeds:
             for reason in entry.reasons
             for mentioned_id in reason.user_ids
         }
-        row = {"_id": feed_id, "userId": user_id, "createdAt": now, "origin": origin}
+        row = {"_id": feed_id, "userId": user_id, "createdAt": now, "origin": origin, "city": city}
         row |= {"mentionedUserIds": sorted(mentioned_ids), "entries": msgspec.to_builtins(entries)}
         await self._feeds.insert_one(row)
         await mongo.trim_to_newest(self._feeds, {"userId": user_id}, "createdAt", MAX_PER_USER)
         return feed_id
 
     async def latest(
-        self, user_id: str, origin: Position | None, since: datetime, limit: int
+        self,
+        user_id: str,
+        origin: Position | None,
+        since: datetime,
+        limit: int,
+        *,
+        city: str | None = None,
     ) -> tuple[str, Sequence[Entry]] | None:
         """Return the ID and first entries of a user's newest valid feed built after `since`."""
-        own = {"userId": user_id, "createdAt": {"$gt": since}, "origin": origin, "outdated": None}
+        own = {
+            "userId": user_id,
+            "createdAt": {"$gt": since},
+            "origin": origin,
+            "city": city,
+            "outdated": None,
+        }
         # The query also matches the document that records when all feeds were last invalidated. If
         # that document is the newest match, the user's feed is stale.
         newest = [("createdAt", DESCENDING), ("_id", DESCENDING)]

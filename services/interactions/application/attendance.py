@@ -69,9 +69,8 @@ class AttendanceUseCases:
     async def record_order(self, event_id: str, user_id: str, at: str) -> None:
         """Record a buyer as a participant, unless a later refund was already processed.
 
-        If the event is upcoming and the buyer shows future attendance, publish `AttendanceCreated`.
-
-        Further orders for the same event have no effect.
+        If the event is upcoming and listed, and the buyer shows future attendance, publish
+        `AttendanceCreated`. Further orders for the same event have no effect.
         """
         when = parse_instant(at)
         if (
@@ -91,7 +90,7 @@ class AttendanceUseCases:
         event = await self.events.get(event_id)
         if user is None or hidden or not opted_in or revision is None:
             return
-        if event is None or event.status != "PUBLISHED":  # Announce only upcoming events.
+        if event is None or event.status != "PUBLISHED" or event.is_unlisted:
             return
         message = AttendanceCreated(
             event_id=event_id,
@@ -153,7 +152,7 @@ class AttendanceUseCases:
     ) -> tuple[Sequence[Participation], int, int]:
         """Return a page of the events a user attends, the total count and the hidden count.
 
-        Hidden events are those that the user's privacy settings conceal from the visitor. The
+        Other visitors see neither unlisted events nor those that the privacy settings conceal. The
         newest purchase comes first, unless `oldest` is set.
 
         Raises:
@@ -163,7 +162,7 @@ class AttendanceUseCases:
         if user.hides_attendance and not is_self(visitor, user_id):
             total = await self.attendance.count(user_id)
             return [], total, total
-        sees_all = is_self(visitor, user_id) or user.shows_future_attendance
+        sees_all = is_self(visitor, user_id)
         if filters == NO_FILTER and sees_all:
             entries = await self.attendance.list_entries(user_id, window, oldest=oldest)
             total = await self.attendance.count(user_id)
@@ -184,7 +183,7 @@ class AttendanceUseCases:
         visible = [
             participation
             for participation in matching
-            if sees_all or user.shows_attendance_at(events[participation.event_id])
+            if sees_all or user.lists_attendance_at(events[participation.event_id])
         ]
         # With a filter, even the number of hidden events would reveal where the user is going.
         hidden = len(participations) - len(visible) if filters == NO_FILTER else 0

@@ -19,6 +19,9 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica
 
+# How many of a user's newest likes other visitors can page through.
+MAX_LISTED = Window(1_000, 0)
+
 
 @dataclass(frozen=True, kw_only=True)
 class LikeUseCases:
@@ -108,16 +111,23 @@ class LikeUseCases:
         """Return a page of a user's liked event IDs, the total count and the hidden count.
 
         If the user hides their likes, other visitors get an empty page and all likes count as
-        hidden.
+        hidden. Likes of unlisted events are always hidden from other visitors.
 
         Raises:
             NotFoundError: the user does not exist.
         """
         user = await require_user(self.users, user_id)
         total = await self.likes.count(user_id)
-        if user.hides_likes and not is_self(visitor, user_id):
+        if is_self(visitor, user_id):
+            entries = await self.likes.list_entries(user_id, window)
+            return [entry.target for entry in entries], total, 0
+        if user.hides_likes:
             return [], total, total
-        return [entry.target for entry in await self.likes.list_entries(user_id, window)], total, 0
+        event_ids = [entry.target for entry in await self.likes.list_entries(user_id, MAX_LISTED)]
+        events = await self.events.get_many(event_ids)
+        listed = [key for key in event_ids if key in events and events[key].is_listed]
+        hidden = max(total - len(listed), 0)
+        return listed[window.offset : window.offset + window.limit], total, hidden
 
     async def has_liked(self, visitor: Identity | None, event_id: str, user_id: str) -> bool:
         """Return whether a user likes an event. A like hidden from the visitor gives False."""

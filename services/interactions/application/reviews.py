@@ -1,6 +1,6 @@
 """Use cases for attendees' reviews of past events and for organizers' replies."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
 import msgspec
@@ -230,7 +230,12 @@ class ReviewUseCases:
         return await self._page(ReviewFilter("eventId", event_id, rating), window)
 
     async def list_for_organization(
-        self, user_id: str, role: str | None, rating: int | None, window: Window
+        self,
+        user_id: str,
+        role: str | None,
+        rating: int | None,
+        window: Window,
+        visitor: Identity | None = None,
     ) -> ReviewPage:
         """Return the reviews of events that an organization created or collaborated on.
 
@@ -241,7 +246,8 @@ class ReviewUseCases:
             NotFoundError: the user is unknown.
         """
         await require_user(self.users, user_id)
-        return await self._page(ReviewFilter(ROLES[role or "all"], user_id, rating), window)
+        review_filter = ReviewFilter(ROLES[role or "all"], user_id, rating)
+        return await self._public_page(visitor, review_filter, window)
 
     async def statistics(self, user_id: str) -> Ratings:
         """Return the rating distribution over all events of an organization.
@@ -253,7 +259,12 @@ class ReviewUseCases:
         return await self.reviews.ratings(ReviewFilter(ROLES["all"], user_id))
 
     async def list_for_user(
-        self, user_id: str, search: str, rating: int | None, window: Window
+        self,
+        user_id: str,
+        search: str,
+        rating: int | None,
+        window: Window,
+        visitor: Identity | None = None,
     ) -> ReviewPage:
         """Return a user's reviews, optionally filtered by event or organizer name.
 
@@ -263,9 +274,11 @@ class ReviewUseCases:
         await require_user(self.users, user_id)
         review_filter = ReviewFilter("userId", user_id, rating)
         if not search.strip():
-            return await self._page(review_filter, window)
+            return await self._public_page(visitor, review_filter, window)
         reviews = await self.reviews.page(review_filter, MAX_REVIEWS)
         events = await self.events.get_many([item.event_id for item in reviews])
+        # Hide unlisted events before matching, so that a search cannot reveal their names.
+        reviews = _as_listed(visitor, reviews, events)
         organizer_ids = {
             user_id for item in reviews for user_id in (item.creator_id, *item.collaborator_ids)
         }
@@ -289,9 +302,23 @@ class ReviewUseCases:
         shown = matches[window.offset : window.offset + window.limit]
         return ReviewPage(shown, window, domain.count_ratings(item.rating for item in matches))
 
+    async def _public_page(
+        self, visitor: Identity | None, review_filter: ReviewFilter, window: Window
+    ) -> ReviewPage:
+        page = await self._page(review_filter, window)
+        events = await self.events.get_many([review.event_id for review in page.items])
+        return ReviewPage(_as_listed(visitor, page.items, events), window, page.ratings)
+
     async def _page(self, review_filter: ReviewFilter, window: Window) -> ReviewPage:
         items = await self.reviews.page(review_filter, window)
         return ReviewPage(items, window, await self.reviews.ratings(review_filter))
+
+
+def _as_listed(
+    visitor: Identity | None, reviews: Sequence[Review], events: Mapping[str, Event]
+) -> list[Review]:
+    user_id = visitor.user_id if visitor else None
+    return [review.as_listed_for(user_id, events.get(review.event_id)) for review in reviews]
 
 
 ROLES = {"creator": "creatorId", "collaborator": "collaboratorIds", "all": "organizations"}

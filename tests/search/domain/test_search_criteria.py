@@ -45,8 +45,8 @@ def test_each_text_parameter_searches_its_own_fields() -> None:
     parameters = {"title": "Notte", "query": "jazz live", "city": "Forlì", "location_name": None}
     assert criteria.texts(parameters) == (
         ("notte", "t"),
-        ("jazz", "tncg"),
-        ("live", "tncg"),
+        ("jazz", "tncpg"),
+        ("live", "tncpg"),
         ("forli", "c"),
     )
     assert criteria.texts({}) == ()
@@ -57,7 +57,7 @@ def test_search_text_is_limited_to_200_characters_and_40_words() -> None:
     many = [f"w{n}" for n in range(40)]
     parameters = dict.fromkeys(("title", "query", "city"), " ".join(many))
     assert criteria.texts(parameters) == tuple(
-        (word, fields) for fields in ("t", "tncg", "c") for word in many
+        (word, fields) for fields in ("t", "tncpg", "c") for word in many
     )
     assert criteria.texts({"city": "x" + " " * 199}) == (("x", "c"),)
     assert raised_error(lambda: criteria.texts({"city": "x" * 201})) == (
@@ -215,7 +215,7 @@ NARROW_SEARCH = Criteria(
     end=START,
     tags=("Rock",),
     cities=("roma",),
-    texts=(("jazz", "tncg"), ("live", "tncg"), ("notte", "t")),
+    texts=(("jazz", "tncpg"), ("live", "tncpg"), ("notte", "t")),
 )
 
 
@@ -236,9 +236,9 @@ def test_each_relaxation_drops_one_search_constraint() -> None:
     assert [search.tags for search in searches].count(()) == 1
     assert [search.cities for search in searches].count(()) == 1
     assert [search.texts for search in searches[4:]] == [
-        (("jazz", "tncg"), ("live", "tncg")),
-        (("jazz", "tncg"), ("notte", "t")),
-        (("live", "tncg"), ("notte", "t")),
+        (("jazz", "tncpg"), ("live", "tncpg")),
+        (("jazz", "tncpg"), ("notte", "t")),
+        (("live", "tncpg"), ("notte", "t")),
     ]
     assert all(search.price == (0, 5) for search in searches[1:])
 

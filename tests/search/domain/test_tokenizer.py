@@ -92,7 +92,7 @@ def test_any_substring_of_cjk_title_matches_its_tokens(length: int, data: st.Dat
 
 def test_punctuated_words_are_also_tokenized_without_punctuation() -> None:
     assert tokenizer.compound_tokens("Rock'n'Roll al Ca' del Liscio, R&B") == ["rocknroll", "rb"]
-    assert tokenizer.query_tokens("r&b alcatraz") == ["rb", "alcatraz"]
+    assert tokenizer.query_tokens("r&b almagesto") == ["rb", "almagesto"]
     assert tokenizer.query_tokens("hip-hop") == ["hip", "hop"]
 
 

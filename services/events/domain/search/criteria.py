@@ -18,7 +18,7 @@ MAX_TEXT: Final = 200
 MAX_VALUES = 100
 MAX_CITIES = 20
 SORTS: Final = ("date", "instant", "title", "price")
-FIELDS_BY_PARAMETER: Final = {"title": "t", "query": "tncg", "city": "c", "location_name": "n"}
+FIELDS_BY_PARAMETER: Final = {"title": "t", "query": "tncpg", "city": "c", "location_name": "n"}
 
 START_OF_DAY = "00:00"
 END_OF_DAY = "23:59:59.999"
@@ -35,14 +35,15 @@ class Criteria:
 
     Attributes:
         statuses: the statuses to match, or None for all, including drafts.
-        texts: (word, fields) pairs. The field codes are t (title), n (venue), c (city), g (tag).
+        texts: (word, fields) pairs. The field codes are t (title), n (venue), c (city),
+            p (organizer and line-up) and g (tag).
         tags: an event must have at least one of these tags.
         city_lists: the `cities` parameters split at every comma, before resolving to `cities`.
         cities: full city names, case- and accent-folded. An event must be in one of them.
         unparsable: the names of parameters without a usable value. If any, nothing matches.
         start: the earliest start date, in naive UTC.
         end: the latest start date, in naive UTC.
-        when: "now", "tonight" or "weekend".
+        when: "now", "tonight", "weekend" or a night-of date.
         time_zone: the time zone for `when` and the date facet, or None to infer it.
         time_range: `when`, resolved at the time of the search.
         organization_id: the ID of the creator or a collaborator.
@@ -53,6 +54,7 @@ class Criteria:
         currency: the ISO 4217 code of `price` and of the price facet.
         other: a preset list: "upcoming", "popular", "recently_added" or "feed".
         is_fresh: whether to bypass the word cache, so that organizers see their own writes.
+        includes_unlisted: whether unlisted events match. Requires `organization_id` to be set.
     """
 
     statuses: frozenset[Status] | None = frozenset({Status.PUBLISHED})
@@ -74,6 +76,7 @@ class Criteria:
     currency: str = "USD"
     other: str | None = None
     is_fresh: bool = False
+    includes_unlisted: bool = False
 
     @property
     def is_cacheable(self) -> bool:
@@ -82,17 +85,23 @@ class Criteria:
         Searches with those parameters rarely repeat, or become stale at unpredictable times.
         """
         filters = (self.texts, self.city_lists, self.start, self.end, self.near, self.price)
-        return not any(filters) and self.when != "now"
+        return not any(filters) and self.when in {None, "tonight", "weekend"}
 
     @property
     def includes_drafts(self) -> bool:
         """Whether the search includes drafts, which requires `organization_id` to be set."""
         return self.statuses is None or Status.DRAFT in self.statuses
 
+    @property
+    def includes_private(self) -> bool:
+        """Whether the search includes drafts or unlisted events, whose words are not indexed."""
+        return self.includes_drafts or self.includes_unlisted
+
     def scope(self) -> bytes:
         """Serialize the criteria deterministically, to bind a cursor to its search."""
         statuses = None if self.statuses is None else sorted(self.statuses)
-        fields = {name: value for name, value in vars(self).items() if name != "is_fresh"}
+        per_caller = {"is_fresh", "includes_unlisted"}
+        fields = {name: value for name, value in vars(self).items() if name not in per_caller}
         return repr({**fields, "statuses": statuses}).encode()
 
 
@@ -172,6 +181,17 @@ def city_lists(parameters: Sequence[str]) -> tuple[tuple[str, ...], ...]:
         "cities", parameters, MAX_CITIES, key=tokenizer.name_key
     )
     return tuple(map(tuple, pieces))
+
+
+def city_key(text: str | None) -> str | None:
+    """Fold the case and accents of the feed's `city` parameter. Return None if it is blank.
+
+    Raises:
+        InvalidError: the name exceeds 200 characters.
+    """
+    if len(text or "") > MAX_TEXT:
+        raise InvalidError(f"city: at most {MAX_TEXT} characters", field="city")
+    return tokenizer.name_key(text or "") or None
 
 
 def moment(text: str | None, *, last: bool = False) -> datetime | None:

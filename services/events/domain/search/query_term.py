@@ -1,7 +1,7 @@
 """Expands a query word into the indexed terms that it matches, each with a weight.
 
-A term is a word prefixed with its field: ``t:`` title, ``n:`` venue name, ``c:`` city. A ``g:``
-term holds a whole tag name.
+A term is a word prefixed with its field: ``t:`` title, ``n:`` venue name, ``c:`` city, ``p:``
+people (the organizer and the line-up). A ``g:`` term holds a whole tag name.
 """
 
 from bisect import bisect_left
@@ -16,16 +16,16 @@ from services.events.domain.search.matching import MatchKind
 from services.events.domain.search.synonyms import CITIES_BY_WORD, TAGS_BY_WORD
 
 WEIGHTS: Final[Mapping[MatchKind, Mapping[str, int]]] = {
-    MatchKind.EXACT: {"t": 20, "n": 18, "c": 17, "g": 11},
-    MatchKind.INFLECTED: {"t": 16, "n": 15, "c": 14, "g": 10},
-    MatchKind.PREFIX: {"t": 13, "n": 12, "c": 12, "g": 8},
-    MatchKind.INFIX: {"t": 7, "n": 6, "c": 6},
-    MatchKind.TYPO: {"t": 5, "n": 4, "c": 4, "g": 3},
-    MatchKind.TWO_TYPOS: {"t": 2, "n": 1, "c": 1, "g": 1},
+    MatchKind.EXACT: {"t": 20, "n": 18, "p": 18, "c": 17, "g": 11},
+    MatchKind.INFLECTED: {"t": 16, "n": 15, "p": 15, "c": 14, "g": 10},
+    MatchKind.PREFIX: {"t": 13, "n": 12, "p": 12, "c": 12, "g": 8},
+    MatchKind.INFIX: {"t": 7, "n": 6, "p": 6, "c": 6},
+    MatchKind.TYPO: {"t": 5, "n": 4, "p": 4, "c": 4, "g": 3},
+    MatchKind.TWO_TYPOS: {"t": 2, "n": 1, "p": 1, "c": 1, "g": 1},
 }
 # The lowest weight of a match without typos. All typo matches weigh less.
 MIN_MATCH_WEIGHT: Final = 6
-TEXT_FIELDS: Final = "tnc"
+TEXT_FIELDS: Final = "tncp"
 USUAL_ENDINGS: Final = "aeios"
 
 

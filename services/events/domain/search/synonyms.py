@@ -6,7 +6,9 @@ from typing import Final
 
 from services.events.domain.search.tokenizer import tokens
 
-# Synonyms of each tag in English, Italian, German, Spanish and French, and related genres.
+ELECTRONIC: Final = "electronic elettronica electro elektronisch electronica electronique edm"
+# Synonyms of each tag in English, Italian, German, Spanish and French. A genre also lists its
+# parent genre, so "electronic" finds techno events, but "techno" does not find house events.
 TAG_WORDS: Final = {
     "Live Music": "live music musica vivo livemusik musik directo musique "
     "concert concerts concerto concerti konzert konzerte concierto conciertos",
@@ -22,13 +24,29 @@ TAG_WORDS: Final = {
     "Restaurant": "restaurant ristorante ristoranti restaurante trattoria osteria",
     "Theatre": "theatre theater teatro teatri teatros",
     "Outdoor": "outdoor open air openair aperto freien aire libre plein",
-    "Electronic": "electronic elettronica electro elektronisch electronica electronique edm "
-    "techno tecno house trance drum bass dnb",
+    "Electronic": ELECTRONIC,
     "Pop": "pop",
-    "Hip Hop": "hip hop hiphop rap trap rnb",
-    "Rock": "rock metal punk indie rocknroll",
-    "Reggaeton": "reggaeton latino latina salsa bachata perreo",
+    "Hip Hop": "hip hop hiphop rap trap",
+    "Rock": "rock rocknroll",
+    "Reggaeton": "reggaeton regueton latino latina perreo",
     "Commercial": "commercial commerciale commerciali hits charts comercial",
+    "Techno": f"tecno tekno {ELECTRONIC}",
+    "House": ELECTRONIC,
+    "Drum and Bass": f"dnb db drumandbass drumnbass jungle {ELECTRONIC}",
+    "Trance": f"psytrance goa {ELECTRONIC}",
+    "Disco": "italodisco nudisco",
+    "Dubstep": ELECTRONIC,
+    "UK Garage": f"ukg 2step {ELECTRONIC}",
+    "Afrobeats": "afrobeat afro amapiano",
+    "R&B": "rb rnb",
+    "Latin": "latino latina latine salsa bachata cumbia",
+    "Reggae": "dub dancehall ska",
+    "Jazz": "swing bebop",
+    "Funk and Soul": "funky",
+    "Indie": "alternative alternativo rock",
+    "Punk": "rock",
+    "Metal": "rock",
+    "Ambient": f"downtempo chillout {ELECTRONIC}",
     "Halloween": "halloween",
     "Christmas": "christmas xmas natale weihnachten weihnacht navidad noel",
     "New Year": "new year newyear capodanno silvester nochevieja reveillon nouvel",

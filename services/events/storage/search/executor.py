@@ -170,8 +170,8 @@ class Search:
                 start.idf_weights,
             )
             text.with_typos = start.with_typos
-            if self._criteria.includes_drafts:
-                await text.extend_to_drafts()
+            if self._criteria.includes_private:
+                await text.extend_to_private()
         return self._text
 
     async def _by_relevance(
@@ -200,7 +200,7 @@ class Search:
     @property
     def alternatives(self) -> list[Document]:
         """The search's status filters, of which an event must match one."""
-        return filters.alternatives(self._criteria.statuses, self._now)
+        return filters.alternatives(self._criteria, self._now)
 
     async def conditions(self, *, exclude: str = "") -> list[Document]:
         """Return the search's filters, except for the status and the filter named by `exclude`."""

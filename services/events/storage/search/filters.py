@@ -12,8 +12,9 @@ from services.kit.storage.mongo import Document
 
 PUBLISHED = Status.PUBLISHED.value
 COMPLETED = Status.COMPLETED.value
+LISTED: Final[Document] = {"isUnlisted": {"$ne": True}}
 # `$expr` stops the query planner from trying the status indexes for this filter.
-NO_DRAFT: Final[Document] = {"$expr": {"$ne": ["$status", Status.DRAFT.value]}}
+PUBLIC: Final[Document] = {"$expr": {"$ne": ["$status", Status.DRAFT.value]}, **LISTED}
 ALL_STATUSES: Final = frozenset(Status)
 # Searching only PUBLISHED returns upcoming and ongoing events, since past ones count as completed.
 PUBLISHED_ONLY: Final = frozenset({Status.PUBLISHED})
@@ -35,7 +36,13 @@ def due_for_completion(now: datetime) -> Document:
     return {"status": PUBLISHED, "date": {"$lte": now}, "$expr": {"$lte": [COMPLETES_AT, now]}}
 
 
-def alternatives(statuses: frozenset[Status] | None, now: datetime) -> list[Document]:
+def alternatives(criteria: Criteria, now: datetime) -> list[Document]:
+    """Return disjoint filters for a search's statuses and visibility. An event must match one."""
+    visibility = {} if criteria.includes_unlisted else LISTED
+    return [option | visibility for option in _by_status(criteria.statuses, now)]
+
+
+def _by_status(statuses: frozenset[Status] | None, now: datetime) -> list[Document]:
     """Return disjoint filters whose union is the events with one of `statuses` at time `now`.
 
     A past event counts as completed even if it is still stored as published. Each filter can use an
@@ -119,6 +126,8 @@ def _during(time_range: TimeRange | None) -> list[Document]:
     """Select events that overlap a time range. The maximum duration bounds the index scan."""
     if time_range is None:
         return []
+    if time_range.by_start:
+        return _dates(time_range.start, time_range.end)
     start, end = (moment.replace(tzinfo=UTC) for moment in (time_range.start, time_range.end))
     return [{"date": {"$gt": start - MAX_LENGTH, "$lte": end}}, {"endsAt": {"$gt": start}}]
 

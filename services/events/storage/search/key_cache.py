@@ -32,6 +32,12 @@ class KeyCache:
         if len(self._rows) > self._max_size:
             self._rows.popitem(last=False)
 
+    def discard_with_fields(self, keys: Iterable[str], fields: Iterable[str]) -> None:
+        """Evict those of `keys` that are cached with exactly these field codes."""
+        for key in keys:
+            if key in self._rows and self._rows[key][1] == frozenset(fields):
+                del self._rows[key]
+
     def has(self, key: str, since: datetime, fields: Iterable[str] = ()) -> bool:
         """Return whether a word or place is cached for all `fields` and refreshed after `since`."""
         seen_at, known = self._rows.get(key, (since, frozenset()))

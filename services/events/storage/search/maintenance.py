@@ -15,6 +15,7 @@ from services.kit.storage.mongo import Collection, Document, Mongo
 
 BATCH: Final = 200
 PAUSE_SECONDS: Final = 60.0
+INDEXED_FIELDS: Final = ("status", "isUnlisted", "terms", "geo")
 
 
 class IndexMaintenance:
@@ -64,12 +65,17 @@ class IndexMaintenance:
     async def index(self, events: Sequence[Document]) -> None:
         """Add the words and places of events to the search collections, before saving the events.
 
-        The words of drafts are skipped, so that they cannot affect other users' searches.
+        The words of drafts and unlisted events are skipped, so that they cannot affect other users'
+        searches.
 
         Args:
-            events: event documents with at least `status`, `terms` and `geo`.
+            events: event documents with at least the `INDEXED_FIELDS`.
         """
-        public = (event for event in events if event["status"] != Status.DRAFT.value)
+        public = (
+            event
+            for event in events
+            if event["status"] != Status.DRAFT.value and not event.get("isUnlisted")
+        )
         terms = (term for event in public for term in event["terms"])
         await self._term_index.add(term for term in terms if not term.startswith(shingles.PREFIX))
         points = (event["geo"] for event in events)
@@ -77,7 +83,7 @@ class IndexMaintenance:
 
     async def _reindex(self) -> None:
         last = ""
-        while rows := await _page_after(self._events, last, ("status", "terms", "geo"), BATCH):
+        while rows := await _page_after(self._events, last, INDEXED_FIELDS, BATCH):
             await self.index(rows)
             last = rows[-1]["_id"]
 

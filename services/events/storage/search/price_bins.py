@@ -38,7 +38,7 @@ def bins_for_range(minimum: float, maximum: float) -> list[int]:
 
 def with_dollar_price(entry: Document) -> Document:
     """Return an entry of ``prices`` with its dollar price at the current exchange rate."""
-    if "currency" not in entry:
+    if "currency" not in entry or entry.get("price") == UNAVAILABLE:
         return entry
     return {**entry, "price": to_dollars(entry["amount"], entry["currency"])}
 

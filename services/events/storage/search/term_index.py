@@ -4,7 +4,7 @@ A word is stored before its event and outside the event's transaction, so that e
 new word do not conflict. A background job recounts the events of each word and deletes unused
 words.
 
-Drafts are not indexed, because their words would affect other users' search results.
+Drafts and unlisted events are not indexed, because their words would affect other users' searches.
 """
 
 import asyncio
@@ -24,6 +24,7 @@ from services.events.storage.search import filters, term_pairs
 from services.events.storage.search.key_cache import KeyCache
 from services.kit.caching.query_cache import QueryCache
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage import mongo
 from services.kit.storage.mongo import Collection, Document, Indexes, Mongo
 
 COLLECTION = "search_words"
@@ -52,6 +53,8 @@ RETENTION = timedelta(hours=12)
 RECOUNT_INTERVAL = timedelta(hours=3)
 STATISTICS_TTL = timedelta(minutes=1)
 PROJECTION: Final = {"fields": 1, "events": 1}
+# The `fields` of a word that occurs only in the names of organizers and artists.
+NAMES_ONLY: Final = ("p",)
 
 
 class TermIndex:
@@ -92,11 +95,23 @@ class TermIndex:
         for field, _, word in (term.partition(":") for term in terms):
             fields[word].add(field)
         now = self._clock()
+        # Another process may have deleted such a word in `remove_unused_names`.
+        self._key_cache.discard_with_fields(fields, NAMES_ONLY)
         missing = await self._key_cache.missing(self._words, fields, now - REFRESH_INTERVAL)
         if missing:
             changes = [_upsert(word, fields[word], now) for word in missing]
             await self._words.bulk_write(changes, ordered=False)
             self.lookups.clear()
+
+    async def remove_unused_names(self, words: Iterable[str]) -> None:
+        """Delete the words of an erased or changed name, unless a public event still uses them.
+
+        Names are personal data, so they do not wait for `recount`.
+        """
+        for word in words:
+            query = _public_with([f"p:{word}"])
+            if await self._events.find_one(query, {"_id": 1}, session=mongo.session()) is None:
+                await self._words.delete_one({"_id": word, "fields": NAMES_ONLY})
 
     def reader(self, *, fresh: bool) -> "TermReader":
         """Return a reader for word lookups. With `fresh`, the reader bypasses the cache."""
@@ -247,8 +262,8 @@ class TermReader:
 
 
 def _public_with(terms: Iterable[str]) -> Document:
-    """Select non-draft events that contain any of `terms`."""
-    return {"terms": {"$in": list(terms)}, **filters.NO_DRAFT}
+    """Select listed, non-draft events that contain any of `terms`."""
+    return {"terms": {"$in": list(terms)}, **filters.PUBLIC}
 
 
 def _upsert(word: str, fields: set[str], now: datetime) -> UpdateOne:

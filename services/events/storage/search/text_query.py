@@ -116,8 +116,8 @@ class TextQuery:
             await self.terms.add_typo_matches(self.query.required[:MAX_LOOKED_UP])
         return self.with_typos
 
-    async def extend_to_drafts(self) -> None:
-        """Make the query words match drafts too, whose words are not in the word index."""
+    async def extend_to_private(self) -> None:
+        """Make the query words match drafts and unlisted events, whose words are not indexed."""
         await self.allows_typos()
         for word in self.query.required:
             word.match_unindexed()
@@ -136,7 +136,7 @@ class TextQuery:
         index = buckets.index_of(exact)
         if index is None:  # Every query word is a substring of hundreds of indexed words.
             return False
-        public = filters.all_of([exact, filters.NO_DRAFT])
+        public = filters.all_of([exact, filters.PUBLIC])
         # A hinted find with `skip` is cheaper than a count, which runs as an aggregation.
         last = self.rows.find_one(public, {"_id": 1}, skip=TYPOS_BELOW - 1, hint=index)
         return await last is None
@@ -148,7 +148,7 @@ class TextQuery:
     @cached_property
     def alternatives(self) -> list[Document]:
         """The search's status filters, of which an event must match one."""
-        return filters.alternatives(self.criteria.statuses, self.now)
+        return filters.alternatives(self.criteria, self.now)
 
     @cached_property
     def conditions(self) -> list[Document]:
@@ -193,7 +193,7 @@ class TextQuery:
 
     def _is_selective(self) -> bool:
         """Estimate whether there are few enough matches to score each one."""
-        if self.criteria.includes_drafts:
+        if self.criteria.includes_private:
             return True
         required = self.query.required
         counts = [MAX_COUNTED if word.too_many_matches else word.events for word in required]
