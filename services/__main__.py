@@ -117,6 +117,7 @@ async def tonight(_: argparse.Namespace) -> None:
 async def demo(args: argparse.Namespace) -> None:
     """Load the demo data or list the demo accounts. Exit with status 2 if loading fails."""
     from services.seed import run as run_seed  # noqa: PLC0415 - only this command uses it
+    from services.seed.api import SeedError  # noqa: PLC0415 - only this command uses it
 
     if args.accounts:
         for account in run_seed.accounts():
@@ -124,7 +125,7 @@ async def demo(args: argparse.Namespace) -> None:
         return
     try:
         await run_seed.seed(args.gateway, args.wait, args.host, args.source)
-    except run_seed.SeedError as error:
+    except SeedError as error:
         sys.stderr.write(f"{error}\n")
         raise SystemExit(2) from error
 

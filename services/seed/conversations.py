@@ -16,38 +16,40 @@ CONVERSATIONS = (
         "alice95",
         "sunset",
         (
-            "Ciao! Sabato si entra anche senza prevendita?",
-            "Ciao Alice! Sì, alla porta teniamo sempre cinquanta ingressi.",
+            "Ciao! Domenica si entra anche senza prenotazione?",
+            "Ciao Alice! Sì, alla porta teniamo sempre dieci ingressi.",
             "Perfetto. E per un tavolo in terrazza?",
             "Ne restano due, da sei persone. A che nome?",
             "Ferri, siamo in cinque.",
-            "Segnato: Ferri, terrazza, ore 21:30.",
+            "Segnato: Ferri, terrazza, ore 19:30.",
             "Una di noi è celiaca, ce la fate?",
             "Certo, la cucina lo sa fare bene. Lo scriviamo sul tavolo.",
             "Grande! C'è un parcheggio vicino?",
-            "Quello del porto, cinque minuti a piedi. Dopo mezzanotte è gratis.",
-            "Grazie, a sabato!",
-            "A sabato! Il tramonto è alle 20:41, noi arriveremmo prima.",
+            "Quello della stazione, cinque minuti a piedi. Nei festivi è gratis.",
+            "Grazie, a domenica!",
+            "A domenica! Non dimenticate un 45 giri.",
         ),
     ),
     Conversation(
-        "john_doe", "sunset", ("Hi! Is the terrace open when it rains?", "It has a roof. See you!")
+        "dayo",
+        "sunset",
+        ("Hi! Is the terrace open when it rains?", "Yes, it's covered. See you there!"),
     ),
     Conversation(
-        "jane_smith", "sunset", ("Do you take vinyl DJs on Sundays?", "Send us a mix, gladly.")
+        "priya_n", "sunset", ("Do you take vinyl DJs on Sundays?", "We do! Send us a mix.")
     ),
     Conversation(
-        "bob", "sunset", ("Moin! Gibt es am Freitag alkoholfreies Bier?", "Ja, zwei Sorten.")
+        "jonas_k", "sunset", ("Moin! Gibt es am Freitag alkoholfreies Bier?", "Ja, zwei Sorten.")
     ),
     Conversation(
-        "carol", "sunset", ("Bonsoir, le concert commence à l'heure ?", "Toujours, à 22 h.")
+        "camille", "sunset", ("Bonsoir, le concert commence à l'heure ?", "Toujours, à 21 h.")
     ),
     Conversation("emma_lopez", "sunset", ("¿Hay guardarropa?", "Sí, dos euros por prenda.")),
-    Conversation("grace", "sunset", ("C'è uno sconto per studenti?",)),
+    Conversation("giulia_r", "sunset", ("C'è uno sconto per studenti?",)),
+    Conversation("henry_v", "sunset", ("Can I bring a camera?", "Sure, but no flash, please.")),
     Conversation(
-        "henry_photographer", "sunset", ("May I bring a camera?", "Yes, without a flash.")
-    ),
-    Conversation(
-        "nora_b", "taste_nightlife", ("Il menu del venerdì è anche vegano?", "Metà del menu, sì.")
+        "nora_b",
+        "gattolento",
+        ("Il menu del Varietà è anche vegetariano?", "Sì, per ogni portata."),
     ),
 )

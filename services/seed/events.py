@@ -1,147 +1,124 @@
-"""Generates the demo events from lists of venues and themes, with dates relative to today."""
+"""The format of the demo events in `data`, which has one file per city."""
 
-from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from typing import Literal
 
-from services.seed.demo_accounts import ORGANIZATIONS
+import msgspec
+
+from services.seed.demo_accounts import DATA_DIRECTORY
+
+CITY_FILES = ("bologna.yaml", "berlin.yaml", "london.yaml")
 
 
-@dataclass(frozen=True)
-class Place:
-    """A fictional venue in a real city. Coordinates are in degrees."""
+class City(msgspec.Struct, frozen=True):
+    """A real city."""
 
     name: str
-    city: str
     country: str
-    code: str
-    lat: float
-    lon: float
+    country_code: str
+    time_zone: str
+    currency: str
 
 
-PLACES = (
-    Place("Arena del Porto", "Rimini", "Italia", "it", 44.0678, 12.5695),
-    Place("Teatro delle Lucciole", "Cesena", "Italia", "it", 44.1391, 12.2431),
-    Place("Sala Portici", "Bologna", "Italia", "it", 44.4949, 11.3426),
-    Place("Magazzino 21", "Milano", "Italia", "it", 45.4642, 9.1900),
-    Place("Terrazza Trastevere", "Roma", "Italia", "it", 41.8897, 12.4700),
-    Place("Cortile Mercato", "Napoli", "Italia", "it", 40.8518, 14.2681),
-    Place("Loggia d'Arno", "Firenze", "Italia", "it", 43.7696, 11.2558),
-    Place("Murazzi Sound", "Torino", "Italia", "it", 45.0703, 7.6869),
-    Place("Kesselhaus Nord", "Berlin", "Deutschland", "de", 52.5200, 13.4050),
-    Place("Cave des Canuts", "Lyon", "France", "fr", 45.7640, 4.8357),
-    Place("Patio del Raval", "Barcelona", "España", "es", 41.3851, 2.1734),
-    Place("The Wharf Room", "London", "United Kingdom", "gb", 51.5072, -0.1276),
-)
+class Venue(msgspec.Struct, frozen=True):
+    """A fictional venue. `coordinates` are its latitude and longitude in degrees."""
 
-THEMES: tuple[tuple[str, str, tuple[str, ...]], ...] = (
-    ("Luna Piena", "Una notte chiara, tre sale, un solo ritmo.", ("DJ Set", "Club", "Electronic")),
-    ("Strings & Stories", "Songs with the tales behind them.", ("Live Music", "Pub", "Pop")),
-    (
-        "Concerto in Cortile",
-        "Archi, ottoni e sedie sparse.",
-        ("Concert", "Outdoor", "Family Friendly"),
-    ),
-    ("Festa Matricole", "Per chi comincia adesso.", ("Party", "Students", "Commercial")),
-    (
-        "Cena al Buio",
-        "Sapori senza luce, poi si balla.",
-        ("Dinner", "Restaurant", "Reservations Required"),
-    ),
-    ("Karaoke ohne Gnade", "Jeder singt, niemand lacht.", ("Karaoke", "Bar", "Free Entry")),
-    ("Grand Cabaret", "Plumes, piano et mauvaise foi.", ("Show", "Theatre", "Over 18")),
-    ("Bassline Cypher", "Open mic, closed eyes.", ("Hip Hop", "Club", "Over 18")),
-    ("Amplificatori Spenti Mai", "Rock suonato come si deve.", ("Rock", "Live Music", "Over 30")),
-    ("Calor de Barrio", "Perreo hasta que salga el sol.", ("Reggaeton", "Party", "Bar")),
-    ("Zucche e Ombre", "Maschere obbligatorie.", ("Halloween", "Dress Code", "Party")),
-    ("Regali Sotto la Pista", "Luci, panettone e cassa dritta.", ("Christmas", "Club", "Pop")),
-    ("Conto alla Rovescia", "L'anno nuovo comincia qui.", ("New Year", "Dinner", "DJ Set")),
-    ("Ballo delle Maschere", "Coriandoli e orchestra.", ("Carnival", "Show", "Outdoor")),
-    ("Salotto Privato", "Solo su invito.", ("Private Event", "Bar", "Over 30")),
-    ("Notte Bianca", "Tutti in bianco.", ("White Party", "Outdoor", "Commercial")),
-    ("Noir", "Vestiti di nero, suoni scuri.", ("Black Party", "Club", "Electronic")),
-)
+    name: str
+    city: City
+    road: str
+    postcode: str
+    coordinates: tuple[float, float]
+    accessibility: str
 
-# Event dates in days from today. Most events fall within the first week.
-DAYS_AHEAD = (0, 0, 1, 1, 2, 2, 3, 4, 5, 5, 6, 6, 8, 9, 12, 13, 19, 20, 26, 27, 40, 55, 75, 100)
-DRAFT_EVERY = 11
-CANCEL_EVERY = 13
-COMPLETE_EVERY = 18
-OVER_EVERY = 25
-COLLABORATOR_EVERY = 9
-COUNT = 68
-COMPLETE_SECONDS = 30
-# Duration of the events that end right after seeding, so that the app can prompt for a review.
-SHORT_DURATION = timedelta(minutes=1)
-# Final statuses of the events that start while seeding is still running.
-STARTED_STATUSES = frozenset({"completed", "over"})
+    @property
+    def location(self) -> dict[str, object]:
+        """The venue in the format of the events API."""
+        return {
+            "name": self.name,
+            "road": self.road,
+            "postcode": self.postcode,
+            "city": self.city.name,
+            "country": self.city.country,
+            "country_code": self.city.country_code,
+            "lat": self.coordinates[0],
+            "lon": self.coordinates[1],
+        }
 
 
-@dataclass(frozen=True)
-class DemoEvent:
-    """A demo event."""
+class Flyer(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A style and a palette from `artwork`. A slash in `headline` starts a new line."""
+
+    style: str
+    palette: str
+    headline: str
+    tagline: str = ""
+
+
+class TicketType(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A ticket type, with prices in major currency units.
+
+    Attributes:
+        phases: the earlier prices, keyed by how many days before the event each one ends.
+    """
+
+    name: str
+    price: float
+    quantity: int
+    description: str | None = None
+    phases: dict[int, float] = {}
+
+
+class Review(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A review with one to five stars, and the organizer's reply if there is one."""
+
+    rating: int
+    title: str
+    comment: str
+    reply: str = ""
+
+
+class DemoEvent(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A demo event. Users are named by username, and times are on the venue's clock.
+
+    Attributes:
+        lineup: each act's start time. Running and past events have no fixed times.
+        day: the weekday, or None for tonight.
+        weeks_ahead: the number of weeks after the next such weekday.
+        hours: the start and the end, such as "23:00-05:00".
+        orders: the number of orders, each from a different member.
+        regulars: members who are always among the buyers.
+        refunds: how many of the orders the organizer refunds.
+        message: the `subject` and `text` of a message to the ticket holders.
+        reviews: the reviews by author. The authors are among the buyers.
+    """
 
     title: str
     description: str
     organizer: str
-    place: Place
-    date: datetime
+    venue: Venue
     tags: tuple[str, ...]
-    final_status: str = "published"
-    end: datetime | None = None
-    collaborators: tuple[str, ...] = field(default=())
+    flyer: Flyer
+    lineup: dict[str, str | None]
+    tickets: tuple[TicketType, ...]
+    state: Literal["upcoming", "running", "past", "draft", "cancelled"] = "upcoming"
+    day: str | None = None
+    weeks_ahead: int = 0
+    hours: str = ""
+    last_entry: str | None = None
+    minimum_age: int | None = 18
+    dress_code: str | None = None
+    unlisted: bool = False
+    collaborators: tuple[str, ...] = ()
+    orders: int = 2
+    regulars: tuple[str, ...] = ()
+    refunds: int = 0
+    message: dict[str, str] | None = None
+    reviews: dict[str, Review] = {}
 
 
-def demo_events(now: datetime) -> list[DemoEvent]:
-    """Return the demo events, dated relative to ``now`` (naive UTC).
-
-    The API rejects past dates, so ``completed`` and ``over`` events start a few seconds from now. A
-    ``completed`` event has no end date. An ``over`` event ends a minute after it starts.
-    """
-    return [_demo_event(index, now) for index in range(COUNT)]
-
-
-def _demo_event(index: int, now: datetime) -> DemoEvent:
-    name, description, tags = THEMES[index % len(THEMES)]
-    place = PLACES[(index * 5) % len(PLACES)]
-    organizer = ORGANIZATIONS[index % len(ORGANIZATIONS)]
-    final_status = _final_status(index)
-    date = _date(index, now, final_status)
-    partner = ORGANIZATIONS[(index + 3) % len(ORGANIZATIONS)].username
-    return DemoEvent(
-        title=f"{name}, {place.city} {index // len(THEMES) + 1}",
-        description=description,
-        organizer=organizer.username,
-        place=place,
-        date=date,
-        tags=tags,
-        final_status=final_status,
-        end=_end(date, final_status),
-        collaborators=(partner,) if index % COLLABORATOR_EVERY == 0 else (),
-    )
-
-
-def _end(start: datetime, final_status: str) -> datetime | None:
-    if final_status == "completed":
-        return None  # An event without an end date completes when it starts.
-    return start + (SHORT_DURATION if final_status == "over" else timedelta(hours=6))
-
-
-def _final_status(index: int) -> str:
-    for every, final_status in (
-        (DRAFT_EVERY, "draft"),
-        (CANCEL_EVERY, "cancelled"),
-        (COMPLETE_EVERY, "completed"),
-        (OVER_EVERY, "over"),
-    ):
-        if index % every == every - 1:
-            return final_status
-    return "published"
-
-
-def _date(index: int, now: datetime, final_status: str) -> datetime:
-    if final_status in STARTED_STATUSES:
-        return now.replace(microsecond=0) + timedelta(seconds=COMPLETE_SECONDS)
-    day = (now + timedelta(days=DAYS_AHEAD[index % len(DAYS_AHEAD)])).replace(
-        hour=20 + index % 4, minute=0, second=0, microsecond=0
-    )
-    return day if day > now + timedelta(minutes=10) else day + timedelta(days=1)
+def demo_events() -> list[DemoEvent]:
+    """Load the events of all cities."""
+    events = []
+    for name in CITY_FILES:
+        document = msgspec.yaml.decode((DATA_DIRECTORY / name).read_bytes())
+        events += msgspec.convert(document["events"], list[DemoEvent])
+    return events

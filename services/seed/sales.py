@@ -1,42 +1,168 @@
-"""Ticket types and buyers of the demo events."""
+"""Creates the ticket types, orders, check-ins and refunds of a demo event."""
 
-from typing import NamedTuple
+import asyncio
+import time
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from itertools import cycle, product
+from random import Random
+from typing import Any, NamedTuple
 
-from services.seed.demo_accounts import MEMBERS
-from services.seed.events import DemoEvent
+from services.seed.api import SYNC_SECONDS, Api, SeedError, Session
+from services.seed.demo_accounts import ACCOUNTS, MEMBERS
+from services.seed.events import DemoEvent, TicketType
 
-FREE = "Free Entry"
-# Currency by country code. Other countries use EUR.
-CURRENCIES = {"gb": "GBP"}
-PRICES = (10, 15, 20, 25)
-VIP_EVERY = 3
-VIP_FACTOR = 3
-BUYERS = 2
-
-
-class DemoTicketType(NamedTuple):
-    """A demo ticket type. The price is in major currency units, such as euros."""
-
-    type: str
-    price: int
-    quantity: int
-    description: str
-    currency: str
+# This member buys only where listed in `regulars`, which keeps her ticket list short.
+SHOWCASE_MEMBER = "alice95"
+TICKETS_PER_ORDER = (2, 1, 4, 3, 5)
+LAST_TYPE_EVERY = 4
+NOT_CHECKED_IN_EVERY = 3
+FIRST_NAMES = ("Sara", "Luca", "Elena", "Omar", "Chiara", "Felix", "Irene", "Davide", "Maya", "Leo")
+LAST_NAMES = ("Monti", "Haddad", "Fabbri", "Novak", "Serra", "Brandt", "Guidi", "Mensah", "Riva")
 
 
-def ticket_types(event: DemoEvent, event_index: int) -> tuple[DemoTicketType, ...]:
-    """Return the ticket types of a demo event. Its index determines prices and quantities."""
-    price = 0 if FREE in event.tags else PRICES[event_index % len(PRICES)]
-    currency = CURRENCIES.get(event.place.code, "EUR")
-    standard = DemoTicketType("STANDARD", price, 100 + 50 * (event_index % 4), "Entrance", currency)
-    if price == 0 or event_index % VIP_EVERY:
-        return (standard,)
-    table = "Entrance, a table and a drink"
-    return standard, DemoTicketType("VIP", price * VIP_FACTOR, 20, table, currency)
+class PlannedOrder(NamedTuple):
+    """An order to place, and what the organizer then does with it."""
+
+    buyer: str
+    type_name: str
+    attendees: list[str]
+    is_checked_in: bool
+    is_refunded: bool
 
 
-def buyers(event_index: int) -> tuple[str, ...]:
-    """Return the usernames of the ticket buyers of the demo event at this index."""
-    return tuple(
-        MEMBERS[(event_index + 3 * step) % len(MEMBERS)].username for step in range(BUYERS)
-    )
+def planned_orders(event: DemoEvent) -> list[PlannedOrder]:
+    """Return an event's orders, which are the same on every run."""
+    rng = Random(event.title)  # noqa: S311 - not a secret
+    others = [account.username for account in MEMBERS if account.username != SHOWCASE_MEMBER]
+    rng.shuffle(others)
+    friends = [" ".join(name) for name in product(FIRST_NAMES, LAST_NAMES)]
+    rng.shuffle(friends)
+    buyers = list(dict.fromkeys([*event.regulars, *event.reviews, *others]))[: event.orders]
+    return [
+        PlannedOrder(
+            buyer=buyer,
+            type_name=event.tickets[0 if (index + 1) % LAST_TYPE_EVERY else -1].name,
+            attendees=[ACCOUNTS[buyer].name, *(friends.pop() for _ in range(size - 1))],
+            is_checked_in=event.state == "past"
+            or (event.state == "running" and index % NOT_CHECKED_IN_EVERY > 0),
+            is_refunded=index >= event.orders - event.refunds,
+        )
+        for index, (buyer, size) in enumerate(zip(buyers, cycle(TICKETS_PER_ORDER)))
+    ]
+
+
+@dataclass(frozen=True)
+class Sale:
+    """The ticket sale of one event. With Stripe, orders that cost money stay unpaid."""
+
+    api: Api
+    sessions: dict[str, Session]
+    event: DemoEvent
+    event_id: str
+    start: datetime
+
+    @property
+    def _organizer(self) -> Session:
+        return self.sessions[self.event.organizer]
+
+    @property
+    def _path(self) -> str:
+        return f"ticketing/events/{self.event_id}"
+
+    async def run(self) -> int:
+        """Create the missing ticket types and orders. Return the number of new orders."""
+        stored_types = await self.api.get(f"{self._path}/ticket-types", self._organizer)
+        type_ids = {ticket_type["type"]: ticket_type["id"] for ticket_type in stored_types}
+        for ticket_type in self.event.tickets:
+            if ticket_type.name not in type_ids:
+                type_ids[ticket_type.name] = await self._create_type(ticket_type)
+        missing = [
+            planned
+            for planned in planned_orders(self.event)
+            if not stored_types or not await self._has_ordered(self.sessions[planned.buyer])
+        ]
+        placed = await asyncio.gather(
+            *(self._place(planned, type_ids[planned.type_name]) for planned in missing)
+        )
+        if self.event.message and any(placed):
+            await self._message_holders()
+        return sum(placed)
+
+    async def _create_type(self, ticket_type: TicketType) -> str:
+        body = {
+            "type": ticket_type.name,
+            "description": ticket_type.description,
+            "price": ticket_type.price,
+            "currency": self.event.venue.city.currency,
+            "quantity": ticket_type.quantity,
+            "phases": [
+                {"until": (self.start - timedelta(days=days)).isoformat(), "price": price}
+                for days, price in ticket_type.phases.items()
+            ],
+        }
+        path = f"{self._path}/ticket-types"
+        headers = self._organizer.headers
+        response = await self.api.call("POST", path, json=body, headers=headers, expected={201})
+        return str(response.json()["id"])
+
+    async def _has_ordered(self, buyer: Session) -> bool:
+        path = f"ticketing/users/{buyer.id}/orders"
+        return bool((await self.api.get(path, buyer, eventId=self.event_id))["items"])
+
+    async def _place(self, planned: PlannedOrder, type_id: str) -> bool:
+        """Place and pay for an order. Return False if the tickets are no longer on sale."""
+        buyer = self.sessions[planned.buyer]
+        body = {
+            "userId": buyer.id,
+            "items": [
+                {"ticketTypeId": type_id, "attendeeName": name} for name in planned.attendees
+            ],
+            "successUrl": f"{self.api.gateway}/",
+            "cancelUrl": f"{self.api.gateway}/",
+        }
+        checkout = await self.api.call(
+            "POST",
+            "ticketing/checkout-sessions",
+            json=body,
+            headers=buyer.headers | {"Idempotency-Key": f"demo {type_id}"},
+            # On a slow machine, a past event can end before its last order.
+            expected={201, 400, 409} if self.event.state == "past" else {201, 409},
+        )
+        if not checkout.is_success:
+            return False
+        is_paid = await self.api.pay(checkout.json()["redirectUrl"])
+        order = await self._get_order(checkout.json()["orderId"], awaits_webhook=is_paid)
+        if order["status"]["value"] == "COMPLETED":
+            await self._check_in_or_refund(planned, order)
+        return True
+
+    async def _get_order(self, order_id: str, *, awaits_webhook: bool) -> Any:
+        deadline = time.monotonic() + SYNC_SECONDS
+        while True:
+            order = await self.api.get(f"ticketing/orders/{order_id}", self._organizer)
+            if order["status"]["value"] != "PENDING" or not awaits_webhook:
+                return order
+            if time.monotonic() > deadline:
+                raise SeedError(f"the payment of {order_id} was not confirmed")
+            await asyncio.sleep(0.5)
+
+    async def _check_in_or_refund(self, planned: PlannedOrder, order: Any) -> None:
+        headers = self._organizer.headers
+        if planned.is_refunded:
+            path = f"ticketing/orders/{order['id']}/refund"
+            await self.api.call("POST", path, json={}, headers=headers, expected={200, 202})
+        elif planned.is_checked_in:
+            body = {"eventId": self.event_id}
+            for ticket_id in order["ticketIds"]:
+                path = f"ticketing/tickets/{ticket_id}/admission"
+                await self.api.call("POST", path, json=body, headers=headers, expected={200})
+
+    async def _message_holders(self) -> None:
+        await self.api.call(
+            "POST",
+            f"{self._path}/messages",
+            json=self.event.message,
+            headers=self._organizer.headers | {"Idempotency-Key": f"demo {self.event_id}"},
+            expected={201, 409},  # There are no ticket holders if the orders stayed unpaid.
+        )

@@ -1,63 +1,60 @@
 """Tests of the demo data and of the command that loads it."""
 
 import asyncio
+import io
 import sys
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
+from PIL import Image
 
-from client import Client, eventually
+from client import Client
 from local.configuration import ROOT
-from services.events.domain.event import TAGS
-from services.seed import demo_accounts, posters
+from services.events.domain.event import TAG_BY_NAME
+from services.seed import artwork, demo_accounts
 from services.seed.conversations import CONVERSATIONS
-from services.seed.events import STARTED_STATUSES, demo_events
-from services.seed.reviews import REVIEWS
-from services.seed.sales import buyers
+from services.seed.events import demo_events
+from services.seed.sales import planned_orders
+from services.seed.schedule import schedule_of
 
-TODAY = datetime(2026, 5, 1, 12, tzinfo=UTC).replace(tzinfo=None)
+# The clocks in Europe go forward within a week of this date.
+NOW = datetime(2026, 3, 24, 0, 20, tzinfo=UTC)
+EVENTS = demo_events()
 
 
-def test_demo_events_are_varied_and_in_near_future() -> None:
-    events = demo_events(TODAY)
-    assert len(demo_accounts.MEMBERS) >= 10
-    assert len(demo_accounts.ORGANIZATIONS) >= 14
-    assert len(events) >= 60
-    assert {"draft", "published", "cancelled", *STARTED_STATUSES} == {
-        event.final_status for event in events
+def test_demo_events_have_unique_titles_and_known_tags() -> None:
+    assert len({event.title for event in EVENTS}) == len(EVENTS)
+    assert {tag for event in EVENTS for tag in event.tags} <= set(TAG_BY_NAME.values())
+
+
+def test_schedule_at_any_hour_keeps_weekdays_and_local_hours() -> None:
+    for hour in range(7 * 24):
+        now = NOW + timedelta(hours=hour)
+        for event in EVENTS:
+            start, end = schedule_of(event, now)
+            assert now < start < end
+            assert event.hours in {"", f"{start:%H:%M}-{end:%H:%M}"}
+            assert f"{start:%A}" == event.day or start - now < timedelta(hours=25)
+
+
+def test_planned_orders_sell_out_one_ticket_type_and_oversell_none() -> None:
+    remaining = {
+        (event.title, ticket_type.name): ticket_type.quantity
+        for event in EVENTS
+        for ticket_type in event.tickets
     }
-    assert len({event.place.city for event in events}) >= 10
-    assert len({event.title for event in events}) == len(events)
-    used = {tag for event in events for tag in event.tags}
-    for category, tags in TAGS.items():
-        assert used & set(tags), category
-    for event in events:
-        assert abs(event.date - TODAY) < timedelta(days=200)
-        assert event.date > TODAY
-        assert (event.date - TODAY < timedelta(minutes=1)) == (
-            event.final_status in STARTED_STATUSES
-        ), event
+    for event in EVENTS:
+        for order in planned_orders(event):
+            remaining[event.title, order.type_name] -= len(order.attendees)
+    assert [count for count in remaining.values() if count <= 0] == [0]
 
 
-def test_demo_user_alice_has_tickets_for_ongoing_and_ended_event() -> None:
-    """The ticket list shows ongoing and ended events separately.
-
-    Only ended ones prompt a review.
-    """
-    attended = {
-        event.final_status
-        for number, event in enumerate(demo_events(TODAY))
-        if "alice95" in buyers(number)
-    }
-    assert attended >= STARTED_STATUSES
-
-
-def test_demo_poster_is_deterministic_and_depends_on_title() -> None:
-    poster = posters.poster("Luna Piena", "Teatro", "01.05. 21:00")
-    assert poster == posters.poster("Luna Piena", "Teatro", "01.05. 21:00")
-    assert poster != posters.poster("Notte Bianca", "Teatro", "01.05. 21:00")
-    assert len(poster) < 1_000_000
+def test_flyers_render_in_every_style_and_several_formats() -> None:
+    by_style = {event.flyer.style: event for event in EVENTS}
+    flyers = [artwork.flyer(event, schedule_of(event, NOW)) for event in by_style.values()]
+    assert len(flyers) >= 8
+    assert len({Image.open(io.BytesIO(flyer)).size for flyer in flyers}) >= 4
 
 
 async def run(gateway: str, *args: str) -> tuple[int | None, str]:
@@ -83,23 +80,29 @@ async def search(product: Client, **query: Any) -> Any:
 
 
 async def simulate_interrupted_run(product: Client) -> None:
-    """Delete one event's ticket types, to simulate an interrupted seeding run."""
+    """Delete the draft, as if a run had been interrupted before creating it."""
     sign_in = {"username": "sunset", "password": demo_accounts.PASSWORD}
     session = (await product.gateway("POST", "/login", host="users", json=sign_in)).json()
     auth = {"Authorization": f"Bearer {session['accessToken']}"}
-    results = await search(product, organizationId=session["id"], status="PUBLISHED")
-    last_event = [event for event in results["items"] if event["creatorId"] == session["id"]][-1]
+    query = {"organizationId": session["id"], "status": "DRAFT"}
+    results = await product.gateway("GET", "/search", host="events", params=query, headers=auth)
+    (draft,) = results.json()["items"]
+    deletion = await product.gateway("DELETE", f"/{draft['eventId']}", host="events", headers=auth)
+    assert deletion.is_success
 
-    async def is_withdrawn() -> bool:  # Deletion fails while payments are still pending.
-        path = f"/events/{last_event['eventId']}/ticket-types"
-        return (await product.ticketing("DELETE", path, headers=auth)).is_success
 
-    await eventually(is_withdrawn)
+async def check_sales(product: Client, organizer_id: str, auth: dict[str, str]) -> None:
+    ticket_types = []
+    for event in (await search(product, organizationId=organizer_id))["items"]:
+        sales = await product.ticketing("GET", f"/events/{event['eventId']}/sales", headers=auth)
+        ticket_types += sales.json()["types"]
+    assert any(ticket_type["admitted"] for ticket_type in ticket_types)
+    assert any(ticket_type["refunded"] for ticket_type in ticket_types)
 
 
 async def check_reviews(product: Client) -> None:
     stored = []
-    for name in {name for _, name in REVIEWS}:
+    for name in {name for event in EVENTS for name in event.reviews}:
         results = await product.gateway("GET", "/search", host="users", params={"prefix": name})
         path = f"/users/{results.json()['data'][0]['id']}/reviews"
         stored += (await product.gateway("GET", path, host="interactions")).json()["items"]
@@ -111,7 +114,11 @@ async def check_reviews(product: Client) -> None:
             (review.get("answer") or {}).get("text", ""),
         )
         for review in stored
-    ) == sorted(REVIEWS.values())
+    ) == sorted(
+        (review.rating, review.title, review.comment, review.reply)
+        for event in EVENTS
+        for review in event.reviews.values()
+    )
 
 
 @pytest.mark.long
@@ -125,8 +132,8 @@ async def test_second_seed_run_creates_only_missing_data(product: Client) -> Non
     host = product.servers.setup.paths.host
     again, second = await run(gateway.replace("localhost", "127.0.0.1"), "--host", host)
     assert again == 0, second
-    assert "events, 0 of them new" in second
-    assert " 2 tickets sold" in second
+    assert "events, 1 of them new" in second
+    assert " 0 new orders" in second
     assert "accounts, 0 of them new" in second
     await check_reviews(product)
     (member,) = (
@@ -137,6 +144,7 @@ async def test_second_seed_run_creates_only_missing_data(product: Client) -> Non
     sign_in = {"username": "sunset", "password": demo_accounts.PASSWORD}
     session = (await product.gateway("POST", "/login", host="users", json=sign_in)).json()
     auth = {"Authorization": f"Bearer {session['accessToken']}"}
+    await check_sales(product, session["id"], auth)
     path = f"/users/{session['id']}/conversations"
     conversations = (await product.gateway("GET", path, host="chat", headers=auth)).json()["items"]
     expected = [
@@ -144,7 +152,7 @@ async def test_second_seed_run_creates_only_missing_data(product: Client) -> Non
     ]
     unanswered = sorted(len(conversation.lines) % 2 for conversation in expected)
     assert sorted(conversation["unreadCount"] for conversation in conversations) == unanswered
-    page = await search(product, city="Cesena", query="lucciole", limit=20)
+    page = await search(product, city="Bologna", query="falene", limit=20)
     assert page["items"]
     poster = await product.gateway(
         "GET", "/" + page["items"][0]["poster"].split("/", 3)[3], host="media"

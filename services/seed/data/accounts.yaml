@@ -1,0 +1,233 @@
+# All people and organizations are fictional. `logo` is a style in artwork/avatar.typ.
+
+- username: alice95
+  role: member
+  name: Alice Ferri
+  language: it
+  birth_year: 1995
+  palette: plum
+  bio: Ballo anche da ferma.
+  interests: [House, Disco, Jazz]
+  follows: [sunset, gattolento, cassastorta]
+
+- username: tommi_v
+  role: member
+  name: Tommaso Venturi
+  language: it
+  birth_year: 1994
+  palette: cobalt
+  bio: Primo ad arrivare, ultimo a uscire.
+  interests: [Techno, Club]
+  follows: [sunset, cassastorta, nachtpegel]
+
+- username: priya_n
+  role: member
+  name: Priya Nandakumar
+  language: en
+  birth_year: 1991
+  palette: market
+  bio: Too many records, not enough shelves.
+  interests: [Funk and Soul, UK Garage]
+  follows: [sunset, marmaladetransit, lowceiling]
+
+- username: jonas_k
+  role: member
+  name: Jonas Kellerhoff
+  language: de
+  birth_year: 1988
+  palette: acid
+  bio: Bass, Bier, Balkon.
+  interests: [Techno, Ambient]
+  follows: [sunset, nachtpegel, kiezfalter]
+
+- username: camille
+  role: member
+  name: Camille Morvan
+  language: fr
+  birth_year: 1999
+  palette: lilac
+  bio: Toujours au premier rang.
+  interests: [Concert, Indie]
+  follows: [sunset, rumoregentile]
+
+- username: dayo
+  role: member
+  name: Dayo Akinwale
+  language: en
+  birth_year: 1985
+  palette: flame
+  bio: Front left, by the speaker.
+  interests: [Afrobeats, Drum and Bass]
+  follows: [sunset, lowceiling, marmaladetransit]
+
+- username: emma_lopez
+  role: member
+  name: Emma López
+  language: es
+  birth_year: 1997
+  palette: mango
+  bio: De Erasmus en Bolonia, sin billete de vuelta.
+  interests: [Reggaeton, Latin]
+  follows: [sunset, cassastorta]
+
+- username: franka
+  role: member
+  name: Franka Weidner
+  language: de
+  birth_year: 1979
+  palette: emerald
+  bio: Jazz nach Mitternacht.
+  interests: [Jazz, Live Music]
+  follows: [gattolento, kiezfalter]
+
+- username: giulia_r
+  role: member
+  name: Giulia Rambaldi
+  language: it
+  birth_year: 2001
+  palette: bubblegum
+  bio: Studio di giorno, esco di notte.
+  interests: [Students, Pop]
+  follows: [sunset, rumoregentile]
+
+- username: henry_v
+  role: member
+  name: Henry Valemont
+  language: en
+  birth_year: 1990
+  palette: silver
+  bio: Gig photographer. No flash.
+  interests: [Punk, Show]
+  follows: [rumoregentile, lowceiling]
+
+- username: nora_b
+  role: member
+  name: Nora Bianchi
+  language: it
+  birth_year: 1993
+  palette: apricot
+  bio: Cene lunghe, amici tanti.
+  interests: [Dinner, Jazz]
+  follows: [sunset, gattolento]
+
+- username: youssef
+  role: member
+  name: Youssef Amrani
+  language: it
+  birth_year: 1996
+  palette: lagoon
+  bio: Guido io, scelgo io la musica.
+  interests: [Hip Hop, R&B]
+  follows: [sunset, cassastorta]
+
+- username: marta_z
+  role: member
+  name: Marta Zanotti
+  language: it
+  birth_year: 1989
+  palette: wine
+  bio: Tappi per le orecchie sempre in tasca.
+  interests: [Metal, Rock]
+  follows: [sunset, rumoregentile]
+
+- username: selin
+  role: member
+  name: Selin Karaca
+  language: de
+  birth_year: 1998
+  palette: ice
+  bio: Sonntags tanzt es sich am besten.
+  interests: [Trance, House]
+  follows: [nachtpegel, kiezfalter]
+
+- username: pietro_g
+  role: member
+  name: Pietro Gamberini
+  language: it
+  birth_year: 1992
+  palette: mint
+  bio: Colleziono 45 giri e ore piccole.
+  interests: [Disco, Reggae]
+  follows: [sunset, gattolento]
+
+- username: niamh
+  role: member
+  name: Niamh Corrigan
+  language: en
+  birth_year: 2000
+  palette: pool
+  bio: Will travel for a good sound system.
+  interests: [Dubstep, House]
+  follows: [sunset, marmaladetransit]
+
+- username: sunset
+  role: organization
+  name: Ultimaluce
+  language: it
+  palette: dusk
+  logo: sun
+  bio: House, disco and long sets in small Bologna rooms. Run by five friends and one rotary mixer.
+
+- username: cassastorta
+  role: organization
+  name: Cassa Storta
+  language: it
+  palette: acid
+  logo: speaker
+  bio: Bass-heavy club nights north of the tracks in Bologna, on a sound system we built ourselves.
+
+- username: gattolento
+  role: organization
+  name: Circolo Gatto Lento
+  language: it
+  palette: ivory
+  logo: cat
+  bio: A cellar under the porticoes with a piano, a kitchen and no hurry.
+
+- username: rumoregentile
+  role: organization
+  name: Rumore Gentile
+  language: it
+  palette: lemon
+  logo: bolt
+  bio: Independent gigs in Bologna. Loud bands, kind crowds, fair fees.
+
+- username: nachtpegel
+  role: organization
+  name: Nachtpegel
+  language: de
+  palette: silver
+  logo: levels
+  bio: Techno, trance and deep listening in Berlin. No photos on the dance floor.
+
+- username: kiezfalter
+  role: organization
+  name: Kiezfalter
+  language: de
+  palette: plum
+  logo: moth
+  bio: A queer-run Neukölln collective for discos, gigs and cabaret.
+
+- username: lowceiling
+  role: organization
+  name: Low Ceiling Society
+  language: en
+  palette: concrete
+  logo: block
+  bio: Jungle, garage and dubstep in London's basements and railway arches.
+
+- username: marmaladetransit
+  role: organization
+  name: Marmalade Transit
+  language: en
+  palette: apricot
+  logo: script
+  bio: Soul, jazz and Afrobeats from south of the river. Come early, bring your mum.
+
+- username: eventonight
+  role: organization
+  name: EvenToNight
+  language: en
+  palette: neon
+  logo: moon
+  bio: The team behind EvenToNight. Message us if you need help with your account.
