@@ -73,11 +73,11 @@ TEXT_QUERIES: Final = (
     ("halowen", "halloween"),
     ("karoake roma", "karaoke roma"),
     ("murder mistery dinner", "murder mystery dinner"),
-    ("cocorico", "cocorico"),
-    ("memorablia", "memorabilia"),
-    ("umbria jazz", "umbria jazz"),
+    ("lunarico", "lunarico"),
+    ("nostalgteca", "nostalgiteca"),
+    ("tufo jazz", "tufo jazz"),
     ("oktoberfest", "oktoberfest"),
-    ("mucassassina", "muccassassina"),
+    ("zucaspaziale", "zuccaspaziale"),
 )
 COORDINATES: Final = (
     (44.14, 12.24),

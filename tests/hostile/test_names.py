@@ -60,7 +60,7 @@ async def test_deceptive_or_invalid_username_is_rejected(product: Client, userna
 @pytest.mark.parametrize(
     "username",
     [
-        "Cocoric\u00f2 & Co",
+        "Lunaric\u00f2 & Co",
         "\u041a\u043b\u0443\u0431 \u041d\u043e\u0447\u044c",
         "\u03a9\u03bc\u03ad\u03b3\u03b1 Bar",
         "\u591c\u5e97",
