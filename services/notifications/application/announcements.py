@@ -32,6 +32,7 @@ from services.notifications.domain import (
 
 BATCH = 500
 CANCELLED: Final = "event-cancelled"
+FOLLOWER_KINDS: Final[tuple[ListedKind, ...]] = ("new_event", "friend-goes")
 POLL_SECONDS = 0.5
 REMIND_SECONDS = 60.0
 
@@ -81,6 +82,8 @@ class AnnouncementUseCases:
         """Update the local copy of an event, and announce a new time or place if it is public."""
         before = await self.events.get(event_id)
         after = await self.events.put(event_id, event, version)
+        if before and after and after.is_unlisted and not before.is_unlisted:
+            await self._retract_from_followers(event_id)
         if before is None or after is None or not (before.is_public and after.is_public):
             return
         if before.date is None:  # The event had no date, so no change needs announcing.
@@ -89,6 +92,12 @@ class AnnouncementUseCases:
             change = {**after.when_and_where(), "before": before.when_and_where()}
             metadata = {"eventId": event_id, "eventName": after.name, **change}
             await self.announce("event-changed", event_id, metadata, event_id, key=str(version))
+
+    async def _retract_from_followers(self, event_id: str) -> None:
+        """Delete the queued and delivered notifications that advertise an event to followers."""
+        for kind in FOLLOWER_KINDS:
+            await self.announcements.remove(event_id, kind)
+            await self.notifications.delete_by_kind(kind, event_id)
 
     async def event_cancelled(self, event_id: str, version: int) -> None:
         """Mark an event as cancelled and announce the cancellation."""
@@ -174,6 +183,8 @@ class AnnouncementUseCases:
             )
         if notifications and announcement.type == "friend-goes":
             await self._deliver_unless_blocked(notifications, announcement.subject_id)
+        elif announcement.type == "organizer-message":
+            await self._deliver_to_ticket_holders(notifications, announcement)
         else:
             await self.notifier.deliver(notifications)
         is_last = len(user_ids) < BATCH
@@ -188,6 +199,20 @@ class AnnouncementUseCases:
         position = user_ids[-1] if user_ids else announcement.position
         await self.announcements.advance(announcement, None if is_last else position)
         return True
+
+    async def _deliver_to_ticket_holders(
+        self, notifications: Sequence[Notification], announcement: Announcement
+    ) -> None:
+        """Notify and email the users who have tickets, unless they block the organizer."""
+        user_ids = [item.user_id for item in notifications]
+        holder_ids = await self.interests.buyers(announcement.subject_id, user_ids)
+        creator_id = announcement.metadata["creatorId"]
+        blocks = await self.blocks.among([(user_id, creator_id) for user_id in holder_ids])
+        blocker_ids = {block.blocker_id for block in blocks if block.blocked_id == creator_id}
+        recipient_ids = set(holder_ids) - blocker_ids
+        deliverable = [item for item in notifications if item.user_id in recipient_ids]
+        await self.email_queue.add(deliverable)
+        await self.notifier.deliver(deliverable)
 
     async def _deliver_unless_blocked(
         self, notifications: Sequence[Notification], friend_id: str

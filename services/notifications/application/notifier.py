@@ -62,6 +62,15 @@ class Notifier:
             await self.email_queue.add(notifications)
         await self.deliver(notifications)
 
+    async def email(
+        self, kind: Kind, user_id: str, metadata: Mapping[str, Any], *, key: str
+    ) -> None:
+        """Queue a transactional email without an in-app notification, once per `key`."""
+        if not await self.interests.is_deleted(user_id):
+            await self.email_queue.add(
+                [notification(kind, user_id, metadata, (), self.clock(), key)]
+            )
+
     async def deliver(self, notifications: Sequence[Notification]) -> None:
         """Store notifications, and push the new ones to their users' sockets after the commit."""
         if notifications and (stored := await self.notifications.append(notifications)):

@@ -7,7 +7,7 @@ from pymongo import IndexModel, UpdateOne
 
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
-from services.kit.storage.mongo import Indexes, Mongo
+from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.notifications.domain import Notification
 
 COLLECTION = "email_queue"
@@ -16,8 +16,9 @@ RETENTION = timedelta(days=30)
 LEASE = timedelta(minutes=3)
 INDEXES: Indexes = {
     COLLECTION: [
-        IndexModel("dueAt", partialFilterExpression={"dueAt": {"$exists": True}}),
+        IndexModel(["isBulk", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
         IndexModel("userId"),
+        IndexModel("about"),
         IndexModel("createdAt", expireAfterSeconds=int(RETENTION.total_seconds())),
     ]
 }
@@ -32,11 +33,7 @@ class MongoEmailQueue:
     async def add(self, notifications: Sequence[Notification]) -> None:
         """Queue an email for each notification that has none yet, in the caller's transaction."""
         writes = [
-            UpdateOne(
-                {"_id": item.id},
-                {"$setOnInsert": {**to_document(item), "dueAt": item.created_at}},
-                upsert=True,
-            )
+            UpdateOne({"_id": item.id}, {"$setOnInsert": _document(item)}, upsert=True)
             for item in notifications
         ]
         if writes:
@@ -48,7 +45,9 @@ class MongoEmailQueue:
 
     async def claim(self, now: datetime) -> Notification | None:
         """Return the next due email, and hide it from other workers for the length of the lease."""
-        row = await mongo.claim_due(self._rows, {}, now, until=now + LEASE)
+        # A buyer's tickets must not wait behind an organizer's message to thousands of users.
+        query = {"isBulk": {"$in": [False, True]}}
+        row = await mongo.claim_due(self._rows, query, now, until=now + LEASE, first_by=["isBulk"])
         return None if row is None else from_document(row, Notification)
 
     async def postpone(self, notification_id: str, until: datetime) -> None:
@@ -60,8 +59,17 @@ class MongoEmailQueue:
         await self._rows.update_one({"_id": notification_id}, {"$unset": {"dueAt": ""}})
 
     async def erase_user(self, user_id: str) -> None:
-        """Delete a user's queued and sent transactional emails.
+        """Delete the queued and sent emails to a user, and those that the user wrote.
 
         One call handles only as many documents as the transaction's write budget allows.
         """
-        await mongo.delete_within_budget(self._rows, {"userId": user_id})
+        query = {"$or": [{"userId": user_id}, {"about": user_id}]}
+        await mongo.delete_within_budget(self._rows, query)
+
+
+def _document(notification: Notification) -> Document:
+    return {
+        **to_document(notification),
+        "dueAt": notification.created_at,
+        "isBulk": notification.type == "organizer-message",
+    }

@@ -1,0 +1,45 @@
+<script setup lang="ts">
+/** Refunds one attendee's ticket, after a confirmation. */
+import { computed } from "vue";
+import ModalDialog from "@/kit/components/ModalDialog.vue";
+import { t } from "@/kit/language";
+import { formatMoney } from "@/kit/money";
+import { useRefund, type Attendee } from "@/ticketing/sales/sales";
+
+const attendee = defineModel<Attendee>();
+const { mutate } = useRefund();
+
+const isOpen = computed({
+  get: () => attendee.value !== undefined,
+  set: (open) => {
+    if (!open) attendee.value = undefined;
+  },
+});
+const title = computed(() =>
+  t("ticketing.refundOne", { name: attendee.value?.attendeeName ?? "" }),
+);
+
+function refund(): void {
+  if (attendee.value) mutate(attendee.value);
+  isOpen.value = false;
+}
+</script>
+
+<template>
+  <ModalDialog v-model="isOpen" :title="title">
+    <template v-if="attendee">
+      <p>
+        {{
+          t("ticketing.refundOneSure", {
+            money: formatMoney(attendee.price.amount, attendee.price.currency),
+          })
+        }}
+      </p>
+      <p>
+        <button type="button" class="button danger" @click="refund">
+          {{ t("ticketing.refund") }}
+        </button>
+      </p>
+    </template>
+  </ModalDialog>
+</template>

@@ -1,0 +1,45 @@
+/** The event that a workspace page shows, stored in the URL as `?event=ID`. */
+import { useQuery } from "@pinia/colada";
+import { computed } from "vue";
+import { useRoute, useRouter } from "vue-router";
+import { body, ticketing } from "@/api/client";
+import type { components } from "@/api/types/ticketing";
+import { parseUtc } from "@/kit/time";
+import { userId } from "@/users/session";
+
+export type OrganizedEvent = components["schemas"]["OrganizedEventView"];
+
+/** An event without an end date counts as current for this long. */
+const ASSUMED_DURATION_MS = 12 * 3_600_000;
+
+/** Returns a writable ref for a query parameter of the current page. */
+export function useQueryParameter(name: string) {
+  const route = useRoute();
+  const router = useRouter();
+  return computed({
+    get: () => String(route.query[name] ?? ""),
+    set: (value) => void router.replace({ query: { ...route.query, [name]: value || undefined } }),
+  });
+}
+
+/** Queries the user's events: current ones soonest first, then the others latest first. */
+export function useOrganizedEvents({ withCoHosted = false } = {}) {
+  const query = useQuery({
+    key: () => ["ticketing", "organized events", userId.value],
+    query: () => {
+      const params = { path: { user_id: userId.value } };
+      return body(ticketing.GET("/organizers/{user_id}/events", { params }));
+    },
+    staleTime: 0,
+  });
+  // Use a fixed time, so that the default event does not change while the page is open.
+  const now = Date.now();
+  const isCurrent = ({ date, endDate, isCancelled }: OrganizedEvent) =>
+    !isCancelled &&
+    parseUtc(endDate ?? date ?? "").getTime() + (endDate ? 0 : ASSUMED_DURATION_MS) > now;
+  const events = computed(() => {
+    const items = query.data.value?.items.filter((event) => withCoHosted || event.isCreator) ?? [];
+    return [...items.filter(isCurrent).reverse(), ...items.filter((event) => !isCurrent(event))];
+  });
+  return { query, events };
+}

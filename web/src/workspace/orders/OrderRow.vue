@@ -1,0 +1,62 @@
+<script setup lang="ts">
+/** A search result that links to its order. */
+import { t } from "@/kit/language";
+import { formatMoney } from "@/kit/money";
+import { formatDateTime } from "@/kit/time";
+import type { Order } from "@/ticketing/types";
+import OrderStatus from "@/workspace/orders/OrderStatus.vue";
+
+const { order } = defineProps<{ order: Order }>();
+</script>
+
+<template>
+  <RouterLink :id="order.id" :to="{ name: 'organizerOrder', params: { id: order.id } }">
+    <div>
+      <p class="strong">{{ order.buyerName ?? t("orders.deletedBuyer") }}</p>
+      <p class="quiet small number">{{ order.orderNumber }}</p>
+    </div>
+    <div class="event">
+      <p>{{ order.eventTitle }}</p>
+      <p class="quiet small">
+        {{ t("orders.ticketCount", { count: order.tickets.length }) }} ·
+        {{ formatDateTime(order.createdAt) }}
+      </p>
+    </div>
+    <div class="total">
+      <p class="strong number">{{ formatMoney(order.total.amount, order.total.currency) }}</p>
+      <OrderStatus :order="order" />
+    </div>
+  </RouterLink>
+</template>
+
+<style scoped>
+a {
+  display: grid;
+  grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) minmax(0, 1.5fr);
+  gap: 0.25rem 1rem;
+  padding: 0.75rem 0.5rem;
+  border-block-end: 1px solid var(--line);
+  color: inherit;
+  text-decoration: none;
+}
+
+a:hover {
+  background: var(--raised);
+}
+
+.total {
+  text-align: end;
+}
+
+@media (width < 44rem) {
+  a {
+    grid-template-columns: minmax(0, 1fr) fit-content(50%);
+    padding-inline: 0;
+  }
+
+  .event {
+    grid-area: 2 / 1 / auto / -1;
+    font-size: var(--step--1);
+  }
+}
+</style>

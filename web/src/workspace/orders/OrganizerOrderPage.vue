@@ -1,0 +1,126 @@
+<script setup lang="ts">
+/** One order, with the actions of the event's creator. */
+import { useQuery } from "@pinia/colada";
+import { computed } from "vue";
+import { useRoute } from "vue-router";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { t } from "@/kit/language";
+import { formatMoney } from "@/kit/money";
+import { formatDateTime } from "@/kit/time";
+import { typeName } from "@/ticketing/offers";
+import { useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
+import { fetchOrder } from "@/ticketing/queries";
+import { ticketStatusLabel } from "@/ticketing/ticketStatus";
+import type { Order } from "@/ticketing/types";
+import OrderRefund from "@/workspace/orders/OrderRefund.vue";
+import OrderStatus from "@/workspace/orders/OrderStatus.vue";
+import { useResendTickets } from "@/workspace/orders/queries";
+import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
+
+const id = String(useRoute().params.id);
+const query = useQuery({
+  key: ["ticketing", "orders", id],
+  query: () => fetchOrder(id),
+  staleTime: 0,
+});
+const order = query.data;
+const canResend = computed(
+  () =>
+    order.value?.buyerName && order.value.tickets.some(({ status }) => status.value === "ACTIVE"),
+);
+const { mutate: resend } = useResendTickets();
+const { mutate: release } = useReleaseHold();
+const { mutate: retryRefund } = useRetryRefund();
+const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, currency);
+</script>
+
+<template>
+  <WorkspaceLayout :title="t('orders.heading', { number: order?.orderNumber ?? '' })">
+    <template v-if="order" #actions>
+      <button v-if="canResend" type="button" class="button" @click="resend(id)">
+        {{ t("orders.resend") }}
+      </button>
+      <OrderRefund v-if="!order.heldUntil" :order="order" />
+      <button v-else-if="!order.isProcessing" type="button" class="button" @click="release(id)">
+        {{ t("orders.release") }}
+      </button>
+    </template>
+    <QueryResult v-slot="{ data }" :query="query">
+      <p v-if="data.owed" class="notice bad row apart">
+        {{ t("orders.owed", { money: format(data.owed) }) }}
+        <button type="button" class="button" @click="retryRefund(id)">
+          {{ t("orders.retryRefund") }}
+        </button>
+      </p>
+      <dl class="panel">
+        <div>
+          <dt>{{ t("orders.buyer") }}</dt>
+          <dd v-if="data.buyerName">
+            <RouterLink :to="{ name: 'user', params: { id: data.userId } }">{{
+              data.buyerName
+            }}</RouterLink>
+          </dd>
+          <dd v-else>{{ t("orders.deletedBuyer") }}</dd>
+        </div>
+        <div>
+          <dt>{{ t("eventFilter.label") }}</dt>
+          <dd>
+            <RouterLink :to="{ name: 'sales', params: { id: data.eventId } }">{{
+              data.eventTitle ?? t("event.untitled")
+            }}</RouterLink>
+          </dd>
+        </div>
+        <div>
+          <dt>{{ t("orders.orderDate") }}</dt>
+          <dd>{{ formatDateTime(data.createdAt) }}</dd>
+        </div>
+        <div>
+          <dt>{{ t("orders.statusLabel") }}</dt>
+          <dd><OrderStatus :order="data" /></dd>
+        </div>
+      </dl>
+      <section class="panel stack">
+        <h2>{{ t("orders.ticketCount", { count: data.tickets.length }) }}</h2>
+        <ul class="tickets">
+          <li v-for="ticket in data.tickets" :key="ticket.id" class="row apart">
+            <div>
+              <p class="strong">{{ ticket.attendeeName }}</p>
+              <p class="quiet small">
+                {{ [typeName(ticket.type), ticketStatusLabel(ticket)].filter(Boolean).join(" · ") }}
+              </p>
+            </div>
+            <span class="number">{{ format(ticket.price) }}</span>
+          </li>
+        </ul>
+        <p class="row apart strong">
+          {{ t("orders.orderTotal") }} <span class="number">{{ format(data.total) }}</span>
+        </p>
+        <p v-if="data.refunded" class="row apart">
+          {{ t("orders.status.refunded") }} <span class="number">{{ format(data.refunded) }}</span>
+        </p>
+      </section>
+    </QueryResult>
+  </WorkspaceLayout>
+</template>
+
+<style scoped>
+dl {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(8.5rem, 1fr));
+  gap: 1rem;
+}
+
+dt {
+  color: var(--quiet);
+  font-size: var(--step--1);
+}
+
+h2 {
+  font-size: var(--step-1);
+}
+
+li {
+  padding-block: 0.6rem;
+  border-block-end: 1px solid var(--line);
+}
+</style>

@@ -1,0 +1,63 @@
+/** Searches, exports and resends the orders of the signed-in organizer's events. */
+import { useInfiniteQuery, useMutation } from "@pinia/colada";
+import { body, ticketing } from "@/api/client";
+import { ApiError } from "@/api/errors";
+import { t, type Key } from "@/kit/language";
+import { showToast } from "@/kit/toasts";
+import { downloadDocument } from "@/ticketing/files";
+import { userId } from "@/users/session";
+
+export const ORDER_STATES = ["confirmed", "pending", "refunded", "cancelled"] as const;
+
+export interface OrderFilters {
+  query?: string;
+  eventId?: string;
+  orderState?: (typeof ORDER_STATES)[number];
+}
+
+const PAGE_SIZE = 25;
+const RESEND_ERRORS: Record<number, Key> = {
+  409: "orders.changedMeanwhile",
+  429: "orders.resendLimit",
+};
+
+export function useOrderSearch(filters: () => OrderFilters) {
+  return useInfiniteQuery({
+    key: () => ["ticketing", "organizer orders", userId.value, { ...filters() }],
+    query: ({ pageParam, entry, signal }) =>
+      fetchOrders(entry.key.at(-1) as OrderFilters, pageParam, signal),
+    initialPageParam: "",
+    getNextPageParam: (page) => page.nextCursor ?? null,
+  });
+}
+
+/** Fetches the next matches. A search by name can return empty pages before it finds any. */
+async function fetchOrders(filters: OrderFilters, cursor: string, signal: AbortSignal) {
+  for (;;) {
+    const query = { ...filters, limit: PAGE_SIZE, cursor: cursor || undefined };
+    const params = { path: { user_id: userId.value }, query };
+    const page = await body(ticketing.GET("/organizers/{user_id}/orders", { params, signal }));
+    if (page.items.length || !page.nextCursor) return page;
+    cursor = page.nextCursor;
+  }
+}
+
+export function exportOrders(query: OrderFilters): Promise<void> {
+  const params = { path: { user_id: userId.value }, query };
+  const request = ticketing.GET("/organizers/{user_id}/orders/csv", { params, parseAs: "blob" });
+  return downloadDocument(body(request), "orders.csv");
+}
+
+export function useResendTickets() {
+  return useMutation({
+    mutation: (orderId: string) =>
+      body(
+        ticketing.POST("/orders/{order_id}/resend", { params: { path: { order_id: orderId } } }),
+      ),
+    onSuccess: () => showToast(t("orders.resent")),
+    onError: (error) => {
+      const key = error instanceof ApiError ? RESEND_ERRORS[error.status] : undefined;
+      showToast(t(key ?? "problem.other"), "bad");
+    },
+  });
+}
