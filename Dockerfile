@@ -1,5 +1,5 @@
 # One image for every service, the operator and the simulators. The command selects the program.
-# Run `make web` first: the wheel includes the web app, fonts and Swagger UI files that it produces.
+# Run `make web` first: the wheel includes the web app and the other static files that it builds.
 # BASE_IMAGE is any image with Python 3.11 or newer. Both stages must use the same image, because the
 # virtual environment refers to its interpreter by path.
 ARG BASE_IMAGE=python:3.11-slim

@@ -6,7 +6,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from local import commands, payment_provider
+from local import commands, map_source, payment_provider
 from local.fetch import FetchError
 from local.lifecycle import StackNotRunningError
 from local.portal import server as portal
@@ -60,8 +60,8 @@ def _add_up(add: AddParser) -> None:
         choices=payment_provider.PROVIDERS,
         help="payment provider (default: simulated)",
     )
-    up.add_argument("--tiles", default="", help="URL template of map tiles, with {z}, {x} and {y}")
-    up.add_argument("--attribution", default="", help="attribution text for the map tiles")
+    for option, description in map_source.OPTIONS.items():
+        up.add_argument(f"--{option.replace('_', '-')}", default="", help=description)
     up.add_argument("--monitoring", action="store_true", help="run Prometheus and Alertmanager")
     up.set_defaults(handler=commands.up)
 

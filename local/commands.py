@@ -57,7 +57,7 @@ def up(args: argparse.Namespace) -> int:
             _check_same_choices(args)
         else:
             payment_provider.save_option(STATE, args.payments or payment_provider.SIMULATED)
-            map_source.save_option(STATE, args.tiles, args.attribution)
+            map_source.save_options(STATE, vars(args))
             prometheus.save_option(STATE, enabled=args.monitoring)
         config = lifecycle.startup_config()
         try:
@@ -75,7 +75,7 @@ def _check_same_choices(args: argparse.Namespace) -> None:
     in_use = {
         "payments": payment_provider.name(STATE),
         "monitoring": prometheus.is_enabled(STATE),
-        "tiles": map_source.spec_overrides(STATE).get("map", {}).get("tiles"),
+        **map_source.saved_options(STATE),
     }
     for name, value in in_use.items():
         if getattr(args, name) and getattr(args, name) != value:

@@ -172,11 +172,16 @@ payments:
     requests: {cpu: 20m, memory: 80Mi}
     limits: {memory: 256Mi}
 
-# By default the web app's map shows only coastlines and venues, and makes no external requests. To
-# show 256-pixel tiles, set a URL template such as https://tiles.example/{z}/{x}/{y}.png.
+# Without a style, the web app shows addresses and directions links but no maps. See docs/maps.md.
 map:
-  tiles: ""
-  attribution: "" # credit shown on the map, which most tile providers require
+  style: "" # URL of a MapLibre style
+  darkStyle: "" # style for the dark theme; defaults to `style`
+  extraOrigins: [] # other origins from which the styles load tiles, fonts or icons
+
+# Address search in the event editor. Without a URL, organizers type addresses in.
+geocoder:
+  url: ""
+  api: nominatim # or photon
 
 # Object storage for uploaded images.
 s3:

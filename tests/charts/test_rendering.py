@@ -224,8 +224,8 @@ INVALID_VALUES = [
     ({"gateway__trustedProxies": ["abc"]}, "trustedProxies"),
     ({"gateway__trustedProxies": ["300.1.1.1/99"]}, "trustedProxies"),
     (
-        {"map__tiles": "https://u:pw@t.example/1"},
-        "map.tiles must not contain a username or password",
+        {"map__style": "https://u:pw@t.example/1"},
+        "map.style and map.darkStyle must not contain a username or password",
     ),
     ({"keycloak__heap": "-Xms64m -Xmx4g"}, "keycloak.heap is not below"),
     (
@@ -584,12 +584,14 @@ def test_redis_is_deployed_and_configured_only_when_enabled() -> None:
     assert password["valueFrom"]["secretKeyRef"] == {"name": "redis", "key": "password"}
 
 
-def test_map_tiles_value_is_passed_to_resource(dev: list[Object]) -> None:
+def test_map_and_geocoder_values_are_passed_to_resource(dev: list[Object]) -> None:
     assert "map" not in helm.find_all(dev, "EvenToNight")[0]["spec"]
-    tiles = "https://tiles.example/{z}/{x}/{y}.png"
-    (resource,) = helm.find_all(helm.render(map__tiles=tiles), "EvenToNight")
-    assert resource["spec"]["map"] == {"tiles": tiles, "attribution": ""}
-    (cached,) = helm.find_all(helm.render(map__tiles=tiles, redis__enabled=True), "EvenToNight")
+    style = "https://tiles.example/style.json"
+    objects = helm.render(map__style=style, geocoder__url="https://geocoder.example")
+    (resource,) = helm.find_all(objects, "EvenToNight")
+    assert resource["spec"]["map"] == {"style": style, "extraOrigins": []}
+    assert resource["spec"]["geocoder"] == {"url": "https://geocoder.example", "api": "nominatim"}
+    (cached,) = helm.find_all(helm.render(map__style=style, redis__enabled=True), "EvenToNight")
     assert cached["spec"]["map"] == resource["spec"]["map"]
     assert cached["spec"]["cache"]["secretRef"] == {"name": "redis"}
 

@@ -53,6 +53,7 @@ EXPECTED_FLOWS = {
     ("users", "ticketing", 9050),
     ("users", "notifications", 9060),
     ("ticketing", "events", 9010),
+    ("ticketing", "media", 9020),
     ("events", "ticketing", 9050),
     ("notifications", "ticketing", 9050),
     ("ticketing", "payments", 8090),
@@ -249,6 +250,12 @@ def test_smtp_host_replaces_mail_catcher_in_egress_rules() -> None:
     flows = allowed_flows(objects)
     assert ("keycloak", OUTSIDE, 25672) in flows
     assert ("keycloak", "portal", 1025) not in flows
+
+
+def test_only_events_can_reach_geocoder() -> None:
+    before = allowed_flows(helm.render("dev"))
+    flows = allowed_flows(helm.render("dev", geocoder__url="https://geocoder.example"))
+    assert {(source, port) for source, _, port in flows - before} == {("events", 443)}
 
 
 def test_only_frontend_can_reach_external_prometheus() -> None:

@@ -25,8 +25,11 @@
 {{- if and (eq $v.payments.provider "stripe") (not $v.secrets.payments) -}}
 {{- fail "payments.provider is stripe: set secrets.payments, a Secret with secretKey and webhookSecret" -}}
 {{- end -}}
-{{- if include "etn.hasUserInfo" $v.map.tiles -}}
-{{- fail "map.tiles must not contain a username or password: the URL is sent to every browser" -}}
+{{- if and (not $v.map.style) (or $v.map.darkStyle $v.map.extraOrigins) -}}
+{{- fail "map.darkStyle and map.extraOrigins require map.style" -}}
+{{- end -}}
+{{- if or (include "etn.hasUserInfo" $v.map.style) (include "etn.hasUserInfo" $v.map.darkStyle) -}}
+{{- fail "map.style and map.darkStyle must not contain a username or password: the URL is sent to every browser" -}}
 {{- end -}}
 {{- if and $v.secrets.mail (or (not $v.mail.host) (eq $v.mail.encryption "None")) -}}
 {{- fail "secrets.mail is set: set mail.host, and mail.encryption to StartTLS or TLS" -}}

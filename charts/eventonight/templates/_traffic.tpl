@@ -94,6 +94,9 @@ flows:
 {{- else if eq $v.payments.provider "stripe" }}
 - {from: ticketing, to: outside, port: 443}
 {{- end }}
+{{- with $v.geocoder.url }}
+- {from: events, to: outside, port: {{ include "etn.portOf" . }}}
+{{- end }}
 # Browsers' push services.
 - {from: notifications, to: outside, port: 443}
 {{- range $product.services }}

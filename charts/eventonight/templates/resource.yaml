@@ -121,10 +121,16 @@ spec:
   wallet:
     secretRef: {name: {{ . }}}
   {{- end }}
-  {{- if $v.map.tiles }}
+  {{- if $v.map.style }}
   map:
-    tiles: {{ $v.map.tiles | quote }}
-    attribution: {{ $v.map.attribution | quote }}
+    style: {{ $v.map.style | quote }}
+    {{- with $v.map.darkStyle }}
+    darkStyle: {{ quote . }}
+    {{- end }}
+    extraOrigins: {{ toJson $v.map.extraOrigins }}
+  {{- end }}
+  {{- if $v.geocoder.url }}
+  geocoder: {{ toJson $v.geocoder }}
   {{- end }}
   {{- with $v.monitoring }}
   {{- if or .enabled .prometheus .otlp $v.prometheus.enabled }}

@@ -6,7 +6,15 @@ from urllib.parse import quote
 
 import msgspec
 
-from eventonight_operator.spec import Cache, MapSource, Monitoring, ServiceSpec, Spec, Wallet
+from eventonight_operator.spec import (
+    Cache,
+    Geocoder,
+    MapSource,
+    Monitoring,
+    ServiceSpec,
+    Spec,
+    Wallet,
+)
 from eventonight_operator.spec.value_types import SecretRef
 
 # Directory in which CA certificates are mounted in service pods.
@@ -86,6 +94,7 @@ def variables_for(
         *(_payments(spec) if "payments" in service.needs else ()),
         *(_wallet(spec.wallet) if spec.wallet and "wallet" in service.needs else ()),
         *(_map(spec.map) if spec.map and "host" in service.needs else ()),
+        *(_geocoder(spec.geocoder) if spec.geocoder and "geocoder" in service.needs else ()),
         *(_monitoring(spec.monitoring, namespace) if "host" in service.needs else ()),
         *_tracing(spec.monitoring.otlp_url),
     ]
@@ -284,10 +293,16 @@ def _wallet(wallet: Wallet) -> list[Variable]:
 
 
 def _map(source: MapSource) -> list[Variable]:
+    extra_origins = " ".join(source.extra_origins)
     return [
-        Variable("MAP_TILES", source.tiles),
-        Variable("MAP_ATTRIBUTION", source.attribution),
+        Variable("MAP_STYLE", source.style),
+        Variable("MAP_DARK_STYLE", source.dark_style or source.style),
+        *([Variable("MAP_EXTRA_ORIGINS", extra_origins)] if extra_origins else []),
     ]
+
+
+def _geocoder(geocoder: Geocoder) -> list[Variable]:
+    return [Variable("GEOCODER_URL", geocoder.url), Variable("GEOCODER_API", geocoder.api)]
 
 
 def _tracing(url: str | None) -> list[Variable]:

@@ -18,11 +18,11 @@ from eventonight_operator.spec.value_types import (
     Camel,
     DeletionPolicy,
     DnsName,
-    Line,
+    MapOrigin,
     Name,
     PageUrl,
     SecretRef,
-    TileUrl,
+    StyleUrl,
     Url,
 )
 
@@ -32,6 +32,7 @@ __all__ = [
     "Client",
     "Database",
     "EvenToNight",
+    "Geocoder",
     "Identity",
     "Mail",
     "MapSource",
@@ -202,14 +203,31 @@ class Wallet(Camel, frozen=True, kw_only=True, rename="camel"):
 class MapSource(Camel, frozen=True, kw_only=True, rename="camel"):
     """Tile server for the web app's map."""
 
-    tiles: Annotated[
-        TileUrl,
+    style: Annotated[
+        StyleUrl,
         Meta(
-            description="URL template for 256-pixel map tiles, e.g. "
-            "https://tiles.example/{z}/{x}/{y}.png. Browsers load tiles directly from this host."
+            description="URL of a MapLibre style. Browsers load the style and its tiles directly."
         ),
     ]
-    attribution: Annotated[Line, Meta(description="Attribution text shown on the map.")] = ""
+    dark_style: (
+        Annotated[StyleUrl, Meta(description="Style for the dark theme. Defaults to style.")] | None
+    ) = None
+    extra_origins: Annotated[
+        list[MapOrigin],
+        Meta(
+            max_length=10,
+            description="Other origins from which the styles load tiles, fonts or icons.",
+        ),
+    ] = field(default_factory=list)
+
+
+class Geocoder(Camel, frozen=True, kw_only=True, rename="camel"):
+    """Address search for the event editor."""
+
+    url: Annotated[PageUrl, Meta(description="Base URL of the geocoder, without /search or /api.")]
+    api: Annotated[
+        Literal["nominatim", "photon"], Meta(description="API that the geocoder provides.")
+    ] = "nominatim"
 
 
 class Console(Camel, frozen=True, kw_only=True, rename="camel"):
@@ -294,9 +312,11 @@ class Spec(Camel, frozen=True, kw_only=True, rename="camel"):
         | None
     ) = None
     map: (
-        Annotated[
-            MapSource, Meta(description="Map tile server. If unset, the map shows only coastlines.")
-        ]
+        Annotated[MapSource, Meta(description="Map tile server. If unset, the app shows no maps.")]
+        | None
+    ) = None
+    geocoder: (
+        Annotated[Geocoder, Meta(description="Address search. If unset, addresses are typed in.")]
         | None
     ) = None
     monitoring: Annotated[Monitoring, Meta(description="Prometheus and tracing settings.")] = (

@@ -179,7 +179,9 @@ class DisruptionBudget(Camel, frozen=True, kw_only=True, rename="camel"):
 
 
 # Optional capabilities of a service, in addition to the broker, database and cache.
-Need = Literal["host", "mail", "objectStore", "payments", "sockets", "uploads", "wallet"]
+Need = Literal[
+    "geocoder", "host", "mail", "objectStore", "payments", "sockets", "uploads", "wallet"
+]
 
 
 class ServiceSpec(Camel, frozen=True, kw_only=True, rename="camel"):
@@ -192,8 +194,9 @@ class ServiceSpec(Camel, frozen=True, kw_only=True, rename="camel"):
     needs: Annotated[
         list[Need],
         Meta(
-            max_length=7,
-            description="Optional capabilities of the service. host: serves the web app on the "
+            max_length=8,
+            description="Optional capabilities of the service. geocoder: gets the geocoder's URL. "
+            "host: serves the web app on the "
             "public host. mail: gets the SMTP settings. objectStore: gets the S3 credentials. "
             "payments: gets the payment provider's credentials. sockets: uses long-lived, sticky "
             "connections. uploads: gets higher gateway limits for images. wallet: gets the Apple "

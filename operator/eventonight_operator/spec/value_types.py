@@ -37,16 +37,10 @@ _AUTHORITY = rf"([^\s/?#@]*@)?{_HOST_PORT}"
 Url = Annotated[
     str, Meta(pattern=rf"^https?://{_AUTHORITY}(/[^\s?#\"'<>\\^`{{|}}]*)?$", max_length=512)
 ]
-# A map tile URL contains {z}, followed by {x} and {y} in either order.
-_TILE_PART = r"[^\s#\"'<>\\^`{|}]*"
-_TILE_XY = rf"(\{{x\}}{_TILE_PART}\{{y\}}|\{{y\}}{_TILE_PART}\{{x\}})"
-TileUrl = Annotated[
-    str,
-    Meta(
-        pattern=rf"^https?://{_HOST_PORT}/{_TILE_PART}\{{z\}}{_TILE_PART}{_TILE_XY}{_TILE_PART}$",
-        max_length=512,
-    ),
-]
+# Map origins go into the Content Security Policy, which does not support IPv6 addresses.
+_ORIGIN = rf"https?://{_LABEL}(\.{_LABEL})*(:{_PORT})?"
+MapOrigin = Annotated[str, Meta(pattern=rf"^{_ORIGIN}$", max_length=267)]
+StyleUrl = Annotated[str, Meta(pattern=rf"^{_ORIGIN}/[^\s#$\"'<>\\^`{{|}}]+$", max_length=512)]
 # An HTTP(S) URL without credentials, safe to show in a browser.
 PageUrl = Annotated[
     str, Meta(pattern=rf"^https?://{_HOST_PORT}(/[^\s?#\"'<>\\^`{{|}}]*)?$", max_length=512)

@@ -107,19 +107,25 @@ def test_redis_password_is_passed_only_by_secret_reference() -> None:
     assert variables["REDIS_URL"]["value"] == address
 
 
-def test_only_frontend_receives_map_settings() -> None:
-    tiles = "https://tiles.example/{z}/{x}/{y}.png"
-    generated = objects(map={"tiles": tiles, "attribution": "© Everybody"})
+def test_map_and_geocoder_settings_reach_only_their_services() -> None:
+    style = "https://tiles.example/style.json?key=1"
+    generated = objects(
+        map={"style": style, "extraOrigins": ["https://a.example", "https://b.example"]},
+        geocoder={"url": "https://geocoder.example", "api": "photon"},
+    )
     variables = {
         (name.partition("/")[2], variable["name"], variable["value"])
         for name, deployment in generated.items()
         if name.startswith("Deployment/")
         for variable in deployment["spec"]["template"]["spec"]["containers"][0]["env"]
-        if variable["name"].startswith("MAP_")
+        if variable["name"].startswith(("MAP_", "GEOCODER_"))
     }
     assert variables == {
-        ("frontend", "MAP_TILES", tiles),
-        ("frontend", "MAP_ATTRIBUTION", "© Everybody"),
+        ("frontend", "MAP_STYLE", style),
+        ("frontend", "MAP_DARK_STYLE", style),
+        ("frontend", "MAP_EXTRA_ORIGINS", "https://a.example https://b.example"),
+        ("events", "GEOCODER_URL", "https://geocoder.example"),
+        ("events", "GEOCODER_API", "photon"),
     }
 
 
@@ -155,17 +161,16 @@ def test_only_frontend_receives_monitoring_settings() -> None:
 
 
 @pytest.mark.parametrize(
-    "tiles",
+    "style",
     [
-        "https://tiles.example/map.png",
-        "https://tiles.example/{z}/{x}.png",
-        "https://tiles.example; script-src https://evil.example/{z}/{x}/{y}.png",
-        "https://*/{z}/{x}/{y}.png",
+        "https://tiles.example/{z}/{x}/{y}.png",
+        "https://tiles.example; script-src https://evil.example/style.json",
+        "https://*/style.json",
     ],
 )
-def test_invalid_tile_url_is_rejected(tiles: str) -> None:
-    with pytest.raises(spec.ResourceError, match=r"spec\.map\.tiles"):
-        objects(map={"tiles": tiles})
+def test_invalid_map_style_url_is_rejected(style: str) -> None:
+    with pytest.raises(spec.ResourceError, match=r"spec\.map\.style"):
+        objects(map={"style": style})
 
 
 def test_only_ticketing_receives_wallet_certificate() -> None:

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { cellsOf, decodeLine } from "@/events/map/coasts";
+import { directionsUrl } from "@/events/map/directions";
 import { citiesOf, clusterSpots, spotsOf, type Spot } from "@/events/map/spots";
 import type { Event } from "@/events/queries";
 
@@ -32,21 +32,10 @@ describe("map markers", () => {
   });
 });
 
-describe("coastlines", () => {
-  it("are loaded only for the visible cells", () => {
-    expect(cellsOf({ west: 10, east: 14, south: 43, north: 45 })).toEqual(["8-5"]);
-    expect(cellsOf({ west: -1, east: 14, south: 40, north: 45 })).toEqual([
-      "7-5",
-      "7-6",
-      "8-5",
-      "8-6",
-    ]);
-    expect(cellsOf({ west: 179, east: 190, south: -89, north: -88 })).toEqual(["15-15"]);
-  });
-
-  it("are decoded to longitude and latitude", () => {
-    const [first, second] = decodeLine([0, 0, 8_192, 0], 8, 8);
-    expect(first).toEqual([0, 0]);
-    expect(second).toEqual([22.5, 0]);
-  });
+it.each([
+  [{ road: "Via Roma", house_number: 2, city: "Rimini", lat: 44, lon: 12 }, "Via Roma 2, Rimini"],
+  [{ road: "Lungomare", city: "Rimini", lat: 44, lon: 0 }, "44,0"],
+  [{ name: "Sale & Pepe", city: "Rimini" }, "Sale & Pepe, Rimini"],
+])("directions to %o lead to %s", (location, destination) => {
+  expect(new URL(directionsUrl(location)).searchParams.get("destination")).toBe(destination);
 });

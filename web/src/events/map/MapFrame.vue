@@ -1,19 +1,17 @@
 <script setup lang="ts">
 /** A themed map with zoom buttons. The slot holds overlays such as markers. */
 import type { Map as MapLibreMap } from "maplibre-gl";
-import { onMounted, onScopeDispose, ref, shallowRef, useTemplateRef, watch } from "vue";
-import { createMap, applyTheme } from "@/events/map/baseMap";
-import { attribution } from "@/events/map/source";
+import { computed, onMounted, onScopeDispose, ref, shallowRef, useTemplateRef, watch } from "vue";
+import { createMap, waitForTiles } from "@/events/map/baseMap";
+import { mapAvailable, styleUrls } from "@/events/map/source";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { useMediaQuery } from "@/kit/media";
 import { theme } from "@/kit/theme";
 
-const { readOnly = false, fallback } = defineProps<{
+const { readOnly = false } = defineProps<{
   /** Disables map gestures, so that they scroll the page instead. */
   readOnly?: boolean;
-  /** The message to show if the browser cannot render the map. */
-  fallback: string;
 }>();
 const emit = defineEmits<{ draw: [surface: MapLibreMap] }>();
 defineSlots<{ default(props: { surface: MapLibreMap }): unknown }>();
@@ -21,30 +19,33 @@ defineSlots<{ default(props: { surface: MapLibreMap }): unknown }>();
 const element = useTemplateRef("element");
 const surface = shallowRef<MapLibreMap>();
 const isDrawn = ref(false);
-const isUnsupported = ref(false);
-const isDark = useMediaQuery("(prefers-color-scheme: dark)");
+const prefersDark = useMediaQuery("(prefers-color-scheme: dark)");
+const styleUrl = computed(() => {
+  const isDark = theme.value === "system" ? prefersDark.value : theme.value === "dark";
+  return isDark ? styleUrls.dark : styleUrls.light;
+});
 
-onMounted(() => {
+onMounted(async () => {
   if (!element.value) return;
   try {
-    surface.value = createMap(element.value, readOnly, () => (isDrawn.value = true));
+    surface.value = createMap(element.value, styleUrl.value, readOnly);
+    surface.value.getCanvas().setAttribute("aria-label", t("map"));
+    if (readOnly) surface.value.getCanvas().tabIndex = -1;
+    emit("draw", surface.value);
+    await waitForTiles(surface.value);
+    isDrawn.value = true;
   } catch {
-    isUnsupported.value = true;
-    return;
+    mapAvailable.value = false;
   }
-  surface.value.getCanvas().setAttribute("aria-label", t("map"));
-  if (readOnly) surface.value.getCanvas().tabIndex = -1;
-  emit("draw", surface.value);
 });
 onScopeDispose(() => surface.value?.remove());
-watch([theme, isDark], () => surface.value && applyTheme(surface.value), { flush: "post" });
+watch(styleUrl, (url) => surface.value?.setStyle(url));
 </script>
 
 <template>
-  <div class="map" :aria-busy="!isDrawn && !isUnsupported">
+  <div class="map" :class="{ skeleton: !isDrawn }" :aria-busy="!isDrawn">
     <div ref="element" class="surface" />
-    <p v-if="isUnsupported" class="notice">{{ fallback }}</p>
-    <template v-else>
+    <template v-if="isDrawn">
       <slot v-if="surface" :surface="surface" />
       <p class="zoom">
         <button
@@ -65,7 +66,6 @@ watch([theme, isDark], () => surface.value && applyTheme(surface.value), { flush
         </button>
       </p>
     </template>
-    <p v-if="attribution" class="source">{{ attribution }}</p>
   </div>
 </template>
 
@@ -111,7 +111,13 @@ watch([theme, isDark], () => surface.value && applyTheme(surface.value), { flush
   background: var(--raised);
 }
 
-.source {
+.surface :deep(.maplibregl-ctrl-attrib-button),
+.surface :deep(.maplibregl-attrib-empty) {
+  display: none;
+}
+
+.surface :deep(.maplibregl-ctrl-attrib) {
+  max-inline-size: calc(100% - 4rem);
   position: absolute;
   inset-block-end: 0;
   inset-inline-start: 0;

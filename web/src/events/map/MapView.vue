@@ -60,12 +60,7 @@ watch(
 </script>
 
 <template>
-  <MapFrame
-    v-slot="{ surface: map }"
-    :read-only="readOnly"
-    :fallback="t('map.impossible')"
-    @draw="onMapCreated"
-  >
+  <MapFrame v-slot="{ surface: map }" :read-only="readOnly" @draw="onMapCreated">
     <MapMarkers
       :surface="map"
       :spots="spots"

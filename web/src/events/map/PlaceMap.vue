@@ -1,14 +1,13 @@
 <script setup lang="ts">
-/** A map of an event's venue, loaded when it scrolls into view. */
+/** A map of an event's venue, loaded when it scrolls into view. Renders nothing without tiles. */
 import { computed, useTemplateRef } from "vue";
 import { MapView } from "@/events/map/lazy";
-import { tileUrl } from "@/events/map/source";
+import { mapAvailable } from "@/events/map/source";
 import { venuesOf } from "@/events/map/spots";
 import type { Event } from "@/events/queries";
 import { useHasBeenVisible } from "@/kit/viewport";
 
-// Zoom to street level with map tiles, and to region level with coastlines only.
-const ZOOM = tileUrl ? 15 : 7;
+const ZOOM = 15;
 
 const { event } = defineProps<{ event: Event }>();
 const element = useTemplateRef("element");
@@ -17,7 +16,7 @@ const spots = computed(() => venuesOf([event]));
 </script>
 
 <template>
-  <div v-if="spots.length" ref="element">
+  <div v-if="mapAvailable && spots.length" ref="element">
     <MapView v-if="hasBeenVisible" :spots="spots" :zoom="ZOOM" read-only />
   </div>
 </template>

@@ -2,26 +2,19 @@
 /** A location picker. The user pans or clicks the map to position the pin at its centre. */
 import type { Map as MapLibreMap } from "maplibre-gl";
 import { watch } from "vue";
-import { fitToPoints, type LatLon } from "@/events/map/baseMap";
+import type { LatLon } from "@/events/map/baseMap";
 import MapFrame from "@/events/map/MapFrame.vue";
-import MapMarkers from "@/events/map/MapMarkers.vue";
-import { tileUrl } from "@/events/map/source";
-import type { Spot } from "@/events/map/spots";
 import AppIcon from "@/kit/components/AppIcon.vue";
-import { t } from "@/kit/language";
 
-const { spots } = defineProps<{
-  /** Known venues, shown as landmarks. */
-  spots: Spot[];
-}>();
-/** The pin's coordinates. While they are unset, the map shows the known venues. */
+const { cityCenter = undefined } = defineProps<{ cityCenter?: LatLon }>();
+/** The pin's coordinates. While they are unset, the map shows the city centre. */
 const point = defineModel<LatLon>();
 
-const PIN_ZOOM = tileUrl ? 15 : 10;
+const PIN_ZOOM = 15;
+const CITY_ZOOM = 12;
 let surface: MapLibreMap | undefined;
 /** The last known centre of the map, used to detect panning by the user. */
 let lastCenter = "";
-let isFitting = false;
 
 function onMapCreated(map: MapLibreMap): void {
   surface = map;
@@ -31,8 +24,14 @@ function onMapCreated(map: MapLibreMap): void {
   map.touchZoomRotate.disable();
   map.touchZoomRotate.enable({ around: "center" });
   map.touchZoomRotate.disableRotation();
+  // On a touch screen, a swipe through the form must scroll the page and not move the pin.
+  if (matchMedia("(pointer: coarse)").matches) {
+    map.dragPan.disable();
+    map.getCanvas().style.touchAction = "pan-y";
+  }
   map.on("click", ({ lngLat }) => void (point.value = { lat: lngLat.lat, lon: lngLat.lng }));
   map.on("moveend", updatePointFromMap);
+  lastCenter = pointKey(center(map));
   centerMap();
 }
 
@@ -47,43 +46,29 @@ function center(map: MapLibreMap): LatLon {
 }
 
 function updatePointFromMap(): void {
-  if (!surface || isFitting) return;
+  if (!surface) return;
   const newCenter = center(surface);
   if (pointKey(newCenter) === lastCenter) return;
   lastCenter = pointKey(newCenter);
   point.value = newCenter;
 }
 
-/** Centres the map on the pin. Without a pin, shows the known venues and leaves the pin unset. */
+/** Centres the map on the pin. Without a pin, shows the city and leaves the pin unset. */
 function centerMap(): void {
-  if (!surface) return;
-  if (point.value) {
-    lastCenter = pointKey(point.value);
-    const zoom = Math.max(surface.getZoom(), PIN_ZOOM);
-    // Do not animate, because a key press during the animation would set a wrong point.
-    surface.jumpTo({ center: [point.value.lon, point.value.lat], zoom });
-    return;
-  }
-  isFitting = true;
-  fitToPoints(surface, spots, { maxZoom: PIN_ZOOM, animate: false });
-  isFitting = false;
-  lastCenter = pointKey(center(surface));
-}
-
-function onMarkerClick([spot]: Spot[]): void {
-  if (spot) point.value = { lat: spot.lat, lon: spot.lon };
+  const target = point.value ?? cityCenter;
+  if (!surface || !target) return;
+  lastCenter = pointKey(target);
+  const zoom = point.value ? Math.max(surface.getZoom(), PIN_ZOOM) : CITY_ZOOM;
+  // Do not animate, because a key press during the animation would set a wrong point.
+  surface.jumpTo({ center: [target.lon, target.lat], zoom });
 }
 
 watch(point, (newPoint) => newPoint && pointKey(newPoint) !== lastCenter && centerMap());
-watch(
-  () => spots,
-  () => point.value || centerMap(),
-);
+watch([point, () => cityCenter], () => point.value || centerMap());
 </script>
 
 <template>
-  <MapFrame v-slot="{ surface: map }" :fallback="t('editor.pinNoMap')" @draw="onMapCreated">
-    <MapMarkers :surface="map" :spots="spots" @choose="onMarkerClick" />
+  <MapFrame @draw="onMapCreated">
     <AppIcon name="pin" class="pin" :class="{ set: point }" />
   </MapFrame>
 </template>

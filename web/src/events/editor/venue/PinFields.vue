@@ -8,15 +8,13 @@ import {
   type Place,
 } from "@/events/editor/venue/place";
 import { PointMap } from "@/events/map/lazy";
-import type { Spot } from "@/events/map/spots";
+import { mapAvailable } from "@/events/map/source";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 
-const { spots, cityCenter = undefined } = defineProps<{
-  /** Known venues, shown on the map as landmarks. */
-  spots: Spot[];
+const { cityCenter = undefined } = defineProps<{
   /** A point in the city, offered as a default position for the pin. */
   cityCenter?: { lat: number; lon: number };
 }>();
@@ -28,6 +26,8 @@ const point = computed({
   get: () => pointOf(place.value),
   set: (position) => position && setCoordinates(position.lat, position.lon),
 });
+// Once shown, the map stays while the user retypes the city or the coordinates.
+const hasBeenLocated = computed<boolean>((before) => before || Boolean(point.value ?? cityCenter));
 const isLocating = ref(false);
 const error = computed(() => (validatePlace(place.value) === "pin" ? t("editor.problem.pin") : ""));
 /** Whether the address was edited while the coordinates still belong to the previous address. */
@@ -41,12 +41,7 @@ function setCoordinates(lat: number, lon: number): void {
   place.value.lon = lon.toFixed(5);
 }
 
-// Expand the section when it contains an error or warning.
-watch(
-  () => error.value !== "" || isOutdated.value,
-  (needsAttention) => needsAttention && (isOpen.value = true),
-  { immediate: true },
-);
+watch(error, (message) => message && (isOpen.value = true), { immediate: true });
 
 async function locate(): Promise<void> {
   isLocating.value = true;
@@ -76,26 +71,24 @@ function clear(): void {
 </script>
 
 <template>
-  <p v-if="place.city.trim() && !point" class="notice row small">
-    {{ t("editor.noPin") }}
-    <button v-if="cityCenter" type="button" class="button" @click="pinCityCenter">
-      {{ t("editor.cityPin") }}
+  <p v-if="isOutdated" class="notice row small">
+    {{ t("venues.pinOutdated") }}
+    <button type="button" class="button" @click="clear">{{ t("venues.removePin") }}</button>
+  </p>
+  <div v-if="mapAvailable && hasBeenLocated" class="stack small">
+    <!-- The wrapper reserves space while the map loads. -->
+    <div class="map-frame"><PointMap v-model="point" :city-center="cityCenter" class="map" /></div>
+    <p class="quiet small">{{ t("venues.pinHint") }}</p>
+  </div>
+  <p v-else-if="cityCenter && !point" class="notice row small">
+    {{ t("venues.noPin") }}
+    <button type="button" class="button" @click="pinCityCenter">
+      {{ t("venues.useCityCenter") }}
     </button>
   </p>
   <details :open="isOpen" @toggle="isOpen = ($event.target as HTMLDetailsElement).open">
-    <summary ref="summary">{{ t("editor.pin") }}</summary>
+    <summary ref="summary">{{ t("venues.coordinates") }}</summary>
     <div class="stack">
-      <p v-if="isOutdated" class="notice small">
-        {{ t("editor.pinOld") }}
-        <button type="button" class="button plain" @click="clear">
-          {{ t("editor.pinClear") }}
-        </button>
-      </p>
-      <template v-if="isOpen">
-        <p class="quiet small">{{ t("editor.pinHint") }}</p>
-        <!-- The wrapper reserves space while the map loads. -->
-        <div class="room"><PointMap v-model="point" :spots="spots" class="map" /></div>
-      </template>
       <p>
         <button type="button" class="button" :aria-disabled="isLocating" @click="locate">
           <AppIcon name="pin" />{{ t("editor.locate") }}
@@ -119,9 +112,9 @@ summary {
   cursor: pointer;
 }
 
-.room,
+.map-frame,
 .map {
-  block-size: 20rem;
+  block-size: 16rem;
 }
 
 .fields {

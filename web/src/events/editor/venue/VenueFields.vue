@@ -1,119 +1,90 @@
 <script setup lang="ts">
-/** The venue fields of an event. Entering a previous venue's name fills in its address. */
-import { computed } from "vue";
-import { usePreviousVenues, useWorldCities } from "@/events/editor/queries";
-import { zoneLabel } from "@/events/editor/schedule/schedule";
-import { suggestCities } from "@/events/editor/venue/cities";
-import PinFields from "@/events/editor/venue/PinFields.vue";
+/** The venue section of the event editor. The organizer picks a saved venue or enters a new one. */
+import { computed, ref } from "vue";
+import AddressFields from "@/events/editor/venue/AddressFields.vue";
 import {
-  isAddressUnchanged,
+  formatAddress,
+  toLocation,
   toPlace,
   validatePlace,
   pointOf,
   type Place,
 } from "@/events/editor/venue/place";
-import { useVenueTimeZone } from "@/events/editor/venue/timeZone";
-import { useCities } from "@/events/queries";
+import { directionsUrl } from "@/events/map/directions";
+import { useSavedVenues, useSaveVenue } from "@/events/venues/queries";
+import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 
 const place = defineModel<Place>({ required: true });
 const timeZone = defineModel<string>("timeZone", { required: true });
 
-const venues = usePreviousVenues();
-const eventCities = useCities();
-const worldCities = useWorldCities();
-const cities = computed(
-  () => new Set([...eventCities.value, ...suggestCities(worldCities.value, place.value.city)]),
+const { data: venues } = useSavedVenues();
+const { mutate: saveVenue, isLoading: isSaving } = useSaveVenue();
+// Picking a venue re-creates the fields, so that they do not overwrite its saved time zone.
+const fieldsKey = ref(0);
+const location = computed(() => (validatePlace(place.value) ? null : toLocation(place.value)));
+const savedVenue = computed(() =>
+  venues.value?.find(
+    ({ location: { name, city } }) =>
+      name === location.value?.name && city === location.value?.city,
+  ),
 );
-const { isKnown, cityCenter, spots, matchingCities, selectedCity } = useVenueTimeZone(
-  place,
-  timeZone,
+const isSaved = computed(
+  () =>
+    savedVenue.value?.timeZone === timeZone.value &&
+    addressKey(toPlace(savedVenue.value.location)) === addressKey(place.value),
 );
-const zoneHint = computed(() => {
-  if (!place.value.city.trim()) return "";
-  const zone = zoneLabel(timeZone.value);
-  return t(isKnown.value ? "editor.cityZone" : "editor.cityUnknown", { zone });
+const saveLabel = computed(() => {
+  if (isSaved.value) return t("venues.isSaved");
+  return t(savedVenue.value ? "venues.update" : "venues.saveForLater");
 });
-const problem = computed(() => validatePlace(place.value));
+const selectedId = computed({
+  get: () => savedVenue.value?.venueId ?? "",
+  set(id) {
+    const venue = venues.value?.find(({ venueId }) => venueId === id);
+    place.value = toPlace(venue?.location);
+    timeZone.value = venue?.timeZone ?? timeZone.value;
+    fieldsKey.value += 1;
+  },
+});
 
-/**
- * Fills in a previous venue's address, unless the user has entered a different address.
- *
- * This runs on `change` rather than on each keystroke, because "Arena" may be the prefix of another
- * venue's name.
- */
-function fillAddress(): void {
-  const venue = venues.value.find(({ location }) => location?.name === place.value.name);
-  const mayOverwrite =
-    isAddressUnchanged(place.value) || !(place.value.road + place.value.city).trim();
-  if (!venue?.location || !mayOverwrite) return;
-  place.value = toPlace(venue.location);
-  timeZone.value = venue.timeZone ?? timeZone.value;
+function addressKey(fields: Place): string {
+  return JSON.stringify([fields.road.trim(), pointOf(fields)]);
+}
+
+function save(): void {
+  if (!location.value || isSaved.value || isSaving.value) return;
+  const venueId = savedVenue.value?.venueId ?? crypto.randomUUID();
+  saveVenue({ venueId, location: location.value, timeZone: timeZone.value });
 }
 </script>
 
 <template>
   <fieldset class="stack">
     <legend>{{ t("event.where") }}</legend>
-    <FormField
-      v-slot="{ bind }"
-      :label="t('editor.placeName')"
-      :error="problem === 'place' ? t('editor.problem.place') : ''"
-    >
-      <input
-        v-bind="bind"
-        v-model="place.name"
-        list="known-places"
-        maxlength="500"
-        autocomplete="off"
-        @change="fillAddress"
-      />
+    <FormField v-if="venues?.length" v-slot="{ bind }" :label="t('venues.title')">
+      <select v-bind="bind" v-model="selectedId">
+        <option value="">{{ t("venues.new") }}</option>
+        <option v-for="venue in venues" :key="venue.venueId" :value="venue.venueId">
+          {{ venue.location.name }}, {{ formatAddress(venue.location) }}
+        </option>
+      </select>
     </FormField>
-    <div class="fields">
-      <FormField v-slot="{ bind }" :label="t('editor.road')">
-        <input v-bind="bind" v-model="place.road" maxlength="500" autocomplete="off" />
-      </FormField>
-      <FormField v-slot="{ bind }" :label="t('editor.city')" :hint="zoneHint">
-        <input
-          v-bind="bind"
-          v-model="place.city"
-          list="known-cities"
-          maxlength="500"
-          autocomplete="off"
-        />
-      </FormField>
-    </div>
-    <p v-if="matchingCities.length > 1 && !pointOf(place)" class="row small">
-      {{ t("editor.namesakes") }}
+    <AddressFields :key="fieldsKey" v-model="place" v-model:time-zone="timeZone" />
+    <p v-if="location?.city" class="row">
       <button
-        v-for="match in matchingCities"
-        :key="match.timeZone"
+        v-if="location.name && venues"
         type="button"
-        class="chip"
-        :aria-pressed="match.timeZone === timeZone"
-        @click="selectedCity = match"
+        class="button"
+        :aria-disabled="isSaved || isSaving"
+        @click="save"
       >
-        {{ zoneLabel(match.timeZone) }}
+        <AppIcon :name="isSaved ? 'check' : 'star'" />{{ saveLabel }}
       </button>
+      <a :href="directionsUrl(location)" target="_blank" rel="noopener">
+        {{ t("venues.previewDirections") }}
+      </a>
     </p>
-    <datalist id="known-places">
-      <option v-for="{ location } in venues" :key="location?.name ?? ''" :value="location?.name">
-        {{ location?.city }}
-      </option>
-    </datalist>
-    <datalist id="known-cities">
-      <option v-for="city in cities" :key="city" :value="city" />
-    </datalist>
-    <PinFields v-model="place" :spots="spots" :city-center="cityCenter" />
   </fieldset>
 </template>
-
-<style scoped>
-.fields {
-  display: grid;
-  gap: var(--gap);
-  align-items: start;
-  grid-template-columns: repeat(auto-fit, minmax(min(100%, 12rem), 1fr));
-}
-</style>

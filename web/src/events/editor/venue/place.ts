@@ -25,6 +25,12 @@ export function toPlace(original: Location | null = null): Place {
   };
 }
 
+/** Formats a location's street and city on one line. */
+export function formatAddress(location: Location): string {
+  const { road, city } = toPlace(location);
+  return [road, city].filter(Boolean).join(", ");
+}
+
 /** Returns the entered coordinates, or undefined if they are missing or invalid. */
 export function pointOf(place: Place): { lat: number; lon: number } | undefined {
   const lat = parseDegrees(place.lat);

@@ -1,59 +1,46 @@
 /** Derives an event's time zone from its venue. */
-import { computed, shallowRef, watch, type Ref } from "vue";
-import { useKnownVenues, useWorldCities, useZoneAt } from "@/events/editor/queries";
-import { findCitiesByName, type City } from "@/events/editor/venue/cities";
+import { useQuery } from "@pinia/colada";
+import { computed, ref, watch, type Ref } from "vue";
+import { body, events } from "@/api/client";
 import { pointOf, type Place } from "@/events/editor/venue/place";
+import type { City } from "@/events/venues/queries";
 
 /**
- * Updates `timeZone` whenever the user changes the venue.
+ * Updates `timeZone` from the coordinates, or else the city, whenever the user changes them.
  *
- * The zone comes from the coordinates, then the city, then other events in the city. A manually
- * selected zone applies until the venue changes, and is the fallback for unknown venues.
- *
- * If several cities share the name (`matchingCities`), the largest is used until the caller sets
- * `selectedCity`. `spots` are the initial markers for the map.
+ * A manually selected zone applies until the venue changes, and is the fallback for unknown venues.
  */
-export function useVenueTimeZone(place: Ref<Place>, timeZone: Ref<string>) {
-  let manualZone = timeZone.value;
-  const name = computed(() => place.value.city.trim());
-  const cities = useWorldCities();
-  const matchingCities = computed(() => findCitiesByName(cities.value, name.value));
-  const selectedCity = shallowRef<City>();
-  const city = computed(
-    () =>
-      matchingCities.value.find((match) => match === selectedCity.value) ?? matchingCities.value[0],
-  );
-  const venues = useKnownVenues(() => name.value);
-  const venue = computed(() => venues.value.find((spot) => spot.city === name.value));
-  const cityCenter = computed(() => city.value ?? venue.value);
+export function useVenueTimeZone(
+  place: Ref<Place>,
+  city: Readonly<Ref<City | undefined>>,
+  timeZone: Ref<string>,
+): void {
   const point = computed(() => {
-    const position = pointOf(place.value) ?? cityCenter.value;
+    const position = pointOf(place.value);
     return position ? `${position.lat.toFixed(2)},${position.lon.toFixed(2)}` : "";
   });
-  const zoneAtPoint = useZoneAt(() => point.value);
+  const zoneAtPoint = useZoneAt(point);
   const detectedZone = computed(() => zoneAtPoint.value ?? city.value?.timeZone);
+  const isVenueEdited = ref(false);
+  let manualZone = timeZone.value;
 
-  let isVenueEdited = false;
-  watch(
-    [name, selectedCity, () => place.value.lat, () => place.value.lon],
-    () => (isVenueEdited = true),
-  );
+  watch([point, () => place.value.city], () => (isVenueEdited.value = true));
   watch(timeZone, (zone) => zone !== detectedZone.value && (manualZone = zone));
-  watch(point, updateZone);
-  watch(zoneAtPoint, updateZone);
+  watch([point, detectedZone, isVenueEdited], () => {
+    if (isVenueEdited.value) timeZone.value = detectedZone.value ?? manualZone;
+  });
+}
 
-  function updateZone(): void {
-    if (isVenueEdited) timeZone.value = detectedZone.value ?? manualZone;
-  }
-
-  const spots = computed(() =>
-    city.value && !venue.value ? [{ ...city.value, id: "city", city: name.value }] : venues.value,
-  );
-  return {
-    isKnown: computed(() => point.value !== ""),
-    cityCenter,
-    spots,
-    matchingCities,
-    selectedCity,
-  };
+/** Queries the time zone at a `lat,lon` point. The result is undefined for an empty string. */
+function useZoneAt(point: Readonly<Ref<string>>) {
+  return useQuery({
+    key: () => ["events", "zone", point.value],
+    query: async ({ signal }) => {
+      // The response to a "tonight" search includes the time zone of the `near` point.
+      const query = { near: point.value, when: "tonight", limit: 1 };
+      return (await body(events.GET("/search", { params: { query }, signal }))).timeZone;
+    },
+    enabled: () => point.value !== "",
+    staleTime: Infinity,
+  }).data;
 }
