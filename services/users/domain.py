@@ -1,12 +1,14 @@
 """The user model and the validation rules for accounts and profiles. No I/O."""
 
 import re
+import secrets
 import unicodedata
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Final
 
 import msgspec
+from anyascii import anyascii
 from msgspec.structs import replace
 
 from services.contracts import texts
@@ -19,12 +21,16 @@ GENDERS: Final = ("male", "female", "other")
 
 MAX_NAME = 255
 MAX_LANGUAGE = 35
+MAX_USERNAME_PREFIX = 20
 # Reserved prefix: Keycloak cannot create a client if a user has its service account's name.
 SERVICE_ACCOUNT_PREFIX = "service-account-"
 MAX_BIO = 2_000
 MAX_INTERESTS = 40
 MAX_CONTACTS = 20
 MAX_TOKEN = 8_192
+MAX_HANDLE_STEM = 40
+# Marks a handle in a URL, so that a handle can never be mistaken for a user ID or an API route.
+HANDLE_PREFIX = "@"
 
 _EMAIL = re.compile(rf"[^@\s\"(),:;<>\[\]\\]{{1,64}}@(?:{texts.LABEL}\.)+{texts.LABEL}")
 _LANGUAGE = re.compile(r"([a-z]{2})(-[A-Za-z0-9]{2,8})*")
@@ -53,13 +59,17 @@ class Profile(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """A registered user. ``version`` increases with every change."""
+    """A registered user. ``version`` increases with every change.
+
+    ``handle`` is an organization's permanent name in URLs. Members have none.
+    """
 
     id: str
     role: str
     account: Account
     profile: Profile
     version: int = 1
+    handle: str | None = None
 
     def changed(self, *, account: Account | None = None, profile: Profile | None = None) -> "User":
         """Return a copy of the user with the given changes and the next version number."""
@@ -85,40 +95,62 @@ class Registration:
     role: str
     language: str = DEFAULT_LANGUAGE
     mail_language: str = DEFAULT_LANGUAGE
+    name: str | None = None
 
     def user(self, user_id: str) -> User:
         """Build the user for this registration, with default settings."""
-        return new_user(user_id, self.role, self.username, self.email, self.language)
+        return new_user(
+            user_id, self.role, self.username, self.email, self.language, name=self.name
+        )
 
 
 def new_user(
-    user_id: str, role: str, username: str, email: str, language: str = DEFAULT_LANGUAGE
+    user_id: str,
+    role: str,
+    username: str,
+    email: str,
+    language: str = DEFAULT_LANGUAGE,
+    *,
+    name: str | None = None,
 ) -> User:
     """Return a newly registered user with default settings."""
     return User(
         id=user_id,
         role=role,
         account=Account(username=username, email=email, language=language),
-        profile=Profile(name=username),
+        profile=Profile(name=name or username),
     )
 
 
+def handle_candidates(user: User) -> list[str]:
+    """Return the handles to try for a new user, most readable first. Members get no handle."""
+    if user.role != ORGANIZATION:
+        return []
+    # A username can be an email address, whose domain does not belong in a URL.
+    name = user.account.username.lstrip("@").partition("@")[0]
+    words = re.findall(r"[a-z0-9]+", anyascii(name).lower().replace("'", ""))
+    stem = "-".join(words)[:MAX_HANDLE_STEM].rstrip("-") or "organizer"
+    return [stem, f"{stem}-{user.id[:4]}", f"{stem}-{user.id}"]
+
+
 def registration(
-    username: str,
+    username: str | None,
     email: str,
     password: str,
     role: str,
     *,
+    name: str | None = None,
     language: str | None = None,
     accept_language: str = "",
 ) -> Registration:
     """Validate and normalize a registration request.
 
     Args:
-        username: the requested username.
+        username: the requested username, or None to generate one from `name`.
         email: the email address.
         password: the new password.
         role: ``member`` or ``organization``.
+        name: the display name. It defaults to the username.
         language: the profile's language, if the client sent one.
         accept_language: the Accept-Language header, used for emails if `language` is missing.
 
@@ -130,16 +162,32 @@ def registration(
     address = unicodedata.normalize("NFKC", texts.plain("email", email, MAX_NAME))
     if not _EMAIL.fullmatch(address) or "=?" in address:  # "=?" starts a MIME encoded word.
         raise InvalidError("email: expected an address like name@example.com", field="email")
-    name = _unreserved_username(username, address)
+    if name is not None:
+        name = texts.line("name", name, MAX_NAME)
+        # Browsers sometimes fill the name field with the email address.
+        if "@" in unicodedata.normalize("NFKC", name):
+            raise InvalidError("name: is public and cannot contain an @ sign", field="name")
+    if username is None:
+        username = _generate_username(name)
     chosen = supported_language(language) if language else None
     return Registration(
-        username=name,
+        username=_unreserved_username(username, address),
+        name=name,
         email=address,
         password=new_password("password", password),
         role=role,
         language=chosen or DEFAULT_LANGUAGE,
         mail_language=chosen or first_language(accept_language),
     )
+
+
+def _generate_username(name: str | None) -> str:
+    """Return a first name with a random suffix. Usernames are public, so the email is not used."""
+    if name is None:
+        raise InvalidError("username: is required unless a name is given", field="username")
+    first_name = name.partition(" ")[0]
+    prefix = re.sub("[^a-z]", "", unicodedata.normalize("NFKD", first_name).lower())
+    return f"{prefix[:MAX_USERNAME_PREFIX] or MEMBER}-{secrets.token_hex(4)}"
 
 
 def _unreserved_username(username: str, address: str) -> str:

@@ -1,5 +1,6 @@
 """MongoDB repositories for profiles, password resets, deletion receipts and rate limits."""
 
+import hashlib
 import re
 from collections.abc import Mapping
 from datetime import datetime, timedelta
@@ -23,6 +24,7 @@ from services.users.application.throttle import Limit
 from services.users.domain import User, sign_in_name
 
 COLLECTION = "profiles"
+RESERVED_HANDLES = "reserved_handles"
 RECEIPTS = "receipts"
 COUNTERS = "rate_counters"
 KNOWN_IP_ADDRESSES = "known_ip_addresses"
@@ -40,6 +42,7 @@ INDEXES: Indexes = {
         IndexModel([("role", ASCENDING), ("createdOrder", ASCENDING)], name="role_createdOrder"),
         IndexModel([("folded", ASCENDING)], name="folded"),
         IndexModel([("signIn", ASCENDING)], name="signIn"),
+        IndexModel("handle", name="handle"),
     ],
     RECEIPTS: [
         IndexModel("subject", name="subject"),
@@ -64,6 +67,7 @@ class MongoUsers:
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
         self._resets = database[PENDING_RESETS]
+        self._handles = database[RESERVED_HANDLES]
 
     async def get(self, user_id: str) -> User | None:
         """Return a user, or ``None`` if the user does not exist."""
@@ -74,6 +78,22 @@ class MongoUsers:
         """Return the user with a username or email address, as normalized by `sign_in_name`."""
         row = await self._rows.find_one({"signIn": name})
         return None if row is None else from_document(row, User)
+
+    async def find_by_handle(self, handle: str) -> User | None:
+        """Return the organization with a handle, or ``None``."""
+        row = await self._rows.find_one({"handle": handle})
+        return None if row is None else from_document(row, User)
+
+    async def reserve_handle(self, handle: str) -> bool:
+        """Reserve a handle permanently. Return ``False`` if it was reserved before.
+
+        The reservation outlives the account, so only a hash of the handle is stored.
+        """
+        key = {"_id": hashlib.sha256(handle.encode()).hexdigest()}
+        result = await self._handles.update_one(
+            key, {"$setOnInsert": key}, upsert=True, session=mongo.session()
+        )
+        return result.upserted_id is not None
 
     async def insert(self, user: User) -> bool:
         """Store a new user. Return ``False`` if the ID already exists."""

@@ -58,6 +58,7 @@ class Users:
         self._rows: Table[User] = Table(database)
         self._password_changes: Table[PasswordChange] = Table(database)
         self._resets: Table[int] = Table(database)
+        self._handles: Table[bool] = Table(database)
 
     async def get(self, user_id: str) -> User | None:
         return self._rows.get(user_id)
@@ -67,6 +68,15 @@ class Users:
             if name in {sign_in_name(user.account.username), sign_in_name(user.account.email)}:
                 return user
         return None
+
+    async def find_by_handle(self, handle: str) -> User | None:
+        return next((user for user in self._rows.values() if user.handle == handle), None)
+
+    async def reserve_handle(self, handle: str) -> bool:
+        if handle in self._handles:
+            return False
+        self._handles[handle] = True
+        return True
 
     async def insert(self, user: User) -> bool:
         if user.id in self._rows:

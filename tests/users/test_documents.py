@@ -24,6 +24,7 @@ ANNA = User(
     ),
     profile=Profile(name="Café Anna", contacts=("https://example.com",)),
     version=3,
+    handle="anna",
 )
 STORED = {
     "_id": "u1",
@@ -44,6 +45,7 @@ STORED = {
         "contacts": ["https://example.com"],
     },
     "version": 3,
+    "handle": "anna",
     "folded": ["anna", "cafe anna"],
     "signIn": ["anna", "anna@example.com"],
 }

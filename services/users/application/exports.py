@@ -19,12 +19,12 @@ BUILD_SECONDS = 23.0
 MAX_CONCURRENT = 2
 MAX_FILES = 5_000
 KEYCLOAK_SECTIONS = {
-    "sign-in": "Your account at the sign-in service (Keycloak).",
-    "credentials": "What you sign in with, by kind and date; the secrets themselves are left "
-    "out: of your password only a hash is kept.",
-    "sessions": "Where you are signed in, and since when.",
-    "consents": "What you allowed other applications.",
-    "linked accounts": "Accounts elsewhere that you sign in with.",
+    "sign-in": "Your sign-in account (Keycloak).",
+    "credentials": "Your sign-in methods and when you added them. "
+    "Passwords and other secrets are not included.",
+    "sessions": "Your active sessions.",
+    "consents": "Permissions you granted to other applications.",
+    "linked accounts": "External accounts you use to sign in.",
 }
 
 
@@ -163,6 +163,7 @@ class Exports:
                     "id": user.id,
                     "role": user.role,
                     "username": account.username,
+                    "handle": user.handle,
                     "email": account.email,
                     "darkMode": account.dark_mode,
                     "language": account.language,

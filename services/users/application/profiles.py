@@ -115,6 +115,19 @@ class ProfileUseCases:
             raise NotFoundError("no such user")
         return user
 
+    async def get_by_id_or_handle(self, reference: str) -> User:
+        """Return a user by ID, or an organization by ``@handle``.
+
+        Raises:
+            NotFoundError: the user does not exist.
+        """
+        if not reference.startswith(domain.HANDLE_PREFIX):
+            return await self.get(reference)
+        user = await self.users.find_by_handle(reference.removeprefix(domain.HANDLE_PREFIX).lower())
+        if user is None:
+            raise NotFoundError("no such user")
+        return user
+
     async def search(self, prefix: str, role: str | None, window: Window) -> Page[User]:
         """Return users whose username or name starts with `prefix`, ignoring case and accents."""
         if role is not None and role not in domain.ROLES:

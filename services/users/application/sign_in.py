@@ -107,6 +107,7 @@ class SignInUseCases:
             "email": registration.email,
             "role": registration.role,
             "language": registration.language,
+            "display_name": registration.name,
         }
         await self.intents.open(REGISTRATION, user_id, **data)
         try:
@@ -217,14 +218,23 @@ class SignInUseCases:
 
         async def work() -> tuple[User, bool]:
             stored = await self.users.get(user.id)
+            is_new = stored is None
             if stored is None:
-                await self.users.insert(user)
+                stored = await self._with_handle(user)
+                await self.users.insert(stored)
                 created = msgspec.convert(self.urls.public_profile(user), UserCreated)
                 await self.outbox.append(created, key=user.id, version=user.version)
             await self.intents.close(REGISTRATION, user.id)
-            return stored or user, stored is None
+            return stored, is_new
 
         return await self.transaction(work)
+
+    async def _with_handle(self, user: User) -> User:
+        """Give a new organization the first free handle, in the current transaction."""
+        for handle in domain.handle_candidates(user):
+            if await self.users.reserve_handle(handle):
+                return msgspec.structs.replace(user, handle=handle)
+        return user
 
     async def recover_registration(self, user_id: str, intent_data: Mapping[str, Any]) -> None:
         """Complete a registration after a crash, if its Keycloak account was created."""
@@ -237,6 +247,7 @@ class SignInUseCases:
                 username=intent_data["username"],
                 email=intent_data["email"],
                 language=intent_data["language"],
+                name=intent_data.get("display_name"),
             )
             await self._complete(user)
 

@@ -25,23 +25,27 @@ CHUNK_BYTES = 256 * 1024
 
 _KEY = re.compile(r"[a-z]+/[A-Za-z0-9_-]+/[A-Za-z0-9_-][A-Za-z0-9._-]*")
 
-README = """EvenToNight: everything that is kept about you
-==============================================
+README = """Your EvenToNight data export
+============================
 
-Made on {moment} for the account {user_id}.
+Created on {moment} for account {user_id}.
 
-There is one JSON file for each service; each lists its sections, and says what each section is.
-The same list is in manifest.json, for programs.
+This archive has one JSON file per service, with the sections listed below.
+manifest.json contains the same list in a machine-readable format.
 
 {documents}
 
-Pictures
---------
+Images
+------
 {pictures}
 
-Not in here: your password, of which only a hash is kept; the addresses that you signed in from in
-the last 90 days, and counts of wrong passwords, both kept as hashes; operating logs, which know
-accounts by their id at most; and backups, which hold the same things and are overwritten in turn.
+Not included
+------------
+- Your password, which is stored only as a hash.
+- Hashes of the IP addresses you signed in from in the last 90 days.
+- Counts of failed sign-in attempts.
+- Server logs, which identify accounts only by ID.
+- Backups, which contain copies of the same data and are overwritten over time.
 """
 
 
@@ -161,7 +165,7 @@ class ZipArchive:
         ]
         pictures = [
             f"{entry['file']}: {entry['about']}"
-            + (" (no longer there)" if entry["missing"] else "")
+            + (" (no longer available)" if entry["missing"] else "")
             for entry in self._pictures
         ]
         return README.format(

@@ -18,6 +18,7 @@ from services.users.application.sign_in import SignInUseCases
 from services.users.domain import Registration
 from services.users.http.controllers import CLIENT_ADDRESS
 from services.users.http.schemas import (
+    BrowserRegistrationRequest,
     ForgottenRequest,
     Key,
     KeysView,
@@ -43,13 +44,18 @@ def provide_device(request: Request[Any, Any, Any], client_address: ClientAddres
 DEVICE = {**CLIENT_ADDRESS, "device": Provide(provide_device, sync_to_thread=False)}
 
 
-def parse_registration(request: Request[Any, Any, Any], data: RegistrationRequest) -> Registration:
+def parse_registration(
+    request: Request[Any, Any, Any],
+    data: RegistrationRequest | BrowserRegistrationRequest,
+    name: str | None = None,
+) -> Registration:
     """Validate a registration request. Accept-Language is the fallback language for emails."""
     return domain.registration(
         data.username,
         data.email,
         data.password,
         data.role,
+        name=name,
         language=data.language,
         accept_language=request.headers.get("accept-language", ""),
     )

@@ -76,15 +76,22 @@ class UserController(Controller):
     async def get_user(
         self, user_id: FromPath[str], visitor: Visitor, profiles: NamedDependency[ProfileUseCases]
     ) -> UserView:
-        """Return a user's public profile. The owner also receives the private account fields."""
-        user = await profiles.get(user_id)
+        """Return a user's public profile. The owner also receives the private account fields.
+
+        An organization can also be requested by its handle, such as `@sunset`.
+        """
+        user = await profiles.get_by_id_or_handle(user_id)
         is_owner = visitor is not None and visitor.user_id == user.id
         mark_public(
             Public(source_ids=(user.id,), is_writer=lambda caller: caller.user_id == user.id)
         )
         account = account_view(user) if is_owner else AccountView(username=user.account.username)
         return UserView(
-            id=user.id, role=user.role, account=account, profile=profile_view(profiles, user)
+            id=user.id,
+            role=user.role,
+            account=account,
+            profile=profile_view(profiles, user),
+            handle=user.handle,
         )
 
     @put(

@@ -29,8 +29,8 @@ from services.users.application.sign_in import SignInUseCases
 from services.users.domain import User
 from services.users.http.authentication import DEVICE, parse_registration
 from services.users.http.schemas import (
+    BrowserRegistrationRequest,
     LoginRequest,
-    RegistrationRequest,
     SessionView,
     session_view,
 )
@@ -111,13 +111,13 @@ class BrowserSessionController(Controller):
     async def register(
         self,
         request: AnyRequest,
-        data: JSONBody[RegistrationRequest],
+        data: JSONBody[BrowserRegistrationRequest],
         profiles: NamedDependency[ProfileUseCases],
         sign_in: NamedDependency[SignInUseCases],
         device: NamedDependency[Device],
     ) -> Response[SessionView]:
         """Create an account, set the session cookie, and return the user and an access token."""
-        registration = parse_registration(request, data)
+        registration = parse_registration(request, data, data.name)
         user, tokens = await sign_in.register(registration, device)
         return _with_cookie(request, profiles, user, tokens)
 

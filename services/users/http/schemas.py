@@ -104,12 +104,16 @@ class ProfileView(View, frozen=True, kw_only=True):
 
 
 class UserView(View, frozen=True, kw_only=True):
-    """A user. Private account fields are returned only to the account's owner."""
+    """A user. Private account fields are returned only to the account's owner.
+
+    `handle` is an organization's permanent name in URLs.
+    """
 
     id: str
     role: str
     account: AccountView
     profile: ProfileView
+    handle: str | None = None
 
 
 class SearchPage(PageView[UserView], frozen=True, kw_only=True):
@@ -155,6 +159,24 @@ class RegistrationRequest(Input, frozen=True):
     username: Annotated[
         str, about(f"Unique username, at most {MAX_NAME} characters.", "alba.rossi")
     ]
+    email: Annotated[
+        str,
+        about("Unique email address. It receives a verification link.", "alba.rossi@example.com"),
+    ]
+    password: Annotated[str, about(POLICY, PASSWORD)]
+    role: Annotated[str, about("Account type: member or organization.", "member")]
+    language: Annotated[str | None, LANGUAGE] = None
+
+
+class BrowserRegistrationRequest(Input, frozen=True, kw_only=True):
+    """A request to create an account. It needs a `username`, a `name`, or both."""
+
+    username: Annotated[
+        str | None, about("Unique username. If omitted, one is generated.", "alba.rossi")
+    ] = None
+    name: Annotated[
+        str | None, about("Public display name. Defaults to the username.", "Alba Rossi")
+    ] = None
     email: Annotated[
         str,
         about("Unique email address. It receives a verification link.", "alba.rossi@example.com"),
@@ -269,7 +291,7 @@ def user_view(profiles: ProfileUseCases, user: User) -> UserView:
     """Build a user's entry in search results, without contact URLs or private fields."""
     profile = msgspec.structs.replace(profile_view(profiles, user), contacts=None)
     name = AccountView(username=user.account.username)
-    return UserView(id=user.id, role=user.role, account=name, profile=profile)
+    return UserView(id=user.id, role=user.role, account=name, profile=profile, handle=user.handle)
 
 
 def login_view(profiles: ProfileUseCases, user: User, tokens: Tokens) -> LoginView:
