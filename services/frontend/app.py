@@ -17,7 +17,7 @@ from services.kit.identity.signing_keys import SigningKeys
 from services.kit.identity.verifier import TokenVerifier
 from services.kit.runtime import http_client
 from services.kit.runtime.health import Health
-from services.kit.runtime.settings import CallerSettings, TileUrl, Url
+from services.kit.runtime.settings import CallerSettings, Origins, StyleUrl, Url
 from services.kit.service import Service
 
 
@@ -26,8 +26,9 @@ class Settings(CallerSettings, frozen=True, kw_only=True):
 
     events_url: Url
     users_url: Url
-    map_tiles: TileUrl = ""
-    map_attribution: str = ""
+    map_style: StyleUrl = ""
+    map_dark_style: StyleUrl = ""
+    map_extra_origins: Origins = ""
     prometheus_url: Url = ""
     prometheus_namespace: str = ""
     probe_url: Url = ""
@@ -44,16 +45,24 @@ def build_sale_health_check(settings: Settings, client: httpx.AsyncClient) -> Sa
 
 def build(settings: Settings) -> Service:
     """Build the frontend service without opening any connections."""
-    map_source = MapSource(tiles=settings.map_tiles, attribution=settings.map_attribution)
+    map_source = MapSource(
+        style=settings.map_style,
+        dark_style=settings.map_dark_style,
+        extra_origins=settings.map_extra_origins,
+    )
     app = BuiltApp()
     client = http_client.new_client("frontend")
+    origin = f"{settings.public_scheme}://{settings.host}"
     pages = Pages(
         shell=with_map(app.shell, map_source),
         summaries=app.summaries,
         scripts=app.scripts,
-        origin=f"{settings.public_scheme}://{settings.host}",
+        origin=origin,
         page_data=HttpPageData(
-            events_url=settings.events_url, users_url=settings.users_url, client=client
+            events_url=settings.events_url,
+            users_url=settings.users_url,
+            client=client,
+            origin=origin,
         ),
     )
     # There are no readiness checks, because pages are served even if other services are down.
@@ -63,7 +72,7 @@ def build(settings: Settings) -> Service:
         files=app,
         pages=pages,
         health=health,
-        tiles_host=map_source.host,
+        tile_origins=map_source.origins,
         extra_routers=[router(sale_health)],
     )
     keycloak_client = http_client.new_client("frontend", settings.keycloak_ca_file)

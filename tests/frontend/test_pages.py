@@ -64,9 +64,9 @@ class PageData:
             await asyncio.Event().wait()
         return Head(poster=POSTER, responses={f"/api/events/search?{searches[0]}": "[]"})
 
-    async def upcoming_event_ids(self) -> Sequence[str]:
+    async def sitemap_paths(self) -> Sequence[str]:
         self.calls += 1
-        return ["e1"]
+        return ["/events/e1"]
 
 
 @pytest.fixture
@@ -135,7 +135,7 @@ def test_poster_preload_sizes_match_web_app() -> None:
     """If the sizes differed, browsers would download the poster twice."""
     widths = ", ".join(map(str, pages.POSTER_WIDTHS))
     assert f"WIDTHS = [{widths}]" in (ROOT / "web/src/kit/pictures.ts").read_text()
-    parts = {"": "home/EventShelf", "explore": "EventCard", "events/:id": "details/EventPage"}
+    parts = {"": "home/EventShelf", "explore": "EventCard", "events/:id": "details/EventFlyer"}
     for page, name in parts.items():
         assert f'"{pages.POSTER_SIZES[page]}"' in (ROOT / f"web/src/events/{name}.vue").read_text()
 
@@ -168,7 +168,7 @@ async def test_home_page_is_served_when_event_search_hangs(
     assert 'content="Of the site"' in response.text
 
 
-async def test_home_page_without_events_tonight_embeds_upcoming_events() -> None:
+async def test_home_page_without_events_tonight_embeds_next_row() -> None:
     upcoming = {"eventId": "e2", "status": "PUBLISHED", "isFree": True, "poster": POSTER}
 
     def respond(request: httpx.Request) -> httpx.Response:
@@ -176,11 +176,11 @@ async def test_home_page_without_events_tonight_embeds_upcoming_events() -> None
         return httpx.Response(200, json={"items": events})
 
     async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as client:
-        page_data = HttpPageData("http://events", "http://users", client)
+        page_data = HttpPageData("http://events", "http://users", client, ORIGIN)
         head = await page_data.search(pages.FIRST_SEARCHES[""])
     assert list(head.responses) == [
-        "/api/events/search?limit=12&when=tonight",
-        "/api/events/search?limit=12&other=upcoming",
+        "/api/events/search?limit=20&when=tonight",
+        "/api/events/search?limit=20&other=popular",
     ]
     assert head.poster == POSTER
 
@@ -262,18 +262,34 @@ async def test_service_worker_has_same_csp_as_pages(site: httpx.AsyncClient) -> 
     assert (await site.get("/sw.js")).headers["content-security-policy"] == POLICY
 
 
-def test_map_tiles_add_only_tile_host_to_csp() -> None:
-    source = MapSource("https://tiles.example:8443/{z}/{x}/{y}.png?key=1", 'Maps "R" <us>')
-    policy = policy_with_tiles(source.host)
-    assert "connect-src 'self' https://tiles.example:8443;" in policy
-    assert policy.replace(" https://tiles.example:8443", "") == POLICY
+def test_map_style_adds_only_its_origins_to_csp() -> None:
+    source = MapSource(
+        "https://a.example:8443/light?key=1&v=2", "https://b.example/dark", "https://c.example"
+    )
+    origins = "https://a.example:8443 https://b.example https://c.example"
+    policy = policy_with_tiles(source.origins)
+    assert f"connect-src 'self' {origins};" in policy
+    assert policy.replace(f" {origins}", "") == POLICY
     page = pages.with_map(SHELL, source)
-    assert f'<meta name="map" content="{source.tiles}"' in page
-    assert 'data-attribution="Maps &quot;R&quot; &lt;us&gt;"' in page
+    assert '<meta name="map" content="https://a.example:8443/light?key=1&amp;v=2"' in page
+    assert 'data-dark="https://b.example/dark"' in page
+
+
+@pytest.mark.usefixtures("site")
+async def test_workers_may_connect_to_tile_origins(tmp_path: Path, page_data: PageData) -> None:
+    files = BuiltApp(tmp_path)
+    site_pages = Pages(
+        shell=SHELL, summaries={}, scripts=files.scripts, origin=ORIGIN, page_data=page_data
+    )
+    app = build_app(files, site_pages, Health("frontend", {}), tile_origins="https://a.example")
+    transport = httpx.ASGITransport(app=app)  # type: ignore[arg-type]
+    async with httpx.AsyncClient(transport=transport, base_url=ORIGIN) as client:
+        policy = (await client.get("/sw.js")).headers["content-security-policy"]
+    assert "connect-src 'self' https://a.example;" in policy
 
 
 def test_csp_and_shell_are_unchanged_without_map_tiles() -> None:
-    assert policy_with_tiles(MapSource().host) == POLICY
+    assert policy_with_tiles(MapSource().origins) == POLICY
     assert pages.with_map(SHELL, MapSource()) == SHELL
 
 
@@ -309,7 +325,7 @@ def test_known_pages_match_web_app_routes() -> None:
     paths = set(re.findall(r'path: "([^"]*)"', routes)) - {":rest(.+)"}
     (topics,) = re.findall(r":topic\(([a-z|]+)\)", routes)
     expected = {path for path in paths if "(" not in path} | set(topics.split("|"))
-    assert {path.removesuffix("?") for path in expected} | {"chat"} == pages.PAGES
+    assert {path.removesuffix("?") for path in expected} | {"chat", "settings"} == pages.PAGES
 
 
 def test_path_without_language_prefix_uses_visitor_language() -> None:

@@ -30,7 +30,8 @@ async def test_event_page_has_title_and_structured_data(product: Client) -> None
     event_id = await product.create_event(organizer, title="Mezzanotte in Piazza")
     url = f"http://127.0.0.1:{product.servers.setup.paths.ports['gateway']}"
     async with httpx.AsyncClient(base_url=url) as browser:
-        page = await browser.get(f"/de/events/{event_id}")
+        page = await browser.get(f"/de/events/{event_id}", follow_redirects=True)
+    assert page.url.path.startswith("/de/events/mezzanotte-in-piazza")
     assert "<title>Mezzanotte in Piazza · EvenToNight</title>" in page.text
     assert '"@type": "Event"' in page.text
 

@@ -59,16 +59,29 @@ class PageData(Protocol):
         """Run event searches until one has results. Return the responses to embed in the HTML."""
         ...
 
-    async def upcoming_event_ids(self) -> Sequence[str]:
-        """Return the IDs of upcoming events."""
+    async def sitemap_paths(self) -> Sequence[str]:
+        """Return the page paths of upcoming events and their organizers."""
         ...
+
+
+class Page(msgspec.Struct, frozen=True):
+    """A rendered page. If the page does not exist, the app shows a "not found" message."""
+
+    html: str
+    exists: bool
+
+
+class Moved(msgspec.Struct, frozen=True):
+    """The page was requested by ID or by an old slug. `slug` replaces the last path segment."""
+
+    slug: str
 
 
 @dataclass
 class _SitemapCache:
-    """Cached event IDs for the public sitemap. Loading them takes up to 50 search requests."""
+    """Cached page paths for the public sitemap. Loading them takes up to 150 requests."""
 
-    ids: Sequence[str] | None = None
+    paths: Sequence[str] | None = None
     expires_at: float = 0.0
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
 
@@ -93,18 +106,17 @@ class Pages:
     _heads: OrderedDict[str, tuple[float, Head | None]] = field(default_factory=OrderedDict)
     _sitemap_cache: _SitemapCache = field(default_factory=_SitemapCache)
 
-    async def page(self, route: Route, theme: str) -> tuple[str, bool]:
-        """Return a page's HTML, and whether the page exists.
-
-        A missing page gets the usual HTML. The app then shows a localized "not found" message.
-        """
+    async def page(self, route: Route, theme: str) -> Page | Moved:
+        """Render a page, unless it has a more readable URL than the requested one."""
         site_head = Head(summary=self.summaries.get(route.language, ""))
         head = await self._head(route, site_head) if route.is_known else None
+        if head and head.slug and head.slug != route.path.rpartition("/")[2]:
+            return Moved(head.slug)
         text = render_page(self.shell, self.origin, route, head or site_head, theme, self.scripts)
-        return text, head is not None
+        return Page(text, exists=head is not None)
 
     async def sitemap(self) -> Sequence[str]:
-        """Return the sitemap URLs: the main pages and upcoming events, in every language.
+        """Return the sitemap URLs: main pages, upcoming events and organizers, in every language.
 
         Raises:
             UnavailableError: the upcoming events could not be loaded.
@@ -112,18 +124,12 @@ class Pages:
         cache = self._sitemap_cache
         async with cache.lock:
             if cache.expires_at <= time.monotonic():
-                # Set the expiry first, so that after a failure queued requests use the old IDs.
+                # Set the expiry first, so that after a failure queued requests use the old paths.
                 cache.expires_at = time.monotonic() + SITEMAP_SECONDS
-                cache.ids = await self.page_data.upcoming_event_ids()
-        if cache.ids is None:
+                cache.paths = await self.page_data.sitemap_paths()
+        if cache.paths is None:
             raise UnavailableError("upcoming events are not loaded yet")
-        paths = [
-            "",
-            "/explore",
-            "/about",
-            "/help",
-            *(f"/events/{event_id}" for event_id in cache.ids),
-        ]
+        paths = ["", "/explore", "/about", "/help", *cache.paths]
         return [f"{self.origin}/{language}{path}" for path in paths for language in self.summaries]
 
     async def _head(self, route: Route, site_head: Head) -> Head | None:

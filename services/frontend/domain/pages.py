@@ -30,9 +30,12 @@ END: Final = "</body>"
 PAGES: Final = frozenset(
     {
         *("", "explore", "events/new", "events/:id", "events/:id/edit", "events/:id/tickets"),
-        *("orders", "orders/:id", "invitations"),
-        *("events/:id/sales", "tickets", "verify/:id", "users/:id", "insights", "chat", "chat/:id"),
-        *("notifications", "settings", "welcome", "sign-in", "sign-up", "forgotten-password"),
+        *("orders", "orders/:id", "orders/:id/confirmation"),
+        *("organizer", "organizer/events", "organizer/reviews", "organizer/settings"),
+        *("events/:id/sales", "tickets", "verify/:id", "users/:id", "chat", "chat/:id"),
+        *("notifications", "settings", "settings/:id"),
+        *("welcome", "sign-in", "sign-up", "forgotten-password"),
+        *("organizer/orders", "organizer/orders/:id", "organizer/attendees", "organizer/messages"),
         *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
     }
 )
@@ -47,7 +50,7 @@ POSTER_SIZES: Final = {
 # The exact search queries that the app sends when a listing page opens. A later query runs only if
 # the previous one has no results. A browser test checks that the app does not repeat them.
 FIRST_SEARCHES: Final = {
-    "": ("limit=12&when=tonight", "limit=12&other=upcoming"),
+    "": ("limit=20&when=tonight", "limit=20&other=popular", "limit=20&other=upcoming"),
     "explore": ("limit=20&facets=tags%2Ccities%2Cprice&currency=EUR",),
 }
 
@@ -81,6 +84,8 @@ class Head(msgspec.Struct, frozen=True, kw_only=True):
         poster: URL of the poster to preload, if any.
         responses: JSON API responses to embed in the page, by request path.
         is_cancelled: whether link previews mark the event as cancelled.
+        is_unlisted: whether search engines must not index the page.
+        slug: the last path segment of the page's readable URL, if it has one.
     """
 
     title: str = ""
@@ -91,23 +96,29 @@ class Head(msgspec.Struct, frozen=True, kw_only=True):
     poster: str = ""
     responses: Mapping[str, str] = {}
     is_cancelled: bool = False
+    is_unlisted: bool = False
+    slug: str = ""
 
 
 class MapSource(msgspec.Struct, frozen=True):
     """The provider of map tiles.
 
     Args:
-        tiles: tile URL template with ``{z}``, ``{x}`` and ``{y}``. Empty shows only coastlines.
-        attribution: the credit shown on the map.
+        style: URL of a MapLibre style. If it is empty, the app shows no maps.
+        dark_style: URL of the style for the dark theme. Defaults to `style`.
+        extra_origins: other origins that the styles load from, separated by spaces.
     """
 
-    tiles: str = ""
-    attribution: str = ""
+    style: str = ""
+    dark_style: str = ""
+    extra_origins: str = ""
 
     @property
-    def host(self) -> str:
-        """The tile server's origin, or an empty string if no tiles are configured."""
-        return self.tiles and "{0.scheme}://{0.netloc}".format(urlsplit(self.tiles))
+    def origins(self) -> str:
+        """All origins that the map connects to, separated by spaces."""
+        urls = [urlsplit(url) for url in (self.style, self.dark_style) if url]
+        origins = {f"{url.scheme}://{url.netloc}" for url in urls}
+        return " ".join(sorted(origins.union(self.extra_origins.split())))
 
 
 class Route(msgspec.Struct, frozen=True):
@@ -120,9 +131,11 @@ class Route(msgspec.Struct, frozen=True):
     @property
     def page(self) -> str:
         """The matching route pattern in `PAGES`, or the path itself if no pattern matches."""
-        first, *rest = self.path.split("/")
-        pattern = "/".join([first, ":id", *rest[1:]])
-        return pattern if self.path not in PAGES and pattern in PAGES else self.path
+        segments = self.path.split("/")
+        patterns = [
+            "/".join([*segments[:index], ":id", *segments[index + 1 :]]) for index in (1, 2)
+        ]
+        return next((page for page in (self.path, *patterns) if page in PAGES), self.path)
 
     @property
     def is_known(self) -> bool:
@@ -157,11 +170,12 @@ def shortened(text: str) -> str:
 
 def with_map(shell: str, source: MapSource) -> str:
     """Add a ``<meta>`` tag with the map tile configuration to the HTML shell."""
-    if not source.tiles:
+    if not source.style:
         return shell
-    tiles = escape(source.tiles)
-    attribution = escape(source.attribution)
-    html = f'<meta name="map" content="{tiles}" data-attribution="{attribution}">'
+    html = (
+        f'<meta name="map" content="{escape(source.style)}" '
+        f'data-dark="{escape(source.dark_style)}" data-origins="{escape(source.origins)}">'
+    )
     return shell.replace("</head>", f"{html}</head>", 1)
 
 
@@ -221,6 +235,7 @@ def _meta_tags(origin: str, route: Route, head: Head) -> Sequence[str]:
             if text
         ),
         f'<link rel="canonical" href="{escape(canonical_url)}">',
+        *(['<meta name="robots" content="noindex">'] if head.is_unlisted else []),
         *(_alternate(language, _link(origin, language, route.path)) for language in LANGUAGES),
         _alternate("x-default", _link(origin, DEFAULT_LANGUAGE, route.path)),
         *([_json_ld(head.data)] if head.data else []),

@@ -1,6 +1,7 @@
 """Loads page metadata from the events and users services."""
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from datetime import UTC, datetime
 from http import HTTPStatus
 from typing import Any, TypeVar
@@ -9,6 +10,7 @@ from zoneinfo import ZoneInfo
 
 import httpx
 import msgspec
+from markdown_it import MarkdownIt
 
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.frontend.domain.pages import Head, shortened
@@ -16,6 +18,10 @@ from services.frontend.domain.pages import Head, shortened
 T = TypeVar("T")
 PAGE_SIZE = 20
 MAX_SITEMAP_EVENTS = 1_000
+MAX_SITEMAP_ORGANIZERS = 100
+# A summary needs only the start of a description, and parsing blocks the event loop.
+MAX_PARSED_DESCRIPTION = 1_000
+MARKDOWN = MarkdownIt("commonmark", {"html": False})
 # The path prefix under which the web app calls the events service.
 EVENTS_PATH = "/api/events"
 STATUS = {
@@ -35,6 +41,26 @@ class Place(msgspec.Struct, frozen=True, kw_only=True):
     country: str = ""
 
 
+class Organizer(msgspec.Struct, frozen=True, rename="camel"):
+    """The organization that created an event."""
+
+    user_id: str
+    name: str
+
+
+class Act(msgspec.Struct, frozen=True):
+    """An artist in an event's line-up."""
+
+    name: str
+
+
+class Price(msgspec.Struct, frozen=True):
+    """A ticket price in major units."""
+
+    amount: float
+    currency: str
+
+
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """The fields of an event that link previews use."""
 
@@ -48,6 +74,17 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     end_date: str = ""
     time_zone: str = "UTC"
     location: Place = Place()
+    slug: str = ""
+    unlisted: bool = False
+    organizer: Organizer | None = None
+    lineup: Sequence[Act] = ()
+    price_from: Price | None = None
+    sold_out: bool = False
+
+    @property
+    def path(self) -> str:
+        """The path of the event's page, without the language prefix."""
+        return f"/events/{self.slug or self.event_id}"
 
 
 class EventPage(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -69,6 +106,7 @@ class User(msgspec.Struct, frozen=True):
     """The users service's response for one user."""
 
     profile: Profile
+    handle: str = ""
 
 
 class HttpPageData:
@@ -78,12 +116,16 @@ class HttpPageData:
         events_url: base URL of the events service.
         users_url: base URL of the users service.
         client: HTTP client.
+        origin: the site's public origin.
     """
 
-    def __init__(self, events_url: str, users_url: str, client: httpx.AsyncClient) -> None:
+    def __init__(
+        self, events_url: str, users_url: str, client: httpx.AsyncClient, origin: str
+    ) -> None:
         self._events_url = events_url
         self._users_url = users_url
         self._client = client
+        self._origin = origin
 
     async def event(self, event_id: str) -> Head:
         """Return the metadata of an event's page."""
@@ -92,25 +134,30 @@ class HttpPageData:
         event = _decode(content, Event)
         place = ", ".join(filter(None, [event.location.name, event.location.city]))
         starts_at = _local_time(event.date, event.time_zone)
+        description = _plain_text(event.description)
         return Head(
             title=event.title,
-            summary=shortened(" · ".join(filter(None, [starts_at[:10], place, event.description]))),
+            summary=shortened(" · ".join(filter(None, [starts_at[:10], place, description]))),
             picture=event.poster,
-            data=_structured_data(event, starts_at),
+            data=_structured_data(event, starts_at, description, self._origin),
             poster=event.poster,
             is_cancelled=event.status == "CANCELLED",
+            is_unlisted=event.unlisted,
+            slug=event.slug,
             responses={f"{EVENTS_PATH}{path}": content.decode()},
         )
 
     async def user(self, user_id: str) -> Head:
         """Return the metadata of a profile page."""
         content = await self._read(f"{self._users_url}/{quote(user_id, safe='')}")
-        profile = _decode(content, User).profile
+        user = _decode(content, User)
+        profile = user.profile
         return Head(
             title=profile.name,
             summary=shortened(profile.bio),
             picture=profile.avatar,
             kind="profile",
+            slug=user.handle and f"@{user.handle}",
         )
 
     async def search(self, searches: Sequence[str]) -> Head:
@@ -124,18 +171,31 @@ class HttpPageData:
                 return Head(poster=events[0].poster, responses=responses)
         return Head(responses=responses)
 
-    async def upcoming_event_ids(self) -> Sequence[str]:
-        """Return the IDs of the next upcoming events, up to `MAX_SITEMAP_EVENTS`."""
-        event_ids: list[str] = []
+    async def sitemap_paths(self) -> Sequence[str]:
+        """Return the page paths of upcoming events and their organizers."""
+        events = await self._upcoming_events()
+        paths = [event.path for event in events]
+        organizer_ids = dict.fromkeys(
+            event.organizer.user_id for event in events if event.organizer
+        )
+        for user_id in list(organizer_ids)[:MAX_SITEMAP_ORGANIZERS]:
+            with suppress(NotFoundError):
+                profile = await self.user(user_id)
+                paths.append(f"/users/{profile.slug or user_id}")
+        return paths
+
+    async def _upcoming_events(self) -> Sequence[Event]:
+        """Return the next upcoming events, up to `MAX_SITEMAP_EVENTS`."""
+        events: list[Event] = []
         params: dict[str, str] = {"other": "upcoming", "limit": str(PAGE_SIZE)}
-        while len(event_ids) < MAX_SITEMAP_EVENTS:
+        while len(events) < MAX_SITEMAP_EVENTS:
             content = await self._read(f"{self._events_url}/search", params)
             page = msgspec.json.decode(content, type=EventPage)
-            event_ids += [event.event_id for event in page.items]
+            events += page.items
             if page.next_cursor is None:
                 break
             params["cursor"] = page.next_cursor
-        return event_ids
+        return events
 
     async def _read(self, url: str, params: Mapping[str, str] | None = None) -> bytes:
         try:
@@ -169,7 +229,36 @@ def _local_time(date: str, zone: str) -> str:
     return datetime.fromisoformat(date).replace(tzinfo=UTC).astimezone(ZoneInfo(zone)).isoformat()
 
 
-def _structured_data(event: Event, starts_at: str) -> Mapping[str, Any] | None:
+def _plain_text(description: str) -> str:
+    """Return the start of a Markdown description without its formatting."""
+    blocks = MARKDOWN.parse(description[:MAX_PARSED_DESCRIPTION])
+    return " ".join(
+        "".join(" " if token.type.endswith("break") else token.content for token in block.children)
+        for block in blocks
+        if block.children
+    )
+
+
+def _offer(event: Event, url: str) -> Mapping[str, Any] | None:
+    """Return the schema.org offer of the cheapest ticket, or ``None`` if sales have ended."""
+    if event.status != "PUBLISHED":
+        return None
+    offer = {"@type": "Offer", "url": url, "availability": "https://schema.org/InStock"}
+    if event.sold_out:
+        return {**offer, "availability": "https://schema.org/SoldOut"}
+    if price := event.price_from:
+        return {**offer, "price": price.amount, "priceCurrency": price.currency}
+    return {**offer, "price": 0} if event.is_free else None
+
+
+def _organization(organizer: Organizer, origin: str) -> Mapping[str, str]:
+    url = f"{origin}/users/{organizer.user_id}"
+    return {"@type": "Organization", "name": organizer.name, "url": url}
+
+
+def _structured_data(
+    event: Event, starts_at: str, description: str, origin: str
+) -> Mapping[str, Any] | None:
     """Return an event's schema.org data, or ``None`` if the event has no date."""
     if not starts_at:
         return None
@@ -177,13 +266,16 @@ def _structured_data(event: Event, starts_at: str) -> Mapping[str, Any] | None:
     fields = {
         "@type": "Event",
         "name": event.title,
-        "description": shortened(event.description),
+        "description": shortened(description),
         "startDate": starts_at,
         "endDate": _local_time(event.end_date, event.time_zone),
         "eventStatus": STATUS.get(event.status, ""),
         "eventAttendanceMode": "https://schema.org/OfflineEventAttendanceMode",
         "isAccessibleForFree": event.is_free,
         "image": event.poster,
+        "offers": _offer(event, f"{origin}{event.path}"),
+        "organizer": event.organizer and _organization(event.organizer, origin),
+        "performer": [{"@type": "PerformingGroup", "name": act.name} for act in event.lineup],
         "location": {
             "@type": "Place",
             "name": place.name or place.city,
@@ -196,4 +288,4 @@ def _structured_data(event: Event, starts_at: str) -> Mapping[str, Any] | None:
             },
         },
     }
-    return {key: value for key, value in fields.items() if value != ""}
+    return {key: value for key, value in fields.items() if value not in ("", None, [])}

@@ -7,6 +7,7 @@ import re
 from collections.abc import Sequence
 from http import HTTPStatus
 from typing import Final
+from urllib.parse import quote
 from xml.sax.saxutils import escape
 
 from litestar import Litestar, MediaType, Response, Router, get
@@ -15,7 +16,7 @@ from litestar.params import FromPath
 
 from services.contracts.errors import NotFoundError
 from services.contracts.languages import first_language
-from services.frontend.application.pages import Files, Pages
+from services.frontend.application.pages import Files, Moved, Pages
 from services.frontend.domain.pages import parse_route
 from services.kit.http import app
 from services.kit.http.app import AnyRequest
@@ -23,7 +24,7 @@ from services.kit.http.error_responses import exception_handler, plain_text
 from services.kit.runtime.health import Health
 
 # The Content Security Policy allows only same-origin scripts and styles. Images may also use data:
-# and blob: URLs, because posters are cropped in the browser.
+# and blob: URLs, because pictures are previewed before they are uploaded.
 POLICY: Final = (
     "default-src 'none'; script-src 'self'; style-src 'self'; font-src 'self'; "
     "img-src 'self' data: blob:; connect-src 'self'; manifest-src 'self'; worker-src 'self'; "
@@ -90,27 +91,41 @@ async def read(
         cache_control = IMMUTABLE if path.startswith(ASSETS) else "no-cache"
         response = app.file_response(request, file, cache_control)
         # A web worker uses the CSP header of its own script, not the page's header.
-        response.headers["Content-Security-Policy"] = POLICY
+        response.headers["Content-Security-Policy"] = policy
         return response
     if path.startswith(ASSETS) or "." in path.rpartition("/")[2]:
         raise NotFoundError("no such file")
     languages = app.cookie(request, LANGUAGE_COOKIE) or request.headers.get("accept-language") or ""
     has_query = bool(request.scope["query_string"])
     route = parse_route(path, first_language(languages), has_query=has_query)
-    text, exists = await pages.page(route, app.cookie(request, THEME_COOKIE) or "")
-    status = HTTPStatus.OK if exists else HTTPStatus.NOT_FOUND
+    page = await pages.page(route, app.cookie(request, THEME_COOKIE) or "")
+    if isinstance(page, Moved):
+        return _redirect(request, f"/{path.rpartition('/')[0]}/{page.slug}")
+    status = HTTPStatus.OK if page.exists else HTTPStatus.NOT_FOUND
     headers = {**PAGE_HEADERS, "Content-Security-Policy": policy}
-    content = text.encode()
+    content = page.html.encode()
     if "gzip" in request.headers.get("accept-encoding", ""):
         headers["Content-Encoding"] = "gzip"
         content = gzip.compress(content, 1)
     return Response(content, status_code=status, media_type=MediaType.HTML, headers=headers)
 
 
-def policy_with_tiles(tiles_host: str) -> str:
-    """Return the Content Security Policy, extended to allow the map tile host if there is one."""
+def _redirect(request: AnyRequest, path: str) -> Response[bytes]:
+    """Redirect permanently to a path, keeping the query string."""
+    location = quote(path, safe="/@")
+    if query := request.scope["query_string"]:
+        location += f"?{quote(query, safe='%&=+')}"
+    # A cached redirect would loop if an event got an earlier title, and with it its slug, back.
+    headers = {"Location": location, "Cache-Control": "no-store"}
+    return Response(
+        b"", status_code=HTTPStatus.MOVED_PERMANENTLY, media_type=MediaType.TEXT, headers=headers
+    )
+
+
+def policy_with_tiles(tile_origins: str) -> str:
+    """Return the Content Security Policy, extended to allow the map's origins, if any."""
     directive = "connect-src 'self'"
-    return POLICY.replace(directive, f"{directive} {tiles_host}") if tiles_host else POLICY
+    return POLICY.replace(directive, f"{directive} {tile_origins}") if tile_origins else POLICY
 
 
 def with_inline_scripts(policy: str, shell: str) -> str:
@@ -129,11 +144,11 @@ def build_app(
     files: Files,
     pages: Pages,
     health: Health,
-    tiles_host: str = "",
+    tile_origins: str = "",
     extra_routers: Sequence[Router] = (),
 ) -> Litestar:
     """Build the frontend's Litestar application."""
-    policy = with_inline_scripts(policy_with_tiles(tiles_host), pages.shell)
+    policy = with_inline_scripts(policy_with_tiles(tile_origins), pages.shell)
     litestar_app = Litestar(
         route_handlers=[*app.PROBES, robots, sitemap, *extra_routers, home_page, file_or_page],
         dependencies={

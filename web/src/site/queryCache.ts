@@ -1,5 +1,5 @@
 /** Invalidates cached queries on real-time notifications, and clears the cache on sign-out. */
-import { useQueryCache } from "@pinia/colada";
+import { useQueryCache, type UseQueryEntry } from "@pinia/colada";
 import { affectsTickets, usePushes } from "@/notifications/realtime";
 import { onSignOut } from "@/users/session";
 
@@ -24,8 +24,11 @@ export function useCacheInvalidation(): void {
   usePushes((push) => {
     refetch(push.event.startsWith("message") ? "chat" : "notifications");
     if (!affectsTickets(push)) return;
-    const key = ["events", String(push.data.metadata?.eventId)];
-    cache.invalidateQueries({ key, exact: true }).catch(() => undefined);
+    // An event is cached under its ID and under its slug, so match the data instead of the key.
+    const eventId = String(push.data.metadata?.eventId);
+    const predicate = ({ state }: UseQueryEntry) =>
+      (state.value.data as { eventId?: string } | undefined)?.eventId === eventId;
+    cache.invalidateQueries({ key: ["events"], predicate }).catch(() => undefined);
     refetch("ticketing");
   });
 

@@ -2,13 +2,14 @@
 /** Loads a user by ID and shows the avatar and name as a link to the profile. */
 import UserAvatar from "@/users/UserAvatar.vue";
 import { useUser } from "@/users/queries";
+import { userRoute } from "@/users/routes";
 
 const { id, size = 36 } = defineProps<{ id: string; size?: number }>();
 const { data: user, isPending } = useUser(() => id);
 </script>
 
 <template>
-  <RouterLink v-if="user" :to="{ name: 'user', params: { id } }" class="row small">
+  <RouterLink v-if="user" :to="userRoute(user)" class="row small">
     <UserAvatar :url="user.profile.avatar" :size="size" />
     <span>{{ user.profile.name }}</span>
   </RouterLink>

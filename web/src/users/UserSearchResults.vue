@@ -8,6 +8,7 @@ import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import UserAvatar from "@/users/UserAvatar.vue";
+import { userRoute } from "@/users/routes";
 
 const { name } = defineProps<{ name: string }>();
 
@@ -28,11 +29,7 @@ const results = computed(() => list.data.value?.pages.flatMap((page) => page.dat
   <QueryResult :query="list">
     <ul v-if="results.length" class="people">
       <li v-for="user in results" :key="user.id">
-        <RouterLink
-          :id="`user-${user.id}`"
-          :to="{ name: 'user', params: { id: user.id } }"
-          class="panel row"
-        >
+        <RouterLink :id="`user-${user.id}`" :to="userRoute(user)" class="panel row">
           <UserAvatar :url="user.profile.avatar" />
           <span>
             <strong>{{ user.profile.name }}</strong>

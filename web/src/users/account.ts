@@ -51,7 +51,7 @@ export function useAccountChange() {
       });
     },
     onSettled: () =>
-      cache.invalidateQueries({ key: ["users", userId.value] }).catch(() => undefined),
+      cache.invalidateQueries({ key: ["users"] }).catch(() => undefined),
   });
 }
 

@@ -5,10 +5,14 @@ import type { components } from "@/api/types/users";
 
 export type User = components["schemas"]["UserView"];
 
-/** Queries a user's profile. The query is disabled while the ID is empty. */
+export function userKey(id: string) {
+  return ["users", id];
+}
+
+/** Queries a user's profile by ID or `@handle`. The query is disabled while the ID is empty. */
 export function useUser(id: () => string) {
   return useQuery({
-    key: () => ["users", id()],
+    key: () => userKey(id()),
     query: () => body(users.GET("/{user_id}", { params: { path: { user_id: id() } } })),
     enabled: () => id() !== "",
   });

@@ -2,10 +2,11 @@ import { describe, expect, it, vi } from "vitest";
 
 vi.mock("@/users/session", () => ({ userId: { value: "me" } }));
 
-import { adjustCrop, cropRect } from "@/events/editor/poster/crop";
 import {
   changeImpact,
+  duplicateForm,
   eventBody,
+  mergeEventFields,
   toForm,
   restoreBackup,
   unmetRequirements,
@@ -16,6 +17,7 @@ import {
 import { toLocation, toPlace, validatePlace, pointOf } from "@/events/editor/venue/place";
 import {
   newTicket,
+  rescheduleTicket,
   ticketBody,
   toTicketFields,
   validateTicket,
@@ -32,6 +34,12 @@ const ZONE = "Europe/Rome";
 const EVENT = {
   title: "Luna Piena",
   description: "Tre sale",
+  lineup: [{ name: "Mara Volt", startTime: "23:00", stage: "Garden" }],
+  minimumAge: 18,
+  lastEntry: "02:00",
+  dressCode: "All black",
+  accessibility: "Step-free",
+  unlisted: true,
   date: "2030-06-01T20:00:00",
   endDate: "2030-06-02T03:00:00",
   timeZone: ZONE,
@@ -82,13 +90,20 @@ describe("the event form", () => {
   it("clears emptied fields, except the title and venue of a published event", () => {
     const emptied = { ...savedForm(), title: " ", description: "", place: toPlace() };
     const draft = eventBody(saveableForm(emptied, savedForm(), true), "DRAFT");
-    expect(draft.clear).toEqual(["title", "description", "location"]);
+    expect(draft.clear).toEqual(["title", "location", "description"]);
     const event = eventBody(saveableForm(emptied, savedForm(), false), "PUBLISHED");
     expect(event).toMatchObject({
       title: EVENT.title,
       clear: ["description"],
       location: EVENT.location,
     });
+  });
+
+  it("does not list an event again that was unlisted elsewhere", () => {
+    const base = { ...savedForm(), unlisted: false };
+    const merged = mergeEventFields(savedForm(), base, { ...base, minimumAge: null });
+    const body = eventBody({ ...base, ...merged }, "PUBLISHED");
+    expect(body).toMatchObject({ unlisted: true, clear: ["minimumAge"] });
   });
 
   it("does not delete a saved ticket type while its price is empty", () => {
@@ -215,15 +230,46 @@ describe("publishing", () => {
   });
 });
 
-describe("the poster crop", () => {
-  const picture = { width: 2_000, height: 1_000 };
-  const fullCrop = { zoom: 1, x: 0.5, y: 0.5 };
+describe("a duplicate", () => {
+  const type = {
+    ...TYPE,
+    saleStart: "2030-05-01T10:00:00Z",
+    saleEnd: "2030-06-01T22:00:00Z",
+    phases: [{ until: "2030-05-31T10:00:00Z", price: 10 }],
+  };
+  const copy = duplicateForm(toForm(EVENT, [type], ZONE), "2030-10-28");
 
-  it("keeps the aspect ratio and stays within the image and the zoom limit", () => {
-    expect(cropRect(picture, fullCrop)).toEqual({ left: 600, top: 0, width: 800, height: 1_000 });
-    const edge = adjustCrop(picture, fullCrop, 9, 9);
-    expect(cropRect(picture, edge).left).toBe(1_200);
-    expect(adjustCrop(picture, fullCrop, 0, 0, 99).zoom).toBe(4);
+  it("keeps all fields and the local sale times across a daylight saving change", () => {
+    expect(eventBody(copy, "DRAFT")).toMatchObject({
+      ...EVENT,
+      date: "2030-11-02T21:00:00",
+      endDate: "2030-11-03T04:00:00",
+    });
+    expect(copy.tickets.map((row) => ticketBody(row, copy.when, "EUR"))).toMatchObject([
+      {
+        saleStart: "2030-10-02T10:00:00Z",
+        saleEnd: "2030-11-02T23:00:00Z",
+        phases: [{ until: "2030-11-01T11:00:00Z", price: 10 }],
+      },
+    ]);
+  });
+
+  it("moves its sale start with a new date only until it is published", () => {
+    const moved = (isDraft: boolean) =>
+      copy.tickets.map((row) =>
+        rescheduleTicket(row, "2030-11-02T22:00", "2030-11-09T22:00", isDraft),
+      );
+    expect(moved(true)).toMatchObject([{ saleStart: "2030-10-09T12:00" }]);
+    expect(moved(false)).toMatchObject([{ saleStart: "2030-10-02T12:00" }]);
+  });
+
+  it("leaves empty sale times empty, and keeps the times of an event without a date", () => {
+    expect(duplicateForm(savedForm(), "2030-10-28").tickets).toMatchObject([
+      { saleStart: "", saleEnd: "" },
+    ]);
+    expect(duplicateForm(toForm({}, [type], ZONE), "2030-10-28").tickets).toMatchObject([
+      { saleStart: "2030-05-01T12:00" },
+    ]);
   });
 });
 

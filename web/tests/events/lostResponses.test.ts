@@ -6,7 +6,7 @@ vi.mock("@/kit/language", () => ({ t: String }));
 vi.mock("@/kit/pictures", () => ({}));
 vi.mock("vue-router", () => ({ useRouter() {} }));
 vi.mock("@/events/queries", () => ({
-  fetchEvent: async (id: string) => drafts.find(({ eventId }) => eventId === id),
+  fetchEvent: async (id: string) => [EVENT, ...drafts].find(({ eventId }) => eventId === id),
 }));
 vi.mock("@/api/client", () => ({
   body: (response: unknown) => response,

@@ -52,8 +52,8 @@ it("still refetches on pushes after the previous session's cache entries expire"
 it.each(["events", "ticketing"])(
   "refetches %s queries when an event changes",
   async (keyPrefix) => {
-    const query = vi.fn().mockResolvedValueOnce(1).mockResolvedValue(2);
-    const { data, refresh } = mountQuery("night", query, keyPrefix);
+    const query = vi.fn().mockResolvedValueOnce({ eventId: "night" }).mockResolvedValue(2);
+    const { data, refresh } = mountQuery("slug", query, keyPrefix);
     await refresh();
     push({ event: "notification-v2", data: { metadata: { eventId: "night" } } });
     await vi.advanceTimersByTimeAsync(0);

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The action buttons of an event: like, share, add to calendar, ask, and the organizer's tools. */
+/** The action buttons of an event: like, share, add to calendar, and the organizer's tools. */
 import { computed } from "vue";
 import LeaveEvent from "@/events/invitations/LeaveEvent.vue";
 import type { Event } from "@/events/queries";
@@ -15,7 +15,7 @@ const isCreator = computed(() => event.creatorId === userId.value);
 const mayEdit = computed(() => isCreator.value || event.collaboratorIds.includes(userId.value));
 
 async function share(): Promise<void> {
-  const shareData = { title: event.title ?? "", url: location.href };
+  const shareData = { title: event.title ?? "", url: location.origin + location.pathname };
   if (navigator.share) return navigator.share(shareData).catch(() => undefined);
   await navigator.clipboard.writeText(shareData.url);
   showToast(t("event.copied"));
@@ -46,13 +46,6 @@ async function share(): Promise<void> {
       class="button"
     >
       <AppIcon name="chart" />{{ t(isCreator ? "event.sales" : "ticketing.guests") }}
-    </RouterLink>
-    <RouterLink
-      v-if="userId && !mayEdit"
-      :to="{ name: 'chat', query: { with: event.creatorId, event: event.eventId } }"
-      class="button"
-    >
-      <AppIcon name="chat" />{{ t("event.ask") }}
     </RouterLink>
     <LeaveEvent v-if="mayEdit && !isCreator" :event-id="event.eventId" />
   </div>

@@ -1,72 +1,60 @@
 <script setup lang="ts">
-/** The date, venue and organizers of an event. */
-import { computed } from "vue";
+/** The date and venue of an event. */
 import { formatVenue, type Event } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
-import UserName from "@/users/UserName.vue";
 
 const { event } = defineProps<{ event: Event }>();
-
-const street = computed(() => {
-  const { road, house_number: number, postcode } = event.location ?? {};
-  return [[road, number].filter(Boolean).join(" "), postcode].filter(Boolean).join(", ");
-});
-const directionsUrl = computed(() => {
-  const { lat, lon } = event.location ?? {};
-  const destination = lat && lon ? `${lat},${lon}` : [street.value, formatVenue(event)].join(" ");
-  return `https://www.openstreetmap.org/search?query=${encodeURIComponent(destination)}`;
-});
 </script>
 
 <template>
-  <dl class="stack small">
-    <div v-if="event.date" class="row">
+  <dl>
+    <template v-if="event.date">
       <dt>
         <AppIcon name="calendar" /><span class="unseen">{{ t("event.when") }}</span>
       </dt>
-      <dd>
+      <dd class="row">
         <strong>{{ formatDay(event, "long") }}</strong>
-        <span class="line">{{ formatTimeRange(event) }}</span>
+        <span>{{ formatTimeRange(event) }}</span>
       </dd>
-    </div>
-    <div v-if="event.location" class="row">
+    </template>
+    <template v-if="event.location">
       <dt>
         <AppIcon name="pin" /><span class="unseen">{{ t("event.where") }}</span>
       </dt>
       <dd>
-        <strong>{{ formatVenue(event) }}</strong>
-        <span class="line">{{ street }}</span>
-        <a :href="directionsUrl" target="_blank" rel="noopener">{{ t("event.directions") }}</a>
+        <RouterLink :to="{ hash: '#venue' }" :aria-current="undefined">{{
+          formatVenue(event)
+        }}</RouterLink>
       </dd>
-    </div>
-    <div class="row">
-      <dt>
-        <AppIcon name="person" /><span class="unseen">{{ t("event.who") }}</span>
-      </dt>
-      <dd class="row">
-        <UserName v-for="id in [event.creatorId, ...event.collaboratorIds]" :id="id" :key="id" />
-      </dd>
-    </div>
+    </template>
   </dl>
 </template>
 
 <style scoped>
-.row {
-  flex-wrap: nowrap;
-  align-items: start;
-}
-
-dd.row {
-  flex-wrap: wrap;
+dl {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: var(--gap-small) 0.75rem;
+  align-items: center;
 }
 
 dt {
   color: var(--accent);
 }
 
-.line {
-  display: block;
+dd.row {
+  gap: 0 0.75rem;
+}
+
+a {
+  color: inherit;
+}
+
+@media (width >= 48rem) {
+  dl {
+    font-size: var(--step-1);
+  }
 }
 </style>

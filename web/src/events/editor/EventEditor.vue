@@ -5,7 +5,9 @@ import { useRouter } from "vue-router";
 import { hasOwnPoster } from "@/events/editor/actions/duplicate";
 import EditorActions from "@/events/editor/actions/EditorActions.vue";
 import CollaboratorFields from "@/events/editor/CollaboratorFields.vue";
+import EntryFields from "@/events/editor/EntryFields.vue";
 import EventPreview from "@/events/editor/EventPreview.vue";
+import LineupFields from "@/events/editor/lineup/LineupFields.vue";
 import PosterField from "@/events/editor/poster/PosterField.vue";
 import PublishPanel from "@/events/editor/PublishPanel.vue";
 import { useLeaveGuard } from "@/events/editor/saving/leaveGuard";
@@ -17,6 +19,7 @@ import TextFields from "@/events/editor/TextFields.vue";
 import TicketList from "@/events/editor/tickets/TicketList.vue";
 import { rescheduleTicket } from "@/events/editor/tickets/tickets";
 import VenueFields from "@/events/editor/venue/VenueFields.vue";
+import VisibilityFields from "@/events/editor/VisibilityFields.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
@@ -44,7 +47,9 @@ function selectPoster(image: Blob): void {
 }
 
 function rescheduleSales(oldStart: string, newStart: string): void {
-  form.tickets = form.tickets.map((ticket) => rescheduleTicket(ticket, oldStart, newStart));
+  form.tickets = form.tickets.map((ticket) =>
+    rescheduleTicket(ticket, oldStart, newStart, isDraft.value),
+  );
 }
 
 async function publish(): Promise<void> {
@@ -93,11 +98,26 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
           :is-public="!isDraft"
         />
       </template>
+      <LineupFields id="event-lineup" v-model="form.lineup" />
+      <EntryFields
+        v-model:minimum-age="form.minimumAge"
+        v-model:last-entry="form.lastEntry"
+        v-model:dress-code="form.dressCode"
+        v-model:accessibility="form.accessibility"
+        :is-owner="isOwner"
+      />
       <TagFields v-model="form.tags" />
       <CollaboratorFields
         v-if="isOwner"
         v-model="form.collaborators"
         :accepted="start.event.collaboratorIds"
+      />
+      <VisibilityFields
+        v-if="isOwner"
+        v-model="form.unlisted"
+        :event-id="id"
+        :slug="start.event.slug"
+        :is-draft="isDraft"
       />
     </form>
     <aside class="stack">

@@ -26,6 +26,7 @@ const event = computed<Event>(() => ({
   collaboratorIds: [],
   isFree: false,
   title: form.title,
+  tags: form.tags,
   poster: poster || DEFAULT_POSTER,
   timeZone: form.when.timeZone,
   location: toLocation(form.place),

@@ -29,7 +29,7 @@ const unmet = computed(() =>
   unmetRequirements(form, hasPoster, new Date().toISOString(), isDraft ? undefined : saved.when),
 );
 const checklist = computed(() =>
-  REQUIREMENTS.filter((name) => name !== "tickets" || form.tickets.length > 0),
+  REQUIREMENTS.filter((name) => (name !== "tickets" && name !== "lineup") || form[name].length > 0),
 );
 const zone = computed(() => zoneLabel(form.when.timeZone));
 const impact = computed(() => changeImpact(saved, form));
@@ -70,7 +70,10 @@ function publish(): void {
         <span v-else>{{ t(`editor.has.${name}`, { zone }) }}</span>
       </li>
     </ul>
-    <p v-if="isDraft" class="quiet small">{{ t("editor.publishHint") }}</p>
+    <p v-if="isDraft && !form.tickets.length" class="small">{{ t("editor.noTickets") }}</p>
+    <p v-if="isDraft" class="quiet small">
+      {{ t(form.unlisted ? "editor.unlistedHint" : "editor.publishHint") }}
+    </p>
     <template v-else-if="isChanged">
       <p v-if="impact.isMoved" class="notice small">
         {{ t("editor.movedHint", { sold: sold() }) }}

@@ -1,13 +1,16 @@
 /** The event form model: conversion to and from the API, validation and three-way merging. */
 import type { components } from "@/api/types/events";
+import { actBody, hasName, toActFields, type ActFields } from "@/events/editor/lineup/lineup";
 import {
   toUtcRange,
   toSchedule,
+  moveToFutureWeek,
   validateSchedule,
   type Schedule,
 } from "@/events/editor/schedule/schedule";
 import {
   normalizedName,
+  rescheduleTicket,
   ticketBody,
   toTicketFields,
   validateTicket,
@@ -22,6 +25,12 @@ export interface Form {
   description: string;
   when: Schedule;
   place: Place;
+  lineup: ActFields[];
+  minimumAge: number | null;
+  lastEntry: string;
+  dressCode: string;
+  accessibility: string;
+  unlisted: boolean;
   tags: string[];
   collaborators: string[];
   currency: string;
@@ -30,7 +39,8 @@ export interface Form {
 type EventBody = components["schemas"]["EventInput"];
 
 const MIN_TITLE = 3;
-const CLEARABLE = ["title", "description", "location"] as const;
+const OPTIONAL = ["description", "minimumAge", "lastEntry", "dressCode", "accessibility"] as const;
+const OPTIONAL_IN_DRAFT = ["title", "location", ...OPTIONAL] as const;
 
 /** Converts an event and its ticket types to form values. Missing fields get defaults. */
 export function toForm(event: Partial<Event>, types: TicketType[], defaultZone: string): Form {
@@ -40,11 +50,28 @@ export function toForm(event: Partial<Event>, types: TicketType[], defaultZone: 
     description: event.description ?? "",
     when,
     place: toPlace(event.location),
+    lineup: (event.lineup ?? []).map(toActFields),
+    minimumAge: event.minimumAge ?? null,
+    lastEntry: event.lastEntry ?? "",
+    dressCode: event.dressCode ?? "",
+    accessibility: event.accessibility ?? "",
+    unlisted: event.unlisted ?? false,
     tags: event.tags ?? [],
     collaborators: [...(event.collaboratorIds ?? []), ...(event.invitedIds ?? [])],
     currency: types[0]?.currency ?? "EUR",
     tickets: types.map((type) => toTicketFields(type, when)),
   };
+}
+
+/** Returns the form of a duplicate, with the event and its sales moved to a week after `today`. */
+export function duplicateForm(original: Form, today: string): Form {
+  const when = moveToFutureWeek(original.when, today);
+  const localStart = ({ day, start }: Schedule) => `${day}T${start}`;
+  const tickets = original.tickets.map((ticket) => ({
+    ...rescheduleTicket(ticket, localStart(original.when), localStart(when), true),
+    id: "",
+  }));
+  return { ...original, when, tickets };
 }
 
 /** Returns the form with each invalid field replaced by its last saved value. */
@@ -58,6 +85,7 @@ export function saveableForm(form: Form, saved: Form, isDraft: boolean): Form {
     title: isTitleValid ? form.title : saved.title,
     when,
     place: isPlaceValid ? form.place : saved.place,
+    lineup: form.lineup.filter(hasName),
     tickets: form.tickets.flatMap((ticket) => {
       const before = saved.tickets.find(({ id }) => id === ticket.id);
       return validateTicket(ticket, form.tickets) ? (before ?? []) : ticket;
@@ -67,18 +95,24 @@ export function saveableForm(form: Form, saved: Form, isDraft: boolean): Form {
 
 /** Builds the request body for an event. Empty optional fields are listed in `clear`. */
 export function eventBody(form: Form, status: string): EventBody {
-  const texts = {
+  const values = {
     title: form.title.trim() || undefined,
     description: form.description.trim() ? form.description : undefined,
     location: toLocation(form.place) ?? undefined,
+    minimumAge: form.minimumAge ?? undefined,
+    lastEntry: form.lastEntry || undefined,
+    dressCode: form.dressCode.trim() || undefined,
+    accessibility: form.accessibility.trim() || undefined,
   };
-  const clearable = status === "DRAFT" ? CLEARABLE : (["description"] as const);
+  const clearable = status === "DRAFT" ? OPTIONAL_IN_DRAFT : OPTIONAL;
   return {
     status,
-    ...texts,
-    clear: clearable.filter((name) => texts[name] === undefined),
+    ...values,
+    clear: clearable.filter((name) => values[name] === undefined),
     ...toUtcRange(form.when),
     timeZone: form.when.timeZone,
+    lineup: form.lineup.map(actBody),
+    unlisted: form.unlisted,
     tags: form.tags,
     collaboratorIds: form.collaborators,
   };
@@ -154,26 +188,41 @@ function changedFields<T extends object>(base: T, edited: T): Partial<T> {
   return Object.fromEntries(changes) as Partial<T>;
 }
 
-const EVENT_FIELDS = ["title", "description", "when", "place", "tags", "collaborators"] as const;
+const EVENT_FIELDS = [
+  ...OPTIONAL,
+  "title",
+  "when",
+  "place",
+  "lineup",
+  "unlisted",
+  "tags",
+  "collaborators",
+] as const;
 
 /**
  * Three-way merge of all event fields except tickets.
  *
- * The schedule and the lists are merged item by item. The venue is merged as a single value.
+ * The schedule, tags and collaborators are merged item by item, and other fields as single values.
  */
 export function mergeEventFields(
   current: Form,
   base: Form,
   edited: Form,
 ): Pick<Form, (typeof EVENT_FIELDS)[number]> {
-  const { title, description, place } = { ...current, ...changedFields(base, edited) };
+  const merged = { ...current, ...changedFields(base, edited) };
   // Compare UTC times, because saving normalizes the fields (an implied end date becomes empty).
   const timeOf = ({ when }: Form) => [toUtcRange(when), when.timeZone];
   const { when } = isEqual(timeOf(current), timeOf(base)) ? base : current;
   return {
-    title,
-    description,
-    place,
+    title: merged.title,
+    description: merged.description,
+    place: merged.place,
+    lineup: merged.lineup,
+    minimumAge: merged.minimumAge,
+    lastEntry: merged.lastEntry,
+    dressCode: merged.dressCode,
+    accessibility: merged.accessibility,
+    unlisted: merged.unlisted,
     when: { ...when, ...changedFields(base.when, edited.when) },
     tags: mergeLists(current.tags, base.tags, edited.tags),
     collaborators: mergeLists(current.collaborators, base.collaborators, edited.collaborators),
@@ -237,7 +286,7 @@ function withRecoveredIds(base: Form, edited: Form, saved: TicketFields[]): Tick
   });
 }
 
-export const REQUIREMENTS = ["poster", "title", "date", "place", "tickets"] as const;
+export const REQUIREMENTS = ["poster", "title", "date", "place", "tickets", "lineup"] as const;
 export type Requirement = (typeof REQUIREMENTS)[number];
 
 /** Returns the publishing requirements that the form does not meet. `now` is an ISO time in UTC. */
@@ -256,6 +305,7 @@ export function unmetRequirements(
     date: !validateSchedule(form.when) && date !== null && date > now.slice(0, 19),
     place: !validatePlace(form.place) && toLocation(form.place) !== null,
     tickets: form.tickets.every((ticket) => !validateTicket(ticket, form.tickets)),
+    lineup: form.lineup.every(hasName),
   };
   return REQUIREMENTS.filter((name) => !isMet[name]);
 }

@@ -27,7 +27,10 @@ function useEvents(eventStatus: typeof status) {
   }));
   return {
     list,
-    items: computed(() => uniqueItems(list.data.value, ({ eventId }) => eventId)),
+    // The organization's own search includes unlisted events, which its profile never shows.
+    items: computed(() =>
+      uniqueItems(list.data.value, ({ eventId }) => eventId).filter(({ unlisted }) => !unlisted),
+    ),
   };
 }
 
@@ -36,12 +39,15 @@ const { list: query, items } = useEvents(status);
 const { items: completed } = useEvents("COMPLETED");
 const events = computed(() => [
   ...completed.value.filter(({ ongoing }) => ongoing && status === "PUBLISHED"),
-  ...items.value.filter(({ ongoing }) => !ongoing),
+  ...items.value.filter(({ ongoing }) => !ongoing || status === "PUBLISHED"),
 ]);
+const isHidden = computed(
+  () => status === "COMPLETED" && query.status.value === "success" && !events.value.length,
+);
 </script>
 
 <template>
-  <section class="stack" :aria-label="title">
+  <section v-if="!isHidden" class="stack" :aria-label="title">
     <h2>{{ title }}</h2>
     <QueryResult :query="query">
       <template #waiting><CardSkeletons :count="4" /></template>

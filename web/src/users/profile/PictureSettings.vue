@@ -26,7 +26,7 @@ const { mutate, isLoading } = useMutation({
     bustImageCache(userId.value);
     if (session.value) updateSession({ profile: { ...session.value.profile, avatar: avatarUrl } });
     picture.value = null;
-    void cache.invalidateQueries({ key: ["users", userId.value] });
+    void cache.invalidateQueries({ key: ["users"] });
     showToast(t("users.saved"));
   },
   onError: () => showToast(t("problem.notSaved"), "bad"),

@@ -1,10 +1,11 @@
 <script setup lang="ts">
 /** A user's avatar, name and bio, with follow, message and block buttons. */
-import { computed } from "vue";
+import { computed, shallowRef } from "vue";
 import BlockButton from "@/interactions/people/BlockButton.vue";
 import FollowButton from "@/interactions/people/FollowButton.vue";
 import FollowCounts from "@/interactions/people/FollowCounts.vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
+import ColorBackdrop from "@/kit/components/ColorBackdrop.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import type { User } from "@/users/queries";
@@ -13,6 +14,7 @@ import UserAvatar from "@/users/UserAvatar.vue";
 
 const { user } = defineProps<{ user: User }>();
 const isOwn = computed(() => user.id === userId.value);
+const avatar = shallowRef<HTMLImageElement>();
 
 /** Shortens a URL for display by removing the scheme, `www.` and a trailing slash. */
 function displayUrl(url: string): string {
@@ -21,14 +23,20 @@ function displayUrl(url: string): string {
 </script>
 
 <template>
-  <header class="who">
-    <UserAvatar :url="user.profile.avatar" :size="128" />
+  <header>
+    <ColorBackdrop v-if="avatar" :image="avatar" />
+    <UserAvatar
+      :url="user.profile.avatar"
+      :size="176"
+      class="avatar"
+      @load="avatar = $event.target"
+    />
     <div class="stack">
       <div>
         <PageTitle :title="user.profile.name" />
         <p class="quiet">
           {{ t(user.role === "organization" ? "organization" : "member") }} ·
-          {{ user.account.username }}
+          {{ user.handle ? `@${user.handle}` : user.account.username }}
         </p>
       </div>
       <p v-if="user.profile.bio" class="prose">{{ user.profile.bio }}</p>
@@ -37,7 +45,7 @@ function displayUrl(url: string): string {
           <a :href="url" rel="noopener nofollow ugc">{{ displayUrl(url) }}</a>
         </li>
       </ul>
-      <FollowCounts :user-id="user.id" />
+      <FollowCounts :user-id="user.id" class="counts" />
       <div class="row small">
         <RouterLink v-if="isOwn" :to="{ name: 'settings' }" class="button">
           <AppIcon name="edit" />{{ t("users.editProfile") }}
@@ -59,13 +67,35 @@ function displayUrl(url: string): string {
 </template>
 
 <style scoped>
-.who {
+header {
   display: grid;
   gap: var(--gap);
+  padding-block-end: var(--gap-large);
+  border-block-end: 1px solid var(--line);
+}
+
+h1 {
+  font-size: var(--step-4);
+}
+
+.avatar {
+  inline-size: clamp(6rem, 16vw, 11rem);
+  block-size: clamp(6rem, 16vw, 11rem);
+  box-shadow: var(--shadow);
+}
+
+/* The counts look like text, so that they do not compete with the follow button. */
+.counts {
+  margin: -0.5rem;
+}
+
+.counts > :deep(.button) {
+  padding-inline: 0.5rem;
+  border-color: transparent;
 }
 
 @media (width >= 40rem) {
-  .who {
+  header {
     grid-template-columns: auto minmax(0, 1fr);
     gap: var(--gap-large);
   }

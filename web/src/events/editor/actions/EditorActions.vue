@@ -19,7 +19,11 @@ const { mutate, isLoading } = useDuplicate();
 
 async function leave(): Promise<void> {
   emit("removed");
-  await router.push(isDraft ? { name: "home" } : { name: "event", params: { id } });
+  await router.push(
+    isDraft
+      ? { name: "organizerEvents", query: { tab: "drafts" } }
+      : { name: "event", params: { id } },
+  );
 }
 </script>
 
@@ -30,7 +34,7 @@ async function leave(): Promise<void> {
       type="button"
       class="button"
       :aria-disabled="isLoading"
-      @click="!isLoading && mutate(start.event as Required<typeof start.event>)"
+      @click="!isLoading && mutate({ eventId: id })"
     >
       {{ t("editor.duplicate") }}
     </button>

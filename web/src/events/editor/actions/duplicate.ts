@@ -1,7 +1,8 @@
 /** Duplicates an event as a new draft, scheduled one or more weeks later. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { useRouter } from "vue-router";
-import { eventBody, toForm, isEqual, type Form } from "@/events/editor/form";
+import { body, ticketing } from "@/api/client";
+import { duplicateForm, eventBody, toForm, isEqual, type Form } from "@/events/editor/form";
 import {
   saveTicketTypes,
   createDraft,
@@ -10,9 +11,8 @@ import {
   uploadPoster,
   type DraftAttempt,
 } from "@/events/editor/saving/requests";
-import { moveToFutureWeek } from "@/events/editor/schedule/schedule";
 import { toWallTime } from "@/events/editor/schedule/wallClock";
-import type { Event } from "@/events/queries";
+import { fetchEvent, type Event } from "@/events/queries";
 import { t } from "@/kit/language";
 import { imageUrl } from "@/kit/pictures";
 import { showToast } from "@/kit/toasts";
@@ -27,23 +27,17 @@ export function useDuplicate() {
   const router = useRouter();
   const cache = useQueryCache();
   return useMutation({
-    mutation: async (event: Event) => {
-      const original = toForm(event, await fetchTicketTypes(event.eventId), "UTC");
+    mutation: async ({ eventId }: Pick<Event, "eventId">) => {
+      const [event, types] = await Promise.all([fetchEvent(eventId), fetchTicketTypes(eventId)]);
+      const original = toForm(event, types, "UTC");
       const today = toWallTime(new Date().toISOString(), original.when.timeZone).day;
-      // Drop sale periods and price phases, because their dates belong to the original event.
-      const tickets = original.tickets.map((ticket) => ({
-        ...ticket,
-        ...{ id: "", saleStart: "", saleEnd: "", phases: [] },
-      }));
-      const form = { ...original, when: moveToFutureWeek(original.when, today), tickets };
-      const id = await createCopy(event.eventId, form);
-      try {
-        if (hasOwnPoster(event)) await uploadPoster(id, await fetchPoster(event.poster ?? ""));
-        const changes = { created: tickets, changed: [], removed: [] };
-        await saveTicketTypes(id, changes, form, () => undefined);
-      } catch {
-        showToast(t("editor.duplicatedPartly"), "bad");
-      }
+      const form = duplicateForm(original, today);
+      const id = await createCopy(eventId, form);
+      const changes = { created: form.tickets, changed: [], removed: [] };
+      const warn = () => showToast(t("editor.duplicatedPartly"), "bad");
+      if (hasOwnPoster(event)) await copyPoster(event.poster ?? "", id).catch(warn);
+      await saveTicketTypes(id, changes, form, () => undefined).catch(warn);
+      if (types.length) await copyBuyerLimit(eventId, id).catch(warn);
       return id;
     },
     onSuccess: async (id) => {
@@ -71,8 +65,16 @@ async function createCopy(originalId: string, form: Form): Promise<string> {
   return id;
 }
 
-async function fetchPoster(url: string): Promise<Blob> {
+async function copyPoster(url: string, targetId: string): Promise<void> {
   const response = await fetch(imageUrl(url, 1280));
   if (!response.ok) throw new Error(`poster download failed: ${response.status}`);
-  return response.blob();
+  await uploadPoster(targetId, await response.blob());
+}
+
+async function copyBuyerLimit(sourceId: string, targetId: string): Promise<void> {
+  const { buyerLimit } = await body(
+    ticketing.GET("/events/{event_id}/sales", { params: { path: { event_id: sourceId } } }),
+  );
+  const params = { path: { event_id: targetId } };
+  await body(ticketing.PUT("/events/{event_id}/buyer-limit", { params, body: { buyerLimit } }));
 }

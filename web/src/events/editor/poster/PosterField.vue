@@ -1,19 +1,16 @@
 <script setup lang="ts">
-/** Selects an image file and crops it for use as the event's poster. */
-import { ref, shallowRef } from "vue";
-import EventPoster from "@/events/EventPoster.vue";
-import PosterCropper from "@/events/editor/poster/PosterCropper.vue";
+/** Selects an image file as the event's flyer. */
+import { ref } from "vue";
+import { resizeForUpload } from "@/events/editor/poster/resize";
 import FormField from "@/kit/components/FormField.vue";
-import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
+import { imageUrl } from "@/kit/pictures";
 
 /** `url` is the current poster's URL, or empty if the event has no poster. */
 const { url } = defineProps<{ url: string }>();
 const emit = defineEmits<{ choose: [poster: Blob] }>();
 
 const ACCEPTED_TYPES = "image/jpeg,image/png,image/webp,image/gif,image/avif";
-const picture = shallowRef<ImageBitmap>();
-const isCropping = ref(false);
 const error = ref("");
 
 async function open(event: Event): Promise<void> {
@@ -24,22 +21,16 @@ async function open(event: Event): Promise<void> {
   if (!file) return;
   error.value = "";
   try {
-    picture.value = await createImageBitmap(file);
-    isCropping.value = true;
+    emit("choose", await resizeForUpload(file));
   } catch {
     error.value = t("editor.problem.picture");
   }
-}
-
-function onCropped(poster: Blob): void {
-  isCropping.value = false;
-  emit("choose", poster);
 }
 </script>
 
 <template>
   <div class="poster">
-    <EventPoster v-if="url" :url="url" sizes="8rem" />
+    <img v-if="url" :src="imageUrl(url, 320)" alt="" />
     <div v-else class="empty" aria-hidden="true" />
     <FormField
       v-slot="{ bind }"
@@ -49,9 +40,6 @@ function onCropped(poster: Blob): void {
     >
       <input v-bind="bind" type="file" :accept="ACCEPTED_TYPES" @change="open" />
     </FormField>
-    <ModalDialog v-model="isCropping" :title="t('editor.cropTitle')">
-      <PosterCropper v-if="picture" :picture="picture" @cut="onCropped" />
-    </ModalDialog>
   </div>
 </template>
 
@@ -63,6 +51,12 @@ function onCropped(poster: Blob): void {
   align-items: center;
 }
 
+img {
+  inline-size: 100%;
+  aspect-ratio: 4 / 5;
+  object-fit: contain;
+}
+
 .empty {
   aspect-ratio: 4 / 5;
   border: 2px dashed var(--edge);
@@ -71,6 +65,19 @@ function onCropped(poster: Blob): void {
 
 input {
   max-inline-size: 100%;
+  /* The input is reset after each choice, so its "No file chosen" text would be misleading. */
+  color: transparent;
+}
+
+input::file-selector-button {
   min-block-size: 2.75rem;
+  padding-inline: 1.15rem;
+  border: 1px solid var(--edge);
+  border-radius: 999px;
+  background: transparent;
+  color: var(--ink);
+  font: inherit;
+  font-weight: 650;
+  cursor: pointer;
 }
 </style>

@@ -9,6 +9,7 @@ import {
   zoneLabel,
   type Schedule,
 } from "@/events/editor/schedule/schedule";
+import { addDays, daysBetween } from "@/events/editor/schedule/wallClock";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { formatDay } from "@/kit/time";
@@ -42,7 +43,9 @@ function setStart(field: "day" | "start", { target }: Event): void {
   const oldStart = lastStart;
   when.value[field] = (target as HTMLInputElement).value;
   lastStart = startText.value || lastStart;
-  if (oldStart && oldStart !== lastStart) emit("move", oldStart, lastStart);
+  if (!oldStart || oldStart === lastStart) return;
+  when.value.endDay &&= addDays(when.value.endDay, daysBetween(oldStart, lastStart));
+  emit("move", oldStart, lastStart);
 }
 </script>
 

@@ -97,17 +97,24 @@ export function ticketBody(
   };
 }
 
-/** Returns a ticket type whose schedule has moved with the event, given both local start times. */
+/**
+ * Returns a ticket type whose schedule has moved with the event, given both local start times.
+ *
+ * Times move on the venue's clock, so daylight saving does not change them. The sale start moves
+ * only in a draft, because postponing a published event must not interrupt its sale.
+ */
 export function rescheduleTicket(
   ticket: TicketFields,
   oldStart: string,
   newStart: string,
+  isDraft: boolean,
 ): TicketFields {
   const shift = Date.parse(`${newStart}Z`) - Date.parse(`${oldStart}Z`);
   const move = (time: string) =>
     new Date(Date.parse(`${time}Z`) + shift).toJSON()?.slice(0, 16) ?? time;
   return {
     ...ticket,
+    saleStart: isDraft ? move(ticket.saleStart) : ticket.saleStart,
     saleEnd: move(ticket.saleEnd),
     phases: ticket.phases.map((phase) => ({ ...phase, until: move(phase.until) })),
   };

@@ -1,0 +1,42 @@
+<script setup lang="ts">
+/** The next events of the same organizer. */
+import { computed } from "vue";
+import EventCard from "@/events/EventCard.vue";
+import { useSearch, type Event } from "@/events/queries";
+import { t } from "@/kit/language";
+
+const COUNT = 4;
+
+const { event, organizer } = defineProps<{
+  event: Event;
+  organizer: NonNullable<Event["organizer"]>;
+}>();
+
+const { data } = useSearch(() => ({
+  organizationId: organizer.userId,
+  status: ["PUBLISHED"],
+  sortBy: "date",
+  sortOrder: "asc",
+  limit: COUNT + 1,
+}));
+const others = computed(() =>
+  data.value?.pages[0]?.items
+    .filter(({ eventId, unlisted }) => !unlisted && eventId !== event.eventId)
+    .slice(0, COUNT),
+);
+const title = computed(() => t("event.moreFrom", { name: organizer.name }));
+</script>
+
+<template>
+  <section v-if="others?.length" class="stack" :aria-label="title">
+    <header class="row apart">
+      <h2>{{ title }}</h2>
+      <RouterLink :to="{ name: 'user', params: { id: organizer.userId } }">
+        {{ t("all") }}<span class="unseen"> – {{ title }}</span>
+      </RouterLink>
+    </header>
+    <ul class="grid">
+      <li v-for="other in others" :key="other.eventId"><EventCard :event="other" /></li>
+    </ul>
+  </section>
+</template>
