@@ -6,8 +6,6 @@ import { brotliCompress, gzip } from "node:zlib";
 import vue from "@vitejs/plugin-vue";
 import { defineConfig } from "vitest/config";
 import type { Plugin } from "vite";
-import { cities } from "./build/cities.ts";
-import { coasts } from "./build/coasts.ts";
 import { messages } from "./build/messages.ts";
 import { worker } from "./build/worker.ts";
 
@@ -15,7 +13,12 @@ const GATEWAY = process.env.GATEWAY ?? "http://localhost:8080";
 const OUT = join(import.meta.dirname, "../services/frontend/files");
 const LANGUAGES = join(import.meta.dirname, "src/languages");
 // Modules used by several pages are small, so they share one chunk. Map rendering stays separate.
-const SHARED = /\/src\/(?!events\/map\/(?!spots|source|lazy|MapUnavailable))/;
+const SHARED = /\/src\/(?!events\/map\/(?!spots|source|lazy|directions))/;
+// Visitors never need the code that only the workspace, the editor and the settings have in common.
+const ORGANIZER_CODE =
+  /\/src\/(workspace|events\/(editor|venues)|ticketing\/sales|users\/profile)\//;
+// The sign-in forms and the tickets, with their QR code library, load with the pages that show them.
+const BUYER_CODE = /\/src\/(users\/sign-in\/|ticketing\/(tickets\/|orders\/ownOrder))/;
 const COMPRESSED = /\.(m?js|css|svg|webmanifest)$/;
 
 /** Writes Brotli and gzip copies of text assets, so the server need not compress per request. */
@@ -94,16 +97,7 @@ function scripts(): Plugin {
 }
 
 export default defineConfig({
-  plugins: [
-    vue(),
-    messages(LANGUAGES),
-    coasts(),
-    cities(),
-    summaries(),
-    scripts(),
-    worker(OUT),
-    precompressed(),
-  ],
+  plugins: [vue(), messages(LANGUAGES), summaries(), scripts(), worker(OUT), precompressed()],
   resolve: { alias: { "@": join(import.meta.dirname, "src") } },
   // Assets are not inlined, because the Content Security Policy would have to allow data URLs.
   build: {
@@ -119,7 +113,15 @@ export default defineConfig({
     rolldownOptions: {
       checks: { pluginTimings: false },
       output: {
-        codeSplitting: { groups: [{ name: "shared", test: SHARED, minShareCount: 2 }] },
+        codeSplitting: {
+          groups: [
+            {
+              name: "shared",
+              test: (id) => SHARED.test(id) && !ORGANIZER_CODE.test(id) && !BUYER_CODE.test(id),
+              minShareCount: 2,
+            },
+          ],
+        },
       },
     },
   },

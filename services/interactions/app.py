@@ -7,6 +7,7 @@ from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.follows import FollowUseCases
 from services.interactions.application.insights import InsightUseCases
 from services.interactions.application.likes import LikeUseCases
+from services.interactions.application.page_views import PageViewUseCases
 from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases
 from services.interactions.application.user_data import UserData
@@ -14,10 +15,15 @@ from services.interactions.http.api import API, RouteDependencies
 from services.interactions.storage.relations import EVENTS, USERS
 from services.interactions.storage.stores import INDEXES, Stores, mongo_stores
 from services.kit.database_context import DatabaseContext, DatabaseSettings
+from services.kit.http.client_address import ProxyCount, TrustedProxies
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.service import Service
 
-Settings = DatabaseSettings
+
+class Settings(DatabaseSettings, frozen=True, kw_only=True):
+    """Settings of the interactions service."""
+
+    trusted_hops: ProxyCount = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -30,6 +36,7 @@ class UseCases:
     reviews: ReviewUseCases
     privacy: PrivacyUseCases
     insights: InsightUseCases
+    page_views: PageViewUseCases
     user_data: UserData
 
 
@@ -81,6 +88,7 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
         transactions=stores.transactions,
     )
     insights = InsightUseCases(events=stores.events, users=stores.users, insights=stores.insights)
+    page_views = PageViewUseCases(events=stores.events, page_views=stores.page_views, clock=clock)
     user_data = UserData(
         events=stores.events,
         users=stores.users,
@@ -90,6 +98,7 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
         blocks=stores.blocks,
         reviews=stores.reviews,
         insights=stores.insights,
+        page_views=stores.page_views,
         purchase_times=stores.purchase_times,
     )
     return UseCases(
@@ -99,6 +108,7 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
         reviews=reviews,
         privacy=privacy,
         insights=insights,
+        page_views=page_views,
         user_data=user_data,
     )
 
@@ -129,6 +139,8 @@ def build(settings: Settings) -> Service:
             reviews=use_cases.reviews,
             privacy=use_cases.privacy,
             insights=use_cases.insights,
+            page_views=use_cases.page_views,
+            trusted_proxies=TrustedProxies(settings.trusted_hops),
         ),
         indexes=INDEXES,
         cached={EVENTS: "", USERS: ""},

@@ -1,5 +1,6 @@
 """Entities of the interactions service, and the rules for reviews and visibility."""
 
+import hashlib
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from datetime import datetime
@@ -10,6 +11,7 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ForbiddenError, InvalidError, NotFoundError
+from services.contracts.messages import HIDDEN_EVENT_ID
 
 MAX_TITLE = 200
 MAX_COMMENT = 5_000
@@ -46,6 +48,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     name: str | None = None
     starts_at: datetime | None = None
     cancelled_at: datetime | None = None
+    is_unlisted: bool | None = None
     likes: int = 0
     participants: int = 0
     ratings: Ratings = {}
@@ -66,6 +69,11 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def visible(self) -> bool:
         """Whether the event is public, meaning that it is known and not a draft."""
         return self.creator_id is not None and self.status not in {None, DRAFT}
+
+    @property
+    def is_listed(self) -> bool:
+        """Whether the event's ID may appear in public lists. False until the event is known."""
+        return self.visible and not self.is_unlisted
 
 
 class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -89,6 +97,10 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
         """Return whether others may see that the user has a ticket for an event."""
         is_past = event is not None and event.status == COMPLETED
         return not self.hides_attendance and (is_past or self.shows_future_attendance)
+
+    def lists_attendance_at(self, event: Event) -> bool:
+        """Return whether an attended event appears on the user's public profile."""
+        return event.is_listed and self.shows_attendance_at(event)
 
 
 class Day(msgspec.Struct, frozen=True, kw_only=True):
@@ -141,6 +153,19 @@ class Review(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         since = now if self.answer is None else self.answer.created_at
         answer = Answer(user_id=user_id, text=text, created_at=since, updated_at=now)
         return replace(self, answer=answer)
+
+    def as_listed_for(self, user_id: str | None, event: Event | None) -> "Review":
+        """Return the review, without an unlisted event's ID unless the user wrote or received it.
+
+        The review itself stays public, so that unlisting an event cannot hide bad reviews.
+        """
+        if user_id == self.user_id or (
+            event and (event.is_listed or user_id in event.organizations)
+        ):
+            return self
+        # The review's own ID contains the event's ID.
+        opaque_id = hashlib.sha256(self.id.encode()).hexdigest()
+        return replace(self, id=opaque_id, event_id=HIDDEN_EVENT_ID)
 
     def check_may_answer(self, user_id: str, event: Event | None) -> None:
         """Raise `ForbiddenError` unless the user is the creator or a current collaborator."""

@@ -65,6 +65,7 @@ async def _event_created(use_cases: UseCases, message: EventCreated, delivery: D
         collaborator_ids=tuple(message.collaborator_ids or ()),
         status=message.status,
         starts_at=_start(message),
+        is_unlisted=message.unlisted,
         name=message.name,
     )
     await use_cases.insights.event_changed(message.event_id, event, delivery.version)
@@ -78,6 +79,7 @@ async def _event_updated(use_cases: UseCases, message: EventUpdated, delivery: D
         status=message.status,
         name=message.name,
         starts_at=_start(message),
+        is_unlisted=message.unlisted,
     )
     await use_cases.insights.event_changed(message.event_id, event, delivery.version)
 
@@ -88,7 +90,12 @@ def _start(message: EventDetails) -> datetime | None:
 
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
-    event = Event(creator_id=message.creator_id, status="PUBLISHED", name=message.name)
+    event = Event(
+        creator_id=message.creator_id,
+        status="PUBLISHED",
+        name=message.name,
+        is_unlisted=message.unlisted,
+    )
     await use_cases.insights.event_changed(message.event_id, event, delivery.version)
 
 

@@ -44,6 +44,7 @@ async def _unlike(scene: Scene, _: RouteCase) -> Call:
     return Call(f"/events/{event}/likes/{scene.owner.id}")
 
 
+@request("interactions POST /events/{event_id}/views")
 @request("interactions GET /events/{event_id}/likes")
 @request("interactions GET /events/{event_id}/participants")
 @request("interactions GET /events/{event_id}/reviews")
@@ -93,9 +94,16 @@ async def _of_an_organization(scene: Scene, route_case: RouteCase) -> Call:
 
 
 @request("interactions GET /organizations/{organization_id}/insights")
-async def _insights(scene: Scene, _: RouteCase) -> Call:
-    path = f"/organizations/{scene.owner.id}/insights"
+@request("interactions GET /organizations/{organization_id}/views/days")
+async def _daily_report(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.format(organization_id=scene.owner.id)
     return Call(path, {"params": {"from": "2026-01-01", "to": "2026-12-31"}})
+
+
+@request("interactions GET /organizations/{organization_id}/views/events")
+async def _views_by_event(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.format(organization_id=scene.owner.id)
+    return Call(path, {"params": {"eventIds": await scene.event(route_case.case)}})
 
 
 @request("interactions POST /users/{user_id}/following")

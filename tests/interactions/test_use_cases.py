@@ -5,6 +5,7 @@ from collections.abc import Awaitable, Callable
 from datetime import date, timedelta
 from functools import partial
 from typing import Literal
+from unittest.mock import AsyncMock
 
 import pytest
 
@@ -35,14 +36,15 @@ from services.contracts.personal_data import Item
 from services.interactions import domain, messaging
 from services.interactions.app import build_use_cases
 from services.interactions.application.attendance import ParticipationFilter
+from services.interactions.application.ports import PageViews
 from services.interactions.application.reviews import ReviewContent
 from services.interactions.application.transactions import Transactions
 from services.interactions.domain import Day, Event, User
-from services.interactions.http.parameters import days
 from services.interactions.storage.stores import Stores
 from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure
 from services.kit.http.paging import Window
+from services.kit.http.report_parameters import parse_days
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 
@@ -81,6 +83,8 @@ class Context:
             insights=Insights(
                 events, {"likes": likes, "participants": attendance, "followers": follows}, reviews
             ),
+            # test_page_views.py tests page views on a real database.
+            page_views=AsyncMock(PageViews),
             privacy=Privacy(users),
             likes=likes,
             attendance=attendance,
@@ -471,7 +475,7 @@ async def test_daily_insights_exclude_undone_actions(context: Context) -> None:
     await context.likes.unlike(ANNA, "past", "anna")
     await context.likes.like(ANNA, "next")
     await context.reviews.edit(ANNA, "past", "anna", ReviewContent(3, None, None))
-    period = days(first.isoformat(), (first + timedelta(2)).isoformat())
+    period = parse_days(first.isoformat(), (first + timedelta(2)).isoformat())
     result, events, total = await context.insights.get_statistics(
         CLUB, "club", period, Window(1, 0)
     )
@@ -499,14 +503,14 @@ async def test_daily_insights_exclude_undone_actions(context: Context) -> None:
 )
 def test_invalid_period_error_names_its_field(first: str, last: str, field: str) -> None:
     with pytest.raises(InvalidError, match=f"^{field}: ") as error:
-        days(first, last)
+        parse_days(first, last)
     assert error.value.field == field
 
 
 def test_period_includes_first_and_last_day() -> None:
-    assert len(days("2026-05-01", "2026-05-01")) == 1
-    assert len(days("2023-05-01", "2025-05-01")) == 732
-    assert days("9999-12-30", "9999-12-31")[-1] == date.max
+    assert len(parse_days("2026-05-01", "2026-05-01")) == 1
+    assert len(parse_days("2023-05-01", "2025-05-01")) == 732
+    assert parse_days("9999-12-30", "9999-12-31")[-1] == date.max
 
 
 @pytest.mark.parametrize("hides", [True, False])

@@ -152,6 +152,22 @@ class Reviews(Protocol):
         ...
 
 
+class PageViews(Protocol):
+    """Repository of the page views per event and UTC day."""
+
+    async def daily_key(self, day: date) -> bytes:
+        """Return the random key for hashing a day's visits. It is deleted after the day ends."""
+        ...
+
+    async def add(self, event_id: str, day: date, visit_hash: str) -> bool:
+        """Count a visit unless its hash is known. Return whether the visit was counted."""
+        ...
+
+    async def by_day(self, creator_id: str, first: date, last: date) -> Mapping[str, int]: ...
+    async def by_event(self, creator_id: str, event_ids: Sequence[str]) -> Mapping[str, int]: ...
+    async def erase_event(self, event_id: str) -> None: ...
+
+
 class Insights(Protocol):
     """Repository of an organization's statistics per day and per event.
 

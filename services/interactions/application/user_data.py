@@ -14,6 +14,7 @@ from services.interactions.application.ports import (
     Follows,
     Insights,
     Likes,
+    PageViews,
     PurchaseTimes,
     Relation,
     Reviews,
@@ -25,13 +26,13 @@ from services.kit.runtime.clock import instant_text
 from services.kit.storage.ports import Replica
 
 PAGE = 500
-RETENTION_REASON = "others wrote them about events; they no longer name who made these"
+RETENTION_REASON = "other users wrote these reviews, which no longer identify you as the organizer"
 # The ID field and the description of each relation's export section.
 SECTIONS = {
-    "likes": ("eventId", "Events that you like."),
+    "likes": ("eventId", "Events you liked."),
     "attendance": ("eventId", "Events that you have or had a ticket for."),
-    "follows": ("userId", "People and organizations that you follow."),
-    "blocks": ("userId", "People whom you block."),
+    "follows": ("userId", "People and organizers you follow."),
+    "blocks": ("userId", "Accounts you blocked."),
 }
 
 
@@ -47,6 +48,7 @@ class UserData:
     blocks: Blocks
     reviews: Reviews
     insights: Insights
+    page_views: PageViews
     purchase_times: PurchaseTimes
 
     async def erase(self, user_id: str) -> Erased:
@@ -85,6 +87,7 @@ class UserData:
         await self.likes.delete_for_target(event_id)
         await self.attendance.delete_for_target(event_id)
         await self.purchase_times.erase_event(event_id)
+        await self.page_views.erase_event(event_id)
         await self.events.delete(event_id)
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
@@ -94,13 +97,13 @@ class UserData:
             yield Section(name=relation.name, about=about)
             async for line in self._export_relation(relation, id_field, user_id):
                 yield line
-        yield Section(name="reviews", about="Reviews that you wrote, with their answers.")
+        yield Section(name="reviews", about="Your reviews, with the organizers' replies.")
         async for review in self._reviews(ReviewFilter("userId", user_id)):
             answer = None if review.answer is None else review.answer.text
             content = {"rating": review.rating, "title": review.title, "comment": review.comment}
             written = {"createdAt": instant_text(review.created_at), "answer": answer}
             yield Item({"eventId": review.event_id, **content, **written})
-        yield Section(name="answers", about="Your answers to reviews of your events.")
+        yield Section(name="answers", about="Your replies to reviews of your events.")
         async for review in self._reviews(ReviewFilter("answer.userId", user_id)):
             if review.answer is not None:
                 reply = {
@@ -108,11 +111,11 @@ class UserData:
                     "createdAt": instant_text(review.answer.created_at),
                 }
                 yield Item({"eventId": review.event_id, "userId": review.user_id, **reply})
-        yield Section(name="days", about="How much was done for you and your events on each day.")
+        yield Section(name="days", about="Daily statistics for your profile and events.")
         days = await self.insights.days(user_id, date.min, date.max)
         for day, counts in days.items():
             yield Item({"date": day.isoformat(), **msgspec.to_builtins(counts)})
-        yield Section(name="profile copies", about="Your name as lists show it, and what you hide.")
+        yield Section(name="profile copies", about="Your display name and privacy settings.")
         user = await self.users.get(user_id)
         if user is not None:
             hidden = {

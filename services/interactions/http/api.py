@@ -6,15 +6,19 @@ from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.follows import FollowUseCases
 from services.interactions.application.insights import InsightUseCases
 from services.interactions.application.likes import LikeUseCases
+from services.interactions.application.page_views import PageViewUseCases
 from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases
 from services.interactions.domain import RATINGS
 from services.interactions.http.controllers import EventController, OrganizationController
+from services.interactions.http.page_views import PageViewController
 from services.interactions.http.parameters import MAX_LIMIT, STATUSES
 from services.interactions.http.users import UserController
 from services.kit.http.api_docs.openapi import Parameters, described, integer_parameter
 from services.kit.http.app import Api
+from services.kit.http.client_address import TrustedProxies
 from services.kit.http.error_responses import status_object
+from services.kit.http.report_parameters import REPORT_PARAMETERS
 
 EXAMPLE_USER_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 
@@ -30,10 +34,7 @@ PARAMETERS: Parameters = {
         EXAMPLE_USER_ID,
         format="id of a user",
     ),
-    "from": described("First day of the period (UTC).", "2026-05-01", format="date"),
-    "to": described(
-        "Last day of the period (UTC), at most two years after `from`.", "2026-05-31", format="date"
-    ),
+    **REPORT_PARAMETERS,
     "limit": described(f"Page size. The default and maximum is {MAX_LIMIT}.", 20)
     | integer_parameter(1, MAX_LIMIT),
     "offset": described("Number of items to skip.", 0) | integer_parameter(0),
@@ -65,8 +66,8 @@ PARAMETERS: Parameters = {
 }
 
 API = Api(
-    summary="Likes, follows, reviews with replies, attendance and blocks.",
-    routes=[EventController, OrganizationController, UserController],
+    summary="Likes, follows, reviews with replies, attendance, blocks and page views.",
+    routes=[EventController, OrganizationController, UserController, PageViewController],
     error_format=status_object,
     parameters=PARAMETERS,
     status="ok",
@@ -83,3 +84,5 @@ class RouteDependencies(TypedDict):
     reviews: ReviewUseCases
     privacy: PrivacyUseCases
     insights: InsightUseCases
+    page_views: PageViewUseCases
+    trusted_proxies: TrustedProxies

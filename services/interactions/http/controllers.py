@@ -1,17 +1,15 @@
 """Routes under `/events` and `/organizations`."""
 
-from typing import Annotated
-
 from litestar import Controller, delete, get, post, put
 from litestar.di import NamedDependency
-from litestar.params import FromPath, FromQuery, JSONBody, QueryParameter
+from litestar.params import FromPath, FromQuery, JSONBody
 
 from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.insights import InsightUseCases
 from services.interactions.application.likes import LikeUseCases
 from services.interactions.application.reviews import ROLES, ReviewContent, ReviewUseCases
 from services.interactions.http import schemas
-from services.interactions.http.parameters import Limit, choice, days, parse_rating, parse_window
+from services.interactions.http.parameters import Limit, choice, parse_rating, parse_window
 from services.interactions.http.schemas import (
     AnswerInput,
     Done,
@@ -26,6 +24,7 @@ from services.interactions.http.schemas import (
 from services.kit.caching.response_cache import Public, cacheable_for_guests, mark_public
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, Visitor
+from services.kit.http.report_parameters import FirstDay, LastDay, parse_days
 
 
 class EventController(Controller):
@@ -240,6 +239,7 @@ class OrganizationController(Controller):
     async def reviews(
         self,
         organization_id: FromPath[str],
+        visitor: Visitor,
         reviews: NamedDependency[ReviewUseCases],
         role: FromQuery[str] = "all",
         rating: Limit = None,
@@ -252,6 +252,7 @@ class OrganizationController(Controller):
             choice("role", role, ROLES),
             parse_rating(rating),
             parse_window(limit, offset),
+            visitor,
         )
         return schemas.reviews(page, limit)
 
@@ -283,15 +284,15 @@ class OrganizationController(Controller):
         organization_id: FromPath[str],
         caller: Caller,
         insights: NamedDependency[InsightUseCases],
-        first: Annotated[str, QueryParameter(name="from")],
-        last: Annotated[str, QueryParameter(name="to")],
+        first: FirstDay,
+        last: LastDay,
         limit: Limit = None,
         offset: Limit = None,
     ) -> InsightsView:
         """Return daily and per-event statistics. Only the organization itself has access."""
         window = parse_window(limit, offset)
         daily_counts, events, total = await insights.get_statistics(
-            caller, organization_id, days(first, last), window
+            caller, organization_id, parse_days(first, last), window
         )
         return InsightsView(
             days=[schemas.day(*day) for day in daily_counts],

@@ -108,7 +108,11 @@ class AnswerView(View, frozen=True, kw_only=True):
 
 
 class ReviewView(View, frozen=True, kw_only=True):
-    """A review of an event, with the organizer's reply if there is one."""
+    """A review of an event, with the organizer's reply if there is one.
+
+    In the lists of a user or an organization, the `eventId` of an unlisted event is the nil UUID,
+    except for the review's author and the event's organizers.
+    """
 
     id: str
     event_id: str

@@ -318,6 +318,7 @@ class UserController(Controller):
     async def reviews(
         self,
         user_id: FromPath[str],
+        visitor: Visitor,
         reviews: NamedDependency[ReviewUseCases],
         search: Text = "",
         rating: Limit = None,
@@ -326,7 +327,7 @@ class UserController(Controller):
     ) -> ReviewList:
         """Return the reviews that the user wrote, newest first."""
         window = parse_window(limit, offset)
-        page = await reviews.list_for_user(user_id, search, parse_rating(rating), window)
+        page = await reviews.list_for_user(user_id, search, parse_rating(rating), window, visitor)
         return schemas.reviews(page, limit)
 
     @get(

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from services.interactions.application import ports
 from services.interactions.application.transactions import Transactions
 from services.interactions.domain import Event, User
-from services.interactions.storage import purchase_times, relations, reviews
+from services.interactions.storage import page_views, purchase_times, relations, reviews
 from services.interactions.storage.insights import MongoInsights
 from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS, USERS, MongoRelation
@@ -14,7 +14,12 @@ from services.kit.storage.mongo import Indexes, Mongo
 from services.kit.storage.ports import Outbox, Replica
 from services.kit.storage.replica import MongoReplica, MongoUserReplica
 
-INDEXES: Indexes = {**purchase_times.INDEXES, **relations.INDEXES, **reviews.INDEXES}
+INDEXES: Indexes = {
+    **page_views.INDEXES,
+    **purchase_times.INDEXES,
+    **relations.INDEXES,
+    **reviews.INDEXES,
+}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -25,6 +30,7 @@ class Stores:
     users: Replica[User]
     reviews: ports.Reviews
     insights: ports.Insights
+    page_views: ports.PageViews
     privacy: ports.Privacy
     likes: ports.Likes
     attendance: ports.Attendance
@@ -42,6 +48,7 @@ def mongo_stores(database: Mongo, outbox: Outbox, media_url: str) -> Stores:
         users=MongoUserReplica(database, User, media_url),
         reviews=reviews.MongoReviews(database),
         insights=MongoInsights(database),
+        page_views=page_views.MongoPageViews(database),
         privacy=MongoPrivacy(database),
         likes=MongoRelation(database, "likes", of=EVENTS, counter="likes"),
         attendance=MongoRelation(database, "attendance", of=EVENTS, counter="participants"),

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 /** The header, with the logo, main navigation and account menu. */
+import { exploreRoute } from "@/events/city";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import UnreadBadge from "@/notifications/UnreadBadge.vue";
@@ -16,12 +17,17 @@ import { isOrganization, userId } from "@/users/session";
       <span>EvenToNight</span>
     </RouterLink>
     <nav :aria-label="t('nav.main')">
-      <RouterLink :to="{ name: 'explore' }" class="button plain">
+      <RouterLink :to="exploreRoute()" class="button plain">
         <AppIcon name="search" />{{ t("nav.explore") }}
       </RouterLink>
       <template v-if="userId">
-        <RouterLink v-if="isOrganization" :to="{ name: 'newEvent' }" class="button plain">
-          <AppIcon name="plus" />{{ t("nav.publish") }}
+        <RouterLink
+          v-if="isOrganization"
+          :to="{ name: 'dashboard' }"
+          class="button plain"
+          :class="{ current: $route.meta.for === 'organization' }"
+        >
+          <AppIcon name="chart" />{{ t("nav.workspace") }}
         </RouterLink>
         <RouterLink v-else :to="{ name: 'tickets' }" class="button plain">
           <AppIcon name="ticket" />{{ t("nav.tickets") }}
@@ -32,13 +38,9 @@ import { isOrganization, userId } from "@/users/session";
       </template>
     </nav>
     <div class="row small">
-      <RouterLink
-        v-if="userId"
-        :to="{ name: 'notifications' }"
-        class="button plain"
-        :aria-label="t('nav.notifications')"
-      >
-        <AppIcon name="bell" /><UnreadBadge of="notifications" />
+      <RouterLink v-if="userId" :to="{ name: 'notifications' }" class="button plain">
+        <AppIcon name="bell" /><span class="unseen">{{ t("nav.notifications") }}</span>
+        <UnreadBadge of="notifications" />
       </RouterLink>
       <AccountMenu />
     </div>
@@ -82,7 +84,7 @@ nav {
   gap: 0.25rem;
 }
 
-nav .router-link-active {
+nav :is(.router-link-active, .current) {
   color: var(--accent);
 }
 

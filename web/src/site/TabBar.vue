@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The bottom navigation bar on phones. */
 import { computed } from "vue";
+import { exploreRoute } from "@/events/city";
 import AppIcon, { type Icon } from "@/kit/components/AppIcon.vue";
 import { t, type Key } from "@/kit/language";
 import UnreadBadge from "@/notifications/UnreadBadge.vue";
@@ -10,7 +11,7 @@ const tabs = computed<{ name: string; icon: Icon; label: Key }[]>(() => [
   { name: "home", icon: "home", label: "nav.home" },
   { name: "explore", icon: "search", label: "nav.explore" },
   isOrganization.value
-    ? { name: "newEvent", icon: "plus", label: "nav.publish" }
+    ? { name: "dashboard", icon: "chart", label: "nav.workspace" }
     : { name: "tickets", icon: "ticket", label: "nav.tickets" },
   { name: "chat", icon: "chat", label: "nav.chat" },
 ]);
@@ -18,7 +19,12 @@ const tabs = computed<{ name: string; icon: Icon; label: Key }[]>(() => [
 
 <template>
   <nav :aria-label="t('nav.main')">
-    <RouterLink v-for="tab in tabs" :key="tab.name" :to="{ name: tab.name }">
+    <RouterLink
+      v-for="tab in tabs"
+      :key="tab.name"
+      :class="{ current: tab.name === 'dashboard' && $route.meta.for === 'organization' }"
+      :to="tab.name === 'explore' ? exploreRoute() : { name: tab.name }"
+    >
       <AppIcon :name="tab.icon" />
       <span>{{ t(tab.label) }}</span>
       <UnreadBadge v-if="tab.name === 'chat'" of="chat" />
@@ -56,7 +62,8 @@ a {
   inset-inline-start: calc(50% + 0.35rem);
 }
 
-.router-link-exact-active {
+.router-link-exact-active,
+.current {
   color: var(--accent);
 }
 

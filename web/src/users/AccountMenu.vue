@@ -47,11 +47,11 @@ onSignOut(() => {
         t("nav.profile")
       }}</RouterLink>
       <RouterLink :to="{ name: 'tickets' }">{{ t("nav.tickets") }}</RouterLink>
-      <RouterLink v-if="isOrganization" :to="{ name: 'insights' }">{{
-        t("nav.insights")
+      <RouterLink v-if="isOrganization" :to="{ name: 'dashboard' }">{{
+        t("workspace.title")
       }}</RouterLink>
-      <RouterLink v-if="isOrganization" :to="{ name: 'invitations' }">{{
-        t("invitations.title")
+      <RouterLink v-if="isOrganization" :to="{ name: 'newEvent' }">{{
+        t("nav.publish")
       }}</RouterLink>
       <RouterLink v-if="isPlatformAdmin" :to="{ name: 'tonight' }">{{
         t("tonight.title")

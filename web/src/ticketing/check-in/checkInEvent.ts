@@ -5,7 +5,7 @@ import { userId } from "@/users/session";
 
 const REMEMBER_MS = 12 * 3_600_000;
 /** After 06:00, `tonight` means the coming evening, so `now` is needed for events still running. */
-export const CHECK_IN_TIME_FILTERS = ["now", "tonight"];
+const CHECK_IN_TIME_FILTERS = ["now", "tonight"];
 
 export function rememberCheckInEvent(eventId: string): void {
   setUserItem("door", { eventId, until: Date.now() + REMEMBER_MS });

@@ -11,16 +11,8 @@ const COUNTS = ["sold", "held", "free", "admitted", "refunded"] as const;
 </script>
 
 <template>
-  <section class="stack" :aria-label="t('ticketing.sales')">
-    <h2>{{ t("ticketing.sales") }}</h2>
-    <p class="sum number">
-      {{
-        t("ticketing.soldFor", {
-          count: sales.sold,
-          money: formatMoney(sales.revenue.amount, sales.revenue.currency),
-        })
-      }}
-    </p>
+  <section class="stack">
+    <h2>{{ t("ticketing.byType") }}</h2>
     <div class="scroll" tabindex="0" role="group" :aria-label="t('ticketing.byType')">
       <table class="number">
         <thead>
@@ -29,7 +21,7 @@ const COUNTS = ["sold", "held", "free", "admitted", "refunded"] as const;
             <th v-for="count in COUNTS" :key="count" scope="col">
               {{ t(`ticketing.count.${count}`) }}
             </th>
-            <th scope="col">{{ t("ticketing.money") }}</th>
+            <th scope="col">{{ t("reports.revenue") }}</th>
           </tr>
         </thead>
         <tbody>
@@ -45,8 +37,8 @@ const COUNTS = ["sold", "held", "free", "admitted", "refunded"] as const;
 </template>
 
 <style scoped>
-.sum {
-  font: 700 var(--step-2) / 1.2 var(--display);
+th {
+  white-space: nowrap;
 }
 
 /* A shadow shows that the table can scroll. The background covers it at the end of the table. */

@@ -1,58 +1,51 @@
 <script setup lang="ts">
-/** The organizer's page for an event's sales, attendees and orders. */
+/** The workspace page of one event: its sales, and links to its orders, attendees and messages. */
+import { computed } from "vue";
 import { useRoute } from "vue-router";
 import { useEvent } from "@/events/queries";
-import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import AttendeeList from "@/ticketing/sales/AttendeeList.vue";
-import BuyerLimit from "@/ticketing/sales/BuyerLimit.vue";
-import EventOrders from "@/ticketing/sales/EventOrders.vue";
-import RefundAll from "@/ticketing/sales/RefundAll.vue";
-import { useSales, useSalesUpdates } from "@/ticketing/sales/sales";
-import SalesByDay from "@/ticketing/sales/SalesByDay.vue";
-import SalesByType from "@/ticketing/sales/SalesByType.vue";
+import { formatDay, formatTimeRange } from "@/kit/time";
+import SalesReport from "@/ticketing/sales/SalesReport.vue";
 import { userId } from "@/users/session";
+import EventLinks from "@/workspace/events/EventLinks.vue";
+import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const id = String(useRoute().params.id);
 const eventQuery = useEvent(() => id);
-const sales = useSales(id);
-useSalesUpdates(id);
+const isCreator = computed(() => eventQuery.data.value?.creatorId === userId.value);
+const query = computed(() => ({ event: eventQuery.data.value?.eventId }));
 </script>
 
 <template>
-  <div class="page stack large">
-    <QueryResult v-slot="{ data: event }" :query="eventQuery" page>
-      <header class="stack">
-        <PageTitle :title="t('ticketing.salesOf', { title: event.title ?? '' })" />
-        <p class="row small">
-          <RouterLink :to="{ name: 'event', params: { id } }" class="button">
-            {{ t("ticketing.toEvent") }}
-          </RouterLink>
-          <RouterLink
-            v-if="event.status === 'PUBLISHED' || event.ongoing"
-            :to="{ name: 'verify', params: { id: 'next' }, query: { event: id } }"
-            class="button"
-          >
-            {{ t("ticketing.letIn") }}
-          </RouterLink>
+  <WorkspaceLayout :title="eventQuery.data.value?.title || t('ticketing.sales')">
+    <QueryResult v-slot="{ data: event }" :query="eventQuery">
+      <div v-if="isCreator || event.collaboratorIds.includes(userId)" class="stack">
+        <p v-if="event.date" class="date quiet">
+          {{ formatDay(event, "long") }} · {{ formatTimeRange(event) }}
         </p>
-      </header>
-      <QueryResult v-if="!event.collaboratorIds.includes(userId)" v-slot="{ data }" :query="sales">
-        <p v-if="event.status === 'CANCELLED'" class="notice">
-          {{ t("ticketing.refundedOnCancel") }}
-        </p>
-        <SalesByType :sales="data" />
-        <SalesByDay v-if="data.days.length" :days="data.days" />
-        <BuyerLimit
-          v-if="['DRAFT', 'PUBLISHED'].includes(event.status)"
-          :event-id="id"
-          :limit="data.buyerLimit"
-        />
-        <RefundAll v-if="event.status === 'COMPLETED' && data.revenue.amount" :event-id="id" />
-      </QueryResult>
-      <AttendeeList :event-id="id" :is-seller="event.creatorId === userId" />
-      <EventOrders v-if="event.creatorId === userId" :event-id="id" />
+        <EventLinks :event="event">
+          <RouterLink :to="{ name: 'organizerAttendees', query }" class="chip">{{
+            t("workspace.attendees")
+          }}</RouterLink>
+          <template v-if="isCreator">
+            <RouterLink :to="{ name: 'organizerOrders', query }" class="chip">{{
+              t("workspace.orders")
+            }}</RouterLink>
+            <RouterLink :to="{ name: 'organizerMessages', query }" class="chip">{{
+              t("workspace.messages")
+            }}</RouterLink>
+          </template>
+        </EventLinks>
+      </div>
+      <SalesReport v-if="isCreator" :event="event" />
+      <p v-else class="notice">{{ t("workspace.creatorOnly") }}</p>
     </QueryResult>
-  </div>
+  </WorkspaceLayout>
 </template>
+
+<style scoped>
+.date {
+  margin-block-start: -1.25rem;
+}
+</style>

@@ -23,14 +23,15 @@ export function useSales(eventId: string) {
   });
 }
 
-/** Refetches sales data after a sale or refund, at most once every ten seconds. */
-export function useSalesUpdates(eventId: string): void {
+/** Refetches sales data after a sale or refund of one or any event, at most every ten seconds. */
+export function useSalesUpdates(eventId?: string): void {
   const cache = useQueryCache();
   let hasChanged = false;
   usePushes(
     ({ data }) =>
       (hasChanged ||=
-        data.metadata?.eventId === eventId && SALE_NOTIFICATIONS.includes(data.type ?? "")),
+        (!eventId || data.metadata?.eventId === eventId) &&
+        SALE_NOTIFICATIONS.includes(data.type ?? "")),
   );
   const timer = setInterval(() => {
     const filter = { key: ["ticketing"] };

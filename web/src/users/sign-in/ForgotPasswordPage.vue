@@ -52,7 +52,9 @@ const { errors, isSubmitting, submit } = useFormSubmit(
       </p>
     </form>
     <p>
-      <RouterLink :to="{ name: 'signIn' }">{{ t("users.backToSignIn") }}</RouterLink>
+      <RouterLink :to="{ name: 'signIn', query: $route.query }">{{
+        t("users.backToSignIn")
+      }}</RouterLink>
     </p>
   </div>
 </template>

@@ -11,6 +11,7 @@ import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
 import PasswordField from "@/users/PasswordField.vue";
 import { register } from "@/users/session";
 import RoleChoice from "@/users/sign-in/RoleChoice.vue";
+import TermsNotice from "@/users/sign-in/TermsNotice.vue";
 import SubmitButton from "@/users/SubmitButton.vue";
 
 const route = useRoute();
@@ -27,7 +28,11 @@ const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
     await register({ ...registration.value, language: language.value });
-    await router.replace({ name: "welcome", query: route.query });
+    await router.replace(
+      registration.value.role === "organization"
+        ? { name: "dashboard" }
+        : { name: "welcome", query: route.query },
+    );
   },
   mapError,
 );
@@ -85,15 +90,7 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
         :hint="t('users.passwordRules')"
         :error="errors.password"
       />
-      <p class="row small">
-        {{ t("users.accepting") }}
-        <RouterLink :to="{ name: 'text', params: { topic: 'terms' } }">{{
-          t("terms.title")
-        }}</RouterLink>
-        <RouterLink :to="{ name: 'text', params: { topic: 'privacy' } }">{{
-          t("privacy.title")
-        }}</RouterLink>
-      </p>
+      <TermsNotice />
       <SubmitButton
         :label="t('users.signUp')"
         :problem="errors['']"

@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** Onboarding after sign-up: members choose interests, and organizations create a first event. */
+/** Onboarding after sign-up, where members choose their city and interests. */
 import { useRouter } from "vue-router";
 import CityChoice from "@/events/CityChoice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { useDestination } from "@/users/sign-in/destination";
 import InterestChoice from "@/users/sign-in/InterestChoice.vue";
-import { isOrganization, session } from "@/users/session";
+import { session } from "@/users/session";
 
 const router = useRouter();
 const destination = useDestination();
@@ -18,22 +18,8 @@ const destination = useDestination();
       <PageTitle :title="t('users.welcome', { name: session.profile.name })" />
       <p class="quiet">{{ t("users.confirmMail", { email: session.account.email ?? "" }) }}</p>
     </header>
-    <section v-if="isOrganization" class="panel stack">
-      <h2>{{ t("users.firstEvent") }}</h2>
-      <p>{{ t("users.firstEventHow") }}</p>
-      <p class="row">
-        <RouterLink :to="{ name: 'newEvent' }" class="button main">{{
-          t("users.beginEvent")
-        }}</RouterLink>
-        <RouterLink :to="{ name: 'settings' }" class="button">{{
-          t("users.fillProfile")
-        }}</RouterLink>
-      </p>
-    </section>
-    <template v-else>
-      <CityChoice class="panel" />
-      <InterestChoice @saved="router.push(destination)" />
-    </template>
+    <CityChoice class="panel" />
+    <InterestChoice @saved="router.push(destination)" />
     <p>
       <RouterLink :to="destination">{{ t("users.later") }}</RouterLink>
     </p>

@@ -3,8 +3,8 @@
 import { computed, useTemplateRef } from "vue";
 import { uniqueItems } from "@/api/pagination";
 import { useCollaboration, useInvitations } from "@/events/invitations/invitations";
+import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
-import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
@@ -15,20 +15,20 @@ const list = useInvitations();
 const invitations = computed(() => uniqueItems(list.data.value, ({ eventId }) => eventId));
 const { mutate: accept } = useCollaboration("accepted");
 const { mutate: decline } = useCollaboration("declined");
-useFocusFallback(useTemplateRef("page"));
+useFocusFallback(useTemplateRef("container"));
 </script>
 
 <template>
-  <div ref="page" class="page narrow stack" tabindex="-1">
-    <PageTitle :title="t('invitations.title')" />
+  <div ref="container" class="stack" tabindex="-1">
     <QueryResult :query="list">
-      <p class="quiet">{{ t(invitations.length ? "invitations.hint" : "invitations.none") }}</p>
+      <p v-if="invitations.length" class="quiet">{{ t("invitations.hint") }}</p>
+      <EmptyNotice v-else class="panel" :text="t('invitations.none')" />
       <article
         v-for="{ eventId, title, date, creatorId } in invitations"
         :key="eventId"
         class="panel stack small"
       >
-        <h2>{{ title || t("event.untitled") }}</h2>
+        <h3>{{ title || t("event.untitled") }}</h3>
         <p v-if="date" class="quiet">{{ formatDateTime(date) }}</p>
         <UserName :id="creatorId" />
         <p class="row small">

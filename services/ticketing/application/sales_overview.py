@@ -1,0 +1,73 @@
+"""Sales figures across the events of one organizer."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Protocol
+
+import msgspec
+
+from services.kit.identity.verifier import Identity
+
+
+class DailySales(msgspec.Struct, frozen=True, kw_only=True):
+    """The sales in one currency on one UTC day. `revenue` is in minor units, after refunds."""
+
+    date: str
+    currency: str
+    orders: int
+    sold: int
+    revenue: int
+
+
+class EventSales(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The total sales of one event. `revenue` is in minor units, after refunds."""
+
+    event_id: str
+    currency: str
+    capacity: int
+    orders: int = 0
+    sold: int = 0
+    admitted: int = 0
+    revenue: int = 0
+
+
+class SalesOverviewQueries(Protocol):
+    """Read-only queries on the orders for the events that one user created."""
+
+    async def by_day(self, creator_id: str, first: date, last: date) -> Sequence[DailySales]:
+        """Return the sales per UTC day and currency, oldest first."""
+        ...
+
+    async def by_event(self, creator_id: str, event_ids: Sequence[str]) -> Sequence[EventSales]:
+        """Return the sales of events, omitting events of others and events without ticket types."""
+        ...
+
+
+@dataclass(frozen=True, kw_only=True)
+class SalesOverviewUseCases:
+    """Reports sales to the creator of the events. Collaborators have no access to sales."""
+
+    queries: SalesOverviewQueries
+
+    async def by_day(
+        self, caller: Identity, organization_id: str, first: date, last: date
+    ) -> Sequence[DailySales]:
+        """Return an organization's sales per day and currency, oldest first.
+
+        Raises:
+            ForbiddenError: the caller is not the organization.
+        """
+        caller.check_self(organization_id)
+        return await self.queries.by_day(organization_id, first, last)
+
+    async def by_event(
+        self, caller: Identity, organization_id: str, event_ids: Sequence[str]
+    ) -> Sequence[EventSales]:
+        """Return the sales of events, omitting events of others and events without ticket types.
+
+        Raises:
+            ForbiddenError: the caller is not the organization.
+        """
+        caller.check_self(organization_id)
+        return await self.queries.by_event(organization_id, event_ids)

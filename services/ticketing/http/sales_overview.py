@@ -1,0 +1,121 @@
+"""Routes for the sales figures across the events of one organizer."""
+
+from litestar import Controller, get
+from litestar.di import NamedDependency
+from litestar.params import FromPath
+
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.report_parameters import (
+    EventIds,
+    FirstDay,
+    LastDay,
+    parse_days,
+    parse_event_ids,
+)
+from services.kit.http.schemas import View
+from services.ticketing.application.sales_overview import (
+    DailySales,
+    EventSales,
+    SalesOverviewUseCases,
+)
+from services.ticketing.http.schemas import MoneyView, money
+
+UseCases = NamedDependency[SalesOverviewUseCases]
+
+
+class DailySalesView(View, frozen=True, kw_only=True):
+    """The sales in one currency on one UTC day. A refund reduces the day of its order."""
+
+    date: str
+    orders: int
+    sold: int
+    revenue: MoneyView
+
+
+class DailySalesList(View, frozen=True, kw_only=True):
+    """One item for each day and currency that had sales, oldest first."""
+
+    items: list[DailySalesView]
+
+
+class EventSalesView(View, frozen=True, kw_only=True):
+    """The sales of one event after refunds. `capacity` counts sold, held and available tickets."""
+
+    event_id: str
+    capacity: int
+    orders: int
+    sold: int
+    admitted: int
+    revenue: MoneyView
+
+
+class EventSalesList(View, frozen=True, kw_only=True):
+    """The requested events that the organization created and that have ticket types."""
+
+    items: list[EventSalesView]
+
+
+class SalesOverviewController(Controller):
+    """The sales of the events that an organization created."""
+
+    path = "/organizations/{organization_id:str}/sales"
+    tags = ("sales",)
+    guards = (reject_unknown_parameters,)
+    security = BEARER
+
+    @get(
+        "/days",
+        responses=documented(400, 401, 403, 503),
+        summary="List sales by day",
+        operation_id="listSalesByDay",
+    )
+    async def by_day(
+        self,
+        organization_id: FromPath[str],
+        caller: Caller,
+        sales_overview: UseCases,
+        first: FirstDay,
+        last: LastDay,
+    ) -> DailySalesList:
+        """Return the daily sales of the events that the caller created."""
+        days = parse_days(first, last)
+        sales = await sales_overview.by_day(caller, organization_id, days[0], days[-1])
+        return DailySalesList(items=list(map(_daily_view, sales)))
+
+    @get(
+        "/events",
+        responses=documented(400, 401, 403, 503),
+        summary="List sales by event",
+        operation_id="listSalesByEvent",
+    )
+    async def by_event(
+        self,
+        organization_id: FromPath[str],
+        caller: Caller,
+        sales_overview: UseCases,
+        event_ids: EventIds,
+    ) -> EventSalesList:
+        """Return the total sales of several events that the caller created."""
+        sales = await sales_overview.by_event(caller, organization_id, parse_event_ids(event_ids))
+        return EventSalesList(items=list(map(_event_view, sales)))
+
+
+def _daily_view(sales: DailySales) -> DailySalesView:
+    return DailySalesView(
+        date=sales.date,
+        orders=sales.orders,
+        sold=sales.sold,
+        revenue=money(sales.revenue, sales.currency),
+    )
+
+
+def _event_view(sales: EventSales) -> EventSalesView:
+    return EventSalesView(
+        event_id=sales.event_id,
+        capacity=sales.capacity,
+        orders=sales.orders,
+        sold=sales.sold,
+        admitted=sales.admitted,
+        revenue=money(sales.revenue, sales.currency),
+    )

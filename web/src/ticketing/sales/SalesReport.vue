@@ -1,0 +1,46 @@
+<script setup lang="ts">
+/** An event's sales report and sales settings, which only its creator may see. */
+import { computed } from "vue";
+import type { Event } from "@/events/queries";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { t } from "@/kit/language";
+import BuyerLimit from "@/ticketing/sales/BuyerLimit.vue";
+import RefundAll from "@/ticketing/sales/RefundAll.vue";
+import { useSales, useSalesUpdates } from "@/ticketing/sales/sales";
+import SalesByDay from "@/ticketing/sales/SalesByDay.vue";
+import SalesByType from "@/ticketing/sales/SalesByType.vue";
+import KeyFigures from "@/workspace/reports/KeyFigures.vue";
+import { useEventFigures } from "@/workspace/reports/queries";
+
+const { event } = defineProps<{ event: Event }>();
+
+const report = useSales(event.eventId);
+const figuresOf = useEventFigures(() => [event.eventId]);
+const figures = computed(() => figuresOf(event.eventId));
+useSalesUpdates(event.eventId);
+</script>
+
+<template>
+  <QueryResult v-slot="{ data }" :query="report">
+    <p v-if="event.status === 'CANCELLED'" class="notice">{{ t("ticketing.refundedOnCancel") }}</p>
+    <KeyFigures
+      :sold="data.sold"
+      :revenue="data.types.length || data.sold ? [data.revenue] : []"
+      :capacity="figures.sales?.capacity"
+      :orders="figures.sales?.orders"
+      :views="figures.views"
+    />
+    <SalesByType v-if="data.types.length" :sales="data" />
+    <SalesByDay :days="data.days" />
+    <BuyerLimit
+      v-if="['DRAFT', 'PUBLISHED'].includes(event.status)"
+      class="panel"
+      :event-id="event.eventId"
+      :limit="data.buyerLimit"
+    />
+    <RefundAll
+      v-if="event.status === 'COMPLETED' && data.revenue.amount"
+      :event-id="event.eventId"
+    />
+  </QueryResult>
+</template>

@@ -1,0 +1,83 @@
+<script setup lang="ts">
+/** The sign-in form. Asks for a one-time code if the account uses two-factor authentication. */
+import { ref, useTemplateRef } from "vue";
+import type { ApiError } from "@/api/errors";
+import FormField from "@/kit/components/FormField.vue";
+import { t } from "@/kit/language";
+import { accountConsoleUrl } from "@/users/accountPage";
+import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
+import OtpField from "@/users/OtpField.vue";
+import PasswordField from "@/users/PasswordField.vue";
+import { signIn } from "@/users/session";
+import SubmitButton from "@/users/SubmitButton.vue";
+
+// `afterSignIn` is a prop because signing in can unmount the form, which then cannot emit events.
+const { submitLabel, afterSignIn = undefined } = defineProps<{
+  submitLabel: string;
+  afterSignIn?: () => unknown;
+}>();
+const username = defineModel<string>("username", { default: "" });
+
+const password = ref("");
+const otp = ref("");
+const needsOtp = ref(false);
+const hasRequiredAction = ref(false);
+
+const { errors, isSubmitting, submit } = useFormSubmit(
+  useTemplateRef<HTMLFormElement>("form"),
+  async () => {
+    await signIn({ username: username.value, password: password.value, otp: otp.value });
+    afterSignIn?.();
+  },
+  mapError,
+);
+
+function mapError({ status, code }: ApiError): FormErrors | undefined {
+  hasRequiredAction.value = code === "required-action";
+  if (hasRequiredAction.value) return { "": t("users.stepMissing") };
+  if (code === "otp-required") {
+    needsOtp.value = true;
+    return { otp: t("users.codeWanted") };
+  }
+  if (status === 401) return { password: t(needsOtp.value ? "users.wrongCode" : "users.wrong") };
+  if (status === 404) return { "": t("users.noProfile") };
+}
+</script>
+
+<template>
+  <form ref="form" class="stack" novalidate @submit.prevent="submit">
+    <FormField v-slot="{ bind }" :label="t('users.nameOrEmail')" :error="errors.username">
+      <input
+        v-bind="bind"
+        v-model="username"
+        name="username"
+        autocomplete="username"
+        autocapitalize="none"
+        spellcheck="false"
+        maxlength="255"
+        required
+      />
+    </FormField>
+    <PasswordField
+      v-model="password"
+      :label="t('users.password')"
+      name="password"
+      autocomplete="current-password"
+      :error="errors.password"
+    />
+    <OtpField v-if="needsOtp" v-model="otp" :error="errors.otp" />
+    <SubmitButton :label="submitLabel" :problem="errors['']" :is-submitting="isSubmitting" />
+    <p v-if="hasRequiredAction">
+      <a :href="accountConsoleUrl()">{{ t("users.finishStep") }}</a>
+    </p>
+    <p>
+      <RouterLink
+        :to="{
+          name: 'forgotten',
+          query: { next: afterSignIn ? $route.fullPath : $route.query.next },
+        }"
+        >{{ t("users.forgotten") }}</RouterLink
+      >
+    </p>
+  </form>
+</template>

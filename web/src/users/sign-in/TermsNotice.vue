@@ -1,0 +1,20 @@
+<script setup lang="ts">
+/** Links to the terms that a new user accepts. They open in a new tab to preserve the form. */
+import { t } from "@/kit/language";
+
+const TOPICS = ["terms", "privacy"] as const;
+</script>
+
+<template>
+  <p class="row small quiet">
+    {{ t("users.accepting") }}
+    <RouterLink
+      v-for="topic in TOPICS"
+      :key="topic"
+      :to="{ name: 'text', params: { topic } }"
+      target="_blank"
+    >
+      {{ t(`${topic}.title`) }}
+    </RouterLink>
+  </p>
+</template>

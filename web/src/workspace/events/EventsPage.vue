@@ -1,0 +1,39 @@
+<script setup lang="ts">
+/** The organization's events and its invitations to co-host. */
+import { computed } from "vue";
+import { useRoute } from "vue-router";
+import { t } from "@/kit/language";
+import { useSalesUpdates } from "@/ticketing/sales/sales";
+import CreateEventLink from "@/workspace/events/CreateEventLink.vue";
+import EventsTab from "@/workspace/events/EventsTab.vue";
+import InvitationList from "@/workspace/events/InvitationList.vue";
+import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
+
+const TABS = ["upcoming", "drafts", "past", "invitations"] as const;
+
+const route = useRoute();
+const tab = computed(() => TABS.find((option) => option === route.query.tab) ?? "upcoming");
+useSalesUpdates();
+</script>
+
+<template>
+  <WorkspaceLayout :title="t('workspace.events')">
+    <template #actions><CreateEventLink /></template>
+    <div class="stack">
+      <nav class="row small" :aria-label="t('workspace.events')">
+        <RouterLink
+          v-for="option in TABS"
+          :key="option"
+          :to="{ query: { tab: option } }"
+          class="chip"
+          :aria-current="option === tab"
+        >
+          {{ t(`workspace.tab.${option}`) }}
+        </RouterLink>
+      </nav>
+      <h2 class="unseen">{{ t(`workspace.tab.${tab}`) }}</h2>
+      <InvitationList v-if="tab === 'invitations'" />
+      <EventsTab v-else :key="tab" :tab="tab" />
+    </div>
+  </WorkspaceLayout>
+</template>

@@ -1,0 +1,20 @@
+/** The sections of the organizer workspace, in the order of its navigation. */
+import type { Icon } from "@/kit/components/AppIcon.vue";
+import type { Key } from "@/kit/language";
+
+interface Section {
+  /** The names of the section's routes. The navigation links to the first one. */
+  routes: [string, ...string[]];
+  icon: Icon;
+  label: Key;
+}
+
+export const SECTIONS: Section[] = [
+  { routes: ["dashboard"], icon: "chart", label: "workspace.dashboard" },
+  { routes: ["organizerEvents", "sales"], icon: "calendar", label: "workspace.events" },
+  { routes: ["organizerOrders", "organizerOrder"], icon: "ticket", label: "workspace.orders" },
+  { routes: ["organizerAttendees"], icon: "person", label: "workspace.attendees" },
+  { routes: ["organizerMessages"], icon: "chat", label: "workspace.messages" },
+  { routes: ["organizerReviews"], icon: "star", label: "interactions.reviewTitle" },
+  { routes: ["organizerSettings"], icon: "settings", label: "nav.settings" },
+];
