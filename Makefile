@@ -22,10 +22,11 @@ $(foreach option,LONG SMOKE SHORT RECORD APP NOSEED part do,$(if $(filter comman
 
 ##@ Local stack
 
-up: ## start the stack with demo data [no_seed=1] [payments=none|stripe] [monitoring=1] [tiles=URL attribution=TEXT]
+up: ## start the stack with demo data [no_seed=1] [payments=none|stripe] [monitoring=1] [map_style=URL] [geocoder=URL]
 	@flock --nonblock Makefile true || echo 'Another `make up` is running. Waiting for its build to finish.'
 	@flock --close Makefile $(MAKE) --silent venv web
-	@$(BIN)/python -m local up $(if $(no_seed),--no-seed) $(if $(payments),--payments $(payments)) $(if $(monitoring),--monitoring) $(if $(tiles),--tiles '$(tiles)' --attribution '$(attribution)')
+	@$(BIN)/python -m local up $(if $(no_seed),--no-seed) $(if $(payments),--payments $(payments)) $(if $(monitoring),--monitoring) \
+		$(foreach option,map_style map_dark_style map_origins geocoder geocoder_api,$(if $($(option)),--$(subst _,-,$(option)) '$($(option))'))
 
 down: venv ## stop the stack and keep its data
 	@$(BIN)/python -m local down
@@ -100,12 +101,21 @@ services/frontend/files/index.html: $(wildcard $(UNFINISHED)) web/node_modules/.
 services/ticketing/files/fonts/.stamp: web/node_modules/.stamp web/build/ticket-fonts.js
 	@rm -rf $(@D) && cd web && node build/ticket-fonts.js ../$(@D) && touch ../$@
 
+# The fonts for the demo's flyers.
+services/seed/files/fonts/.stamp: web/node_modules/.stamp web/build/flyer-fonts.js
+	@rm -rf $(@D) && cd web && node build/flyer-fonts.js ../$(@D) && touch ../$@
+
 # The Swagger UI files that every service serves under /docs.
 SWAGGER_UI := $(addprefix services/kit/http/api_docs/files/,swagger-ui.css swagger-ui-bundle.js favicon-32x32.png LICENSE NOTICE swagger-ui-bundle.js.LICENSE.txt)
 $(SWAGGER_UI): web/node_modules/.stamp
 	@mkdir -p $(@D) && cp web/node_modules/swagger-ui-dist/$(@F) $@.new && mv $@.new $@
 
-web: services/frontend/files/index.html services/ticketing/files/fonts/.stamp $(SWAGGER_UI) ## build the web app and the static files that the services need
+# The offline city list of the events service.
+CITIES := services/events/files/cities.sqlite
+$(CITIES): $(VENV)/.stamp scripts/cities services/events/domain/venues.py services/contracts/folding.py
+	@mkdir -p $(@D) && $(BIN)/python scripts/cities $@.new && mv $@.new $@
+
+web: $(CITIES) services/frontend/files/index.html services/ticketing/files/fonts/.stamp services/seed/files/fonts/.stamp $(SWAGGER_UI) ## build the web app and the static files that the services need
 
 lint: lint-style lint-types lint-generated lint-web ## check style, import contracts, types and generated files
 
