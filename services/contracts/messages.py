@@ -20,6 +20,8 @@ import msgspec
 EventStatus = Literal["DRAFT", "PUBLISHED", "CANCELLED", "COMPLETED"]
 # Replaces a deleted user's ID in records that outlive the account. No account has this ID.
 DELETED_USER_ID: Final = "00000000-0000-0000-0000-000000000000"
+# Replaces the secret ID of an unlisted event in public lists of reviews.
+HIDDEN_EVENT_ID: Final = "00000000-0000-0000-0000-000000000000"
 
 
 class Message(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -67,7 +69,9 @@ class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
 
     ``date`` and ``endDate`` are in UTC, without a zone suffix. ``timeZone`` is the venue's time
     zone. ``nightOf`` is the local date on which the event's night begins. ``instant`` is the
-    creation time in epoch milliseconds.
+    creation time in epoch milliseconds. ``poster`` is the URL of the uploaded flyer, if any.
+    If ``unlisted`` is true, the event's ID is a secret and must not appear in public lists.
+    ``lastEntry`` is "HH:MM" in the venue's time zone.
     """
 
     event_id: str
@@ -82,6 +86,10 @@ class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
     end_date: str | None = None
     time_zone: str | None = None
     night_of: str | None = None
+    poster: str | None = None
+    unlisted: bool = False
+    minimum_age: int | None = None
+    last_entry: str | None = None
 
 
 class EventCreated(EventDetails, frozen=True, kw_only=True, rename="camel"):
@@ -99,7 +107,10 @@ class EventUpdated(EventDetails, frozen=True, kw_only=True, rename="camel"):
 
 
 class EventPublished(Message, frozen=True, kw_only=True, rename="camel"):
-    """An event was published and is now publicly visible."""
+    """An event was published.
+
+    An ``unlisted`` event must not be announced. The message is sent again when it is first listed.
+    """
 
     routing_key: ClassVar[str] = "event.published"
 
@@ -107,6 +118,7 @@ class EventPublished(Message, frozen=True, kw_only=True, rename="camel"):
     name: str
     creator_id: str
     creator_name: str
+    unlisted: bool = False
 
 
 class EventRef(Message, frozen=True, kw_only=True, rename="camel"):
@@ -144,12 +156,20 @@ class CollaboratorInvited(EventRef, frozen=True, kw_only=True, rename="camel"):
 
 
 class TicketOffer(Message, frozen=True, kw_only=True, rename="camel"):
-    """The current price of a ticket type, in major units, and whether it can be bought now."""
+    """The current price of a ticket type, in major units, and whether it can be bought now.
+
+    - ``isSoldOut``: all tickets are sold or held.
+    - ``isSaleOver``: the sale period has ended.
+    - ``upcomingPrice``: the price at the start of the sale. Set only until the sale starts.
+    """
 
     ticket_type_id: str
     price: float
     currency: str = "USD"
     is_available: bool = True
+    is_sold_out: bool = False
+    is_sale_over: bool = False
+    upcoming_price: float | None = None
 
 
 class TicketTypeCreated(TicketOffer, frozen=True, kw_only=True, rename="camel"):
@@ -177,6 +197,7 @@ class Order(Message, frozen=True, kw_only=True, rename="camel"):
     """Base class of order messages. ``eventName`` is the event's name at purchase time."""
 
     order_id: str
+    order_number: str | None = None
     user_id: str
     event_id: str
     event_name: str | None = None
@@ -242,6 +263,25 @@ class OrderRefundFailed(Order, frozen=True, kw_only=True, rename="camel"):
     creator_id: str | None = None
     amount: float
     currency: str
+
+
+class OrderResendRequested(Order, frozen=True, kw_only=True, rename="camel"):
+    """The organizer requested that an order's tickets are emailed to its buyer again."""
+
+    routing_key: ClassVar[str] = "payments.order.resend-requested"
+
+
+class OrganizerMessageCreated(EventRef, frozen=True, kw_only=True, rename="camel"):
+    """An event's creator wrote a plain-text message to all its ticket holders."""
+
+    routing_key: ClassVar[str] = "organizer-message.created"
+
+    message_id: str
+    event_name: str
+    creator_id: str
+    creator_name: str
+    subject: str
+    text: str
 
 
 class LikeCreated(Message, frozen=True, kw_only=True, rename="camel"):
@@ -463,6 +503,8 @@ MESSAGES: tuple[type[Message], ...] = (
     OrderRefunded,
     OrderDisputed,
     OrderRefundFailed,
+    OrderResendRequested,
+    OrganizerMessageCreated,
     CollaboratorInvited,
     AttendanceCreated,
     BlockCreated,

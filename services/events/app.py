@@ -1,5 +1,7 @@
 """Builds the events service from its storage, gateways and use cases."""
 
+import httpx
+
 from services.events import messaging
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.calendars import CalendarUseCases
@@ -10,11 +12,14 @@ from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile
 from services.events.application.search import SearchEvents
 from services.events.application.user_data import UserData
+from services.events.application.venues import PlaceSearch, VenueUseCases
+from services.events.gateways.geocoder import GeocoderApi, HttpGeocoder
 from services.events.gateways.media import HttpPosterAccess
 from services.events.gateways.ticketing import HttpOrders
 from services.events.http.api import API, RouteDependencies
 from services.events.http.controllers import MediaUrl
 from services.events.storage.calendar_secrets import CALENDAR_INDEXES, MongoCalendarSecrets
+from services.events.storage.cities import SqliteCities
 from services.events.storage.events import (
     COLLECTION,
     INDEXES,
@@ -24,12 +29,20 @@ from services.events.storage.events import (
 )
 from services.events.storage.events_by_organizer import MongoUserEvents
 from services.events.storage.feeds import FEED_INDEXES, MongoFeeds
+from services.events.storage.geocoding import (
+    GEOCODING_INDEXES,
+    MongoAddressCache,
+    MongoGeocoderLimits,
+)
 from services.events.storage.user_relations import RELATION_INDEXES, MongoUserRelations
+from services.events.storage.venues import MongoSavedVenues
 from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.http.cursors import Cursors
+from services.kit.runtime import http_client
 from services.kit.runtime.settings import Url
 from services.kit.service import Service
 from services.kit.storage.group_commit import GroupCommit
+from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
 from services.kit.storage.shared_key import SharedKey
 
@@ -38,6 +51,26 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
     """The settings of the events service."""
 
     ticketing_url: Url
+    geocoder_url: Url = ""
+    geocoder_api: GeocoderApi = "nominatim"
+
+
+def build_place_search(
+    settings: Settings, database: Mongo, client: httpx.AsyncClient
+) -> PlaceSearch:
+    """Build the city and address search."""
+    geocoder = HttpGeocoder(
+        api=settings.geocoder_api,
+        base_url=settings.geocoder_url,
+        site_url=f"{settings.public_scheme}://{settings.host}",
+        client=client,
+    )
+    return PlaceSearch(
+        cities=SqliteCities(),
+        geocoder=geocoder if settings.geocoder_url else None,
+        cache=MongoAddressCache(database, settings.geocoder_url),
+        limits=MongoGeocoderLimits(database),
+    )
 
 
 def build(settings: Settings) -> Service:
@@ -51,6 +84,9 @@ def build(settings: Settings) -> Service:
     relations = MongoUserRelations(database)
     feeds = MongoFeeds(database)
     calendar_secrets = MongoCalendarSecrets(database)
+    venues = MongoSavedVenues(database)
+    # The context's client may trust only Keycloak's private CA.
+    geocoder_client = http_client.new_client("events")
     group_commit = GroupCommit(database)
     cursor_key = SharedKey(database, "cursors")
     cursors = Cursors(cursor_key)
@@ -93,7 +129,7 @@ def build(settings: Settings) -> Service:
         calendar_secrets=calendar_secrets,
     )
     background = BackgroundChanges(
-        events=events, outbox=context.outbox, transaction=database.transaction
+        events=events, profiles=profiles, outbox=context.outbox, transaction=database.transaction
     )
     user_data = UserData(
         events=events,
@@ -105,6 +141,7 @@ def build(settings: Settings) -> Service:
         profiles=profiles,
         privacy=privacy,
         calendar_secrets=calendar_secrets,
+        venues=venues,
     )
     message_use_cases = messaging.UseCases(
         background=background,
@@ -115,6 +152,7 @@ def build(settings: Settings) -> Service:
         erasure=context.erasure(user_data),
         event_erasure=context.event_erasure(feed.erase_event),
         rescheduling=context.chunked_job("rescheduling", feed.update_attendance_end),
+        renaming=context.chunked_job("renaming", background.copy_creator_name),
     )
     return context.service(
         API,
@@ -126,11 +164,20 @@ def build(settings: Settings) -> Service:
             search=search,
             feed=feed,
             calendars=calendars,
+            venues=VenueUseCases(venues=venues),
+            places=build_place_search(settings, database, geocoder_client),
             media=MediaUrl(settings.public_url("media")),
         ),
         prepare=[cursor_key.prepare, events.index_maintenance.prepare],
         jobs={"completion": background.run_completion, **events.jobs},
-        indexes={**INDEXES, **FEED_INDEXES, **RELATION_INDEXES, **CALENDAR_INDEXES},
+        indexes={
+            **INDEXES,
+            **FEED_INDEXES,
+            **RELATION_INDEXES,
+            **CALENDAR_INDEXES,
+            **GEOCODING_INDEXES,
+        },
+        close=[geocoder_client.aclose],
         recovery_handlers={POSTER_INTENT: event_use_cases.poster.recover},
         cached={COLLECTION: ""},
     )

@@ -16,6 +16,7 @@ from services.events.domain.feed import Entry, FeedSignals, Muted
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.times import TimeRange
+from services.events.domain.venues import Venue
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime import write_budget
 from services.kit.storage.models import Change
@@ -38,6 +39,13 @@ class Events:
     async def get_many(self, event_ids: Sequence[str]) -> dict[str, Event]:
         events = {event_id: await self.get(event_id) for event_id in event_ids}
         return {key: event for key, event in events.items() if event is not None}
+
+    async def by_slug_code(self, code: str) -> Event | None:
+        return next((event for event in self._rows.values() if event.slug_code == code), None)
+
+    async def set_creator_name(self, creator_id: str, name: str | None) -> None:
+        async for event in self.created_by(creator_id):
+            self._rows[event.id] = replace(event, creator_name=name)
 
     async def by_request_key(self, key: str) -> tuple[Event, str] | None:
         for event_id, request in self._requests.items():
@@ -313,6 +321,29 @@ class UserRelations:
                 yield relation
 
 
+class SavedVenues:
+    """A fake store of saved venues."""
+
+    def __init__(self, database: Database) -> None:
+        self._venues: Table[list[Venue]] = Table(database)
+
+    async def owned_by(self, user_id: str) -> list[Venue]:
+        return self._venues.get(user_id, [])
+
+    async def put(self, user_id: str, venue: Venue) -> bool:
+        await self.delete(user_id, venue.id)
+        self._venues[user_id] = [*self._venues[user_id], venue]
+        return True
+
+    async def delete(self, user_id: str, venue_id: str) -> None:
+        venues = await self.owned_by(user_id)
+        self._venues[user_id] = [venue for venue in venues if venue.id != venue_id]
+
+    async def erase(self, user_id: str) -> int:
+        venues = self._venues.pop(user_id, None)
+        return len(venues or [])
+
+
 class CalendarSecrets:
     """A fake store of calendar URL secrets."""
 
@@ -348,19 +379,32 @@ class Feeds:
         return (await self._events.search(Criteria(), Window(100, 0), now)).items, frozenset()
 
     async def store(
-        self, user_id: str, origin: Position | None, now: datetime, entries: Sequence[Entry]
+        self,
+        user_id: str,
+        origin: Position | None,
+        now: datetime,
+        entries: Sequence[Entry],
+        *,
+        city: str | None = None,
     ) -> str:
         feed_id = str(len(self._feeds))
-        self._feeds[feed_id] = Feed(user_id, origin, now, entries)
+        self._feeds[feed_id] = Feed(user_id, origin, city, now, entries)
         return feed_id
 
     async def latest(
-        self, user_id: str, origin: Position | None, since: datetime, limit: int
+        self,
+        user_id: str,
+        origin: Position | None,
+        since: datetime,
+        limit: int,
+        *,
+        city: str | None = None,
     ) -> tuple[str, Sequence[Entry]] | None:
         fresh = [
             feed_id
             for feed_id, stored in self._feeds.items()
-            if (stored.user_id, stored.origin) == (user_id, origin) and stored.created_at > since
+            if (stored.user_id, stored.origin, stored.city) == (user_id, origin, city)
+            and stored.created_at > since
         ]
         return (fresh[-1], self._feeds[fresh[-1]].entries[:limit]) if fresh else None
 
@@ -388,6 +432,7 @@ class Feed(NamedTuple):
 
     user_id: str
     origin: Position | None
+    city: str | None
     created_at: datetime
     entries: Sequence[Entry]
 

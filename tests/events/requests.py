@@ -1,6 +1,7 @@
 """Builds a valid request for each events route, for the authorization tests."""
 
 import json
+import uuid
 from urllib.parse import urlsplit
 
 from client import picture
@@ -80,3 +81,9 @@ async def _calendar(scene: Scene, route_case: RouteCase) -> Call:
 async def _personal_calendar(scene: Scene, _: RouteCase) -> Call:
     response = await scene.client.events("POST", "/calendar", headers=scene.owner.auth)
     return Call(urlsplit(response.json()["url"]).path)
+
+
+@request("events PUT /venues/{venue_id}")
+async def _save_venue(_: Scene, __: RouteCase) -> Call:
+    venue = {"location": {"name": "Sala Ponente", "city": "Rimini"}}
+    return Call(f"/venues/{uuid.uuid4()}", {"json": venue})

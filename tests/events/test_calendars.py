@@ -47,7 +47,7 @@ async def test_event_calendar_has_time_and_location_and_increments_sequence_on_c
     assert str(before["SUMMARY"]) == title
     assert before["DTSTART"].dt == datetime(2030, 6, 1, 20, tzinfo=UTC)
     assert before["DTEND"].dt == datetime(2030, 6, 2, 3, tzinfo=UTC)
-    assert str(before["LOCATION"]) == "Teatro Verdi, Cesena"
+    assert str(before["LOCATION"]) == "Teatro Brina, Cesena"
     assert before["STATUS"] == "CONFIRMED"
     moved = {"status": "PUBLISHED", "date": "2030-06-01T21:00:00"}
     response = await events_api.events("PUT", f"/{event_id}", json=moved, headers=club.auth)

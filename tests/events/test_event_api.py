@@ -7,6 +7,7 @@ import pytest
 
 from client import Person, eventually, local_date, picture, same_picture
 from in_process.backend import Backend
+from services.contracts.messages import HIDDEN_EVENT_ID
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +32,7 @@ async def test_created_event_is_returned_with_its_poster(
     assert event["collaboratorIds"] == []
     assert event["tags"] == ["Party", "Club"]
     assert event["location"] == {
-        "name": "Teatro Verdi",
+        "name": "Teatro Brina",
         "city": "Cesena",
         "lat": 44.14,
         "lon": 12.24,
@@ -274,3 +275,9 @@ async def test_oversized_poster_returns_413(backend: Backend, organizer: Person)
     }
     response = await backend.events("POST", "/", files=files, headers=organizer.auth)
     assert response.status_code == 413
+
+
+async def test_hidden_event_id_of_reviews_returns_placeholder(backend: Backend) -> None:
+    event = await read(backend, HIDDEN_EVENT_ID)
+    assert (event["title"], event["status"]) == ("Private event", "COMPLETED")
+    assert {"date", "location", "poster"} <= event.keys()

@@ -6,10 +6,12 @@ from typing import Any
 import msgspec
 import pytest
 
-from services.contracts.errors import InvalidError
+from services.contracts.errors import ForbiddenError, InvalidError
 from services.events.domain import offers, slugs
+from services.events.domain.event import Event, Status
 from services.events.domain.offers import Availability, Offer
 from services.events.http.schemas import EventInput, event_values
+from services.kit.runtime.clock import utc_now
 
 
 @pytest.mark.parametrize(
@@ -74,3 +76,17 @@ def test_invalid_lineup_or_entry_rule_names_its_field(fields: dict[str, Any], fi
     with pytest.raises(InvalidError) as raised:
         event_values(msgspec.convert({"status": "DRAFT", **fields}, EventInput))
     assert raised.value.field == field
+
+
+@pytest.mark.parametrize("change", [{"minimum_age": 21}, {"last_entry": "23:00"}])
+def test_only_creator_changes_entry_rules(change: dict[str, object]) -> None:
+    event = Event(
+        id="e",
+        creator_id="club",
+        collaborator_ids=("co-host",),
+        status=Status.PUBLISHED,
+        created_at=utc_now(),
+    )
+    event.check_permission("club", event.next(**change))
+    with pytest.raises(ForbiddenError):
+        event.check_permission("co-host", event.next(**change))

@@ -63,22 +63,22 @@ async def ids(
 
 
 WORDS = [
-    ("query", "cocorico", True),
-    ("query", "COCORICÒ", True),
-    ("query", "corico", True),
-    ("query", "cocorco", True),
-    ("query", "ccocorico", True),
+    ("query", "lunarico", True),
+    ("query", "LUNARICÒ", True),
+    ("query", "narico", True),
+    ("query", "lunarco", True),
+    ("query", "llunarico", True),
     ("query", "eletronica", True),
     ("query", "riccione notte", True),
     ("query", "ricione", True),
     ("title", "riccione", False),
     ("city", "RICCI", True),
-    ("city", "cocorico", False),
-    ("location_name", "cocori", True),
+    ("city", "lunarico", False),
+    ("location_name", "lunari", True),
     ("query", "milano", False),
     ("query", "notte milano", False),
-    ("query", "Notte di Elettronica al Cocoricò nella bella Riccione con gli amici", False),
-    ("query", "cocorico riccione notte elettronica " + "a b c d e f g h i j k l m n o", False),
+    ("query", "Notte di Elettronica al Lunaricò nella bella Riccione con gli amici", False),
+    ("query", "lunarico riccione notte elettronica " + "a b c d e f g h i j k l m n o", False),
 ]
 
 
@@ -86,7 +86,7 @@ WORDS = [
 async def test_text_search_tolerates_accents_partial_words_and_typos(
     repository: MongoEvents, field: str, text: str, *, hit: bool
 ) -> None:
-    place = Location(name="Cocoricò", city="Riccione")
+    place = Location(name="Lunaricò", city="Riccione")
     await fill(repository, event(1, title="Notte Elettronica", location=place))
     assert (await ids(repository, Criteria(texts=texts({field: text}))) == ["e0001"]) is hit
 

@@ -123,7 +123,7 @@ def test_when_range_covers_only_remaining_time(name: str, now: str, start: str, 
 def test_when_and_time_zone_parameters_reject_unknown_names() -> None:
     assert times.when("tonight") == "tonight"
     assert times.when(" ") is times.when(None) is None
-    expected = ("when", "when: expected one of now, tonight, weekend")
+    expected = ("when", "when: expected one of now, tonight, weekend, or a date (YYYY-MM-DD)")
     assert raised_error(lambda: times.when("yesterday")) == expected
     assert texts.time_zone(" Europe/Rome ") == ROME
     assert texts.time_zone("Asia/Calcutta") == "Asia/Calcutta"

@@ -11,7 +11,15 @@ from unittest.mock import AsyncMock
 import msgspec
 import pytest
 
-from events.fakes import CalendarSecrets, Events, Feeds, Orders, PosterAccess, UserRelations
+from events.fakes import (
+    CalendarSecrets,
+    Events,
+    Feeds,
+    Orders,
+    PosterAccess,
+    SavedVenues,
+    UserRelations,
+)
 from fakes import (
     ANOTHER_PICTURE,
     INVALID_PICTURE,
@@ -77,7 +85,7 @@ PUBLISHED = EventValues(
     status=Status.PUBLISHED,
     title="Gran Notte",
     date=DATE,
-    location=Location(name="Teatro Verdi", city="Cesena"),
+    location=Location(name="Teatro Brina", city="Cesena"),
     collaborator_ids=("band",),
 )
 ROLES = {"club": ORGANIZATION, "band": ORGANIZATION, "rival": ORGANIZATION, "anna": MEMBER}
@@ -121,6 +129,7 @@ class Context:
             relations=relations,
         )
         self.background = BackgroundChanges(
+            profiles=self.profiles,
             events=self.events,
             outbox=self.outbox,
             transaction=self.database.transaction,
@@ -148,6 +157,7 @@ class Context:
             profiles=self.profiles,
             privacy=self.privacy,
             calendar_secrets=CalendarSecrets(self.database),
+            venues=SavedVenues(self.database),
             clock=self.clock,
         )
         self.erasure = Erasure(
@@ -204,6 +214,12 @@ class Context:
             erasure=self.erasure,
             event_erasure=event_erasure,
             rescheduling=rescheduling,
+            renaming=ChunkedJob(
+                "renaming",
+                self.background.copy_creator_name,
+                self.intents,
+                self.database.transaction,
+            ),
         )
         handler = messaging.subscriptions.handlers(use_cases)[type(message)]
         delivery = Delivery(
@@ -733,6 +749,7 @@ async def test_erasure_report_counts_removed_and_retained_records(context: Conte
         "feed preferences": 0,
         "profile copies": 1,
         "calendar addresses": 0,
+        "saved venues": 0,
     }
     assert [(kept.kind, kept.count) for kept in report.kept] == [("events", 1)]
 

@@ -198,7 +198,7 @@ async def test_typo_stage_does_not_rescan_exact_matches(
     assert await keys(buckets.matching(words, 1, statistics)) > 1
 
 
-@pytest.mark.parametrize("query", ["jazz cesena", "street food torino", "circolo aurora"])
+@pytest.mark.parametrize("query", ["jazz cesena", "street food torino", "circolo albarina"])
 async def test_pair_index_halves_keys_examined_for_multi_word_query(
     corpus: SearchCorpus, monkeypatch: pytest.MonkeyPatch, query: str
 ) -> None:

@@ -43,6 +43,8 @@ def _details(event: Event) -> dict[str, Any]:
         "night_of": None if date is None else str(night_of(date, event.time_zone)),
         "poster": event.poster,
         "unlisted": event.is_unlisted,
+        "minimum_age": event.minimum_age,
+        "last_entry": event.last_entry,
     }
 
 

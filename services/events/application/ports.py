@@ -6,10 +6,11 @@ from typing import Protocol
 
 from services.events.application.models import KeyedRequest, Relation, TicketType
 from services.events.domain.distance import Position
-from services.events.domain.event import Event, Status
+from services.events.domain.event import Event, Location, Status
 from services.events.domain.feed import Entry, FeedSignals, Muted
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
+from services.events.domain.venues import City, Venue
 from services.kit.http.paging import Page, Window
 from services.kit.storage.models import Change
 
@@ -19,6 +20,7 @@ class EventRepository(Protocol):
 
     async def get(self, event_id: str) -> Event | None: ...
     async def get_many(self, event_ids: Sequence[str]) -> Mapping[str, Event]: ...
+    async def by_slug_code(self, code: str) -> Event | None: ...
     async def by_request_key(self, key: str) -> tuple[Event, str] | None:
         """Return the event created with an idempotency key, and the hash of that request."""
         ...
@@ -28,6 +30,10 @@ class EventRepository(Protocol):
     ) -> None: ...
     async def save(self, event: Event) -> None: ...
     async def remove(self, event_id: str) -> None: ...
+    async def set_creator_name(self, creator_id: str, name: str | None) -> None:
+        """Store a creator's name on as many of their events as the write budget allows."""
+        ...
+
     async def mark_ordered(self, event_id: str) -> None:
         """Record that an event has a confirmed order."""
         ...
@@ -146,10 +152,22 @@ class Feeds(Protocol):
         ...
 
     async def store(
-        self, user_id: str, origin: Position | None, now: datetime, entries: Sequence[Entry]
+        self,
+        user_id: str,
+        origin: Position | None,
+        now: datetime,
+        entries: Sequence[Entry],
+        *,
+        city: str | None = None,
     ) -> str: ...
     async def latest(
-        self, user_id: str, origin: Position | None, since: datetime, limit: int
+        self,
+        user_id: str,
+        origin: Position | None,
+        since: datetime,
+        limit: int,
+        *,
+        city: str | None = None,
     ) -> tuple[str, Sequence[Entry]] | None: ...
     async def entries(self, feed_id: str, start: int, limit: int) -> Sequence[Entry] | None:
         """Return a slice of a stored feed, or None if the feed has expired."""
@@ -180,3 +198,38 @@ class Cursors(Protocol):
 
     def encode(self, scope: bytes, position: bytes) -> str: ...
     def decode(self, scope: bytes, cursor: str) -> bytes: ...
+
+
+class SavedVenues(Protocol):
+    """The venues that each organization has saved."""
+
+    async def owned_by(self, user_id: str) -> Sequence[Venue]: ...
+    async def put(self, user_id: str, venue: Venue) -> bool: ...
+    async def delete(self, user_id: str, venue_id: str) -> None: ...
+    async def erase(self, user_id: str) -> int: ...
+
+
+class Cities(Protocol):
+    """The offline city list."""
+
+    async def search(self, prefix: str, limit: int) -> Sequence[City]: ...
+
+
+class Geocoder(Protocol):
+    """An external address search."""
+
+    async def search(self, address: str) -> Sequence[Location]: ...
+
+
+class AddressCache(Protocol):
+    """The cached results of the geocoder."""
+
+    async def get(self, address: str) -> Sequence[Location] | None: ...
+    async def put(self, address: str, locations: Sequence[Location]) -> None: ...
+
+
+class GeocoderLimits(Protocol):
+    """Rate limit state that all replicas share."""
+
+    async def count_search(self, user_id: str, minute: datetime) -> int: ...
+    async def acquire_slot(self) -> bool: ...

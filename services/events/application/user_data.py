@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from msgspec import to_builtins
 from msgspec.structs import asdict, replace
 
 from services.contracts.messages import RetainedData
@@ -16,6 +17,7 @@ from services.events.application.ports import (
     CalendarSecrets,
     EventRepository,
     Feeds,
+    SavedVenues,
     UserEvents,
     UserRelations,
 )
@@ -27,7 +29,7 @@ from services.kit.runtime.clock import Clock, instant_text, local_text, utc_now
 from services.kit.storage.ports import Replica
 
 RETENTION_REASON = (
-    "others have tickets, likes and reviews of them; they no longer name who made them"
+    "other users have tickets, likes or reviews for these events, which no longer identify you"
 )
 # A version higher than that of any like message, so a late message cannot restore the like.
 LAST_VERSION = 2**62
@@ -46,6 +48,7 @@ class UserData:
     profiles: Replica[Profile]
     privacy: Replica[Privacy]
     calendar_secrets: CalendarSecrets
+    venues: SavedVenues
     clock: Clock = utc_now
 
     async def cancel_ended_since(self, user_id: str, deleted_at: datetime) -> None:
@@ -69,6 +72,7 @@ class UserData:
             elif event is not None and event.status_at(now) is not Status.COMPLETED:
                 await self.canceller.cancel_or_delete(event)
                 drafts += event.status is Status.DRAFT
+        await self.events.set_creator_name(user_id, None)
         retained_count = await self.user_events.clear_creator(user_id)
         await self._subtract_likes(user_id)
         await self.feeds.erase(user_id)
@@ -80,6 +84,7 @@ class UserData:
                 "feed preferences": await self.relations.erase(user_id),
                 "profile copies": await self.profiles.delete(user_id),
                 "calendar addresses": await self.calendar_secrets.delete(user_id),
+                "saved venues": await self.venues.erase(user_id),
             },
             kept=[RetainedData(kind="events", count=retained_count, reason=RETENTION_REASON)]
             if retained_count
@@ -95,18 +100,27 @@ class UserData:
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Yield the sections, records and poster files of a user's data export."""
-        yield Section(name="events", about="Events that you made, drafts among them.")
+        yield Section(name="events", about="Events you created, including drafts.")
         async for event in self.user_events.created_by(user_id):
             yield Item(_as_export(event))
             if event.poster is not None:
                 key = f"events/{event.id}/poster.jpg"
-                yield File(key=key, about=f"the poster of {event.title or 'a draft'}")
-        yield Section(name="collaborations", about="Events of others that you help with.")
+                yield File(key=key, about=f"the flyer for {event.title or 'a draft'}")
+        yield Section(name="saved venues", about="The venues that you saved for reuse.")
+        for venue in await self.venues.owned_by(user_id):
+            yield Item(
+                {
+                    "venueId": venue.id,
+                    "location": asdict(venue.location),
+                    "timeZone": venue.time_zone,
+                }
+            )
+        yield Section(name="collaborations", about="Events you co-host.")
         async for event in self.user_events.collaborated_by(user_id):
             yield Item({"eventId": event.id, "title": event.title})
         async for event in self.user_events.iter_by_invitee(user_id):
             yield Item({"eventId": event.id, "title": event.title, "invitation": "pending"})
-        about = "Whom you follow or block, what you like and mute: your feed goes by it."
+        about = "The follows, blocks, likes and hidden items that personalize your feed."
         yield Section(name="feed preferences", about=about)
         async for relation in self.relations.iter_by_user(user_id):
             fields = {
@@ -117,13 +131,11 @@ class UserData:
         muted = await self.relations.muted(user_id)
         if muted != Muted():
             yield Item({"muted": [*muted.organizations, *muted.tags]})
-        yield Section(name="calendar addresses", about="Where programs read your nights.")
+        yield Section(name="calendar addresses", about="Your calendar subscription link.")
         secret = await self.calendar_secrets.secret(user_id)
         if secret is not None:
             yield Item({"secret": secret})
-        yield Section(
-            name="profile copies", about="Your name as events show it, copied from your profile."
-        )
+        yield Section(name="profile copies", about="Your name as shown on events.")
         profile = await self.profiles.get(user_id)
         if profile is not None:
             privacy = await self.privacy.get(user_id)
@@ -147,4 +159,10 @@ def _as_export(event: Event) -> dict[str, Any]:
         "collaboratorIds": list(event.collaborator_ids),
         "invitedIds": list(event.invited_ids),
         "poster": event.poster,
+        "lineup": to_builtins(list(event.lineup)),
+        "minimumAge": event.minimum_age,
+        "lastEntry": event.last_entry,
+        "dressCode": event.dress_code,
+        "accessibility": event.accessibility,
+        "unlisted": event.is_unlisted,
     }

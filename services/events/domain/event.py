@@ -13,6 +13,7 @@ from msgspec.structs import asdict, replace
 
 from services.contracts import nights, texts
 from services.contracts.errors import ForbiddenError, InvalidError
+from services.contracts.messages import DELETED_USER_ID, HIDDEN_EVENT_ID
 from services.events.domain import times
 from services.events.domain.lineup import Act
 from services.events.domain.offers import Offer
@@ -68,6 +69,18 @@ KEPT_IF_OMITTED: Final[dict[str, object]] = {
     "dress_code": None,
     "accessibility": None,
     "is_unlisted": False,
+}
+# The attributes that collaborators cannot change, each with its name in error messages.
+CREATOR_ONLY: Final = {
+    "is_unlisted": "visibility",
+    "date": "date",
+    "end_date": "date",
+    "time_zone": "time zone",  # It determines the end of an event without an end date.
+    "location": "place",
+    "minimum_age": "minimum age",
+    "last_entry": "last entry",
+    "collaborator_ids": "collaborators",
+    "invited_ids": "collaborators",
 }
 
 
@@ -253,9 +266,9 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """Check that a user may make a change to the event.
 
         Collaborators may edit the content, such as the title, line-up and poster. Only the creator
-        may delete the event or change its status, visibility, dates, time zone, location or
-        collaborators. Dates are restricted because moving an event to the present would complete
-        it irreversibly.
+        may delete the event or change its status, visibility, dates, time zone, location, minimum
+        age, last entry or collaborators. Dates are restricted because moving an event to the
+        present would complete it irreversibly.
 
         Args:
             user_id: the user making the change.
@@ -272,20 +285,9 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             raise ForbiddenError("only the creator can delete an event")
         if changed.status is not self.status:
             raise ForbiddenError("only the creator can publish or cancel an event")
-        if changed.is_unlisted != self.is_unlisted:
-            raise ForbiddenError("only the creator can change an event's visibility")
-        if (changed.date, changed.end_date) != (self.date, self.end_date):
-            raise ForbiddenError("only the creator can change an event's date")
-        # The time zone is restricted because it determines the end of an event without an end date.
-        if changed.time_zone != self.time_zone:
-            raise ForbiddenError("only the creator can change an event's time zone")
-        if changed.location != self.location:
-            raise ForbiddenError("only the creator can change an event's place")
-        if (changed.collaborator_ids, changed.invited_ids) != (
-            self.collaborator_ids,
-            self.invited_ids,
-        ):
-            raise ForbiddenError("only the creator can change an event's collaborators")
+        for name, label in CREATOR_ONLY.items():
+            if getattr(changed, name) != getattr(self, name):
+                raise ForbiddenError(f"only the creator can change an event's {label}")
 
     def check_publishable(self, now: datetime) -> None:
         """Check that the event has a title, a location and a start date in the future.
@@ -302,6 +304,19 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     def next(self, **changes: Any) -> "Event":
         """Return a copy of the event with `changes` applied and the version incremented."""
         return replace(self, version=self.version + 1, **changes)
+
+
+# The placeholder for clients that load the event of a review whose event is unlisted (ADR 53).
+HIDDEN_EVENT: Final = Event(
+    id=HIDDEN_EVENT_ID,
+    creator_id=DELETED_USER_ID,
+    status=Status.COMPLETED,
+    created_at=datetime.fromtimestamp(0, UTC),
+    title="Private event",
+    location=Location(name="Private venue"),
+    date=datetime.fromisoformat("1970-01-01T12:00:00"),
+    is_unlisted=True,
+)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -1,10 +1,10 @@
-"""Validates event dates and resolves "now", "tonight" and "weekend" to time ranges.
+"""Validates event dates and resolves the `when` search parameter to a time range.
 
 All datetimes are naive UTC.
 """
 
 from dataclasses import dataclass
-from datetime import datetime, time, timedelta
+from datetime import date, datetime, time, timedelta
 from typing import Final
 
 from services.contracts.errors import InvalidError
@@ -21,29 +21,46 @@ YEARS: Final = range(1900, 3_000)
 
 @dataclass(frozen=True)
 class TimeRange:
-    """An inclusive time range. An event matches if it overlaps the range."""
+    """An inclusive time range. An event matches if it overlaps the range.
+
+    With `by_start`, an event matches only if it starts within the range.
+    """
 
     start: datetime
     end: datetime
+    by_start: bool = False
 
 
 def when(name: str | None) -> str | None:
     """Validate the `when` search parameter. Return None if it is blank.
 
     Raises:
-        InvalidError: the value is not "now", "tonight" or "weekend".
+        InvalidError: the value is not "now", "tonight", "weekend" or a date.
     """
     value = (name or "").strip()
-    if value and value not in WHEN_VALUES:
-        raise InvalidError(f"when: expected one of {', '.join(WHEN_VALUES)}", field="when")
+    if value and value not in WHEN_VALUES and not _is_date(value):
+        expected = f"expected one of {', '.join(WHEN_VALUES)}, or a date (YYYY-MM-DD)"
+        raise InvalidError(f"when: {expected}", field="when")
     return value or None
 
 
-def time_range(name: str, now: datetime, zone: str | None) -> TimeRange:
-    """Resolve "now", "tonight" or "weekend" to a time range that starts no earlier than `now`.
+def _is_date(text: str) -> bool:
+    try:
+        return date.fromisoformat(text).year in YEARS
+    except ValueError:
+        return False
 
-    In local time, tonight is 18:00 to 06:00, and the weekend is Friday 18:00 to Monday 06:00.
+
+def time_range(name: str, now: datetime, zone: str | None) -> TimeRange:
+    """Resolve a valid `when` parameter to a time range.
+
+    In local time, tonight is 18:00 to 06:00, and the weekend is Friday 18:00 to Monday 06:00. Both
+    start no earlier than `now`. A date matches the events with that night-of date.
     """
+    if name not in WHEN_VALUES:
+        day = date.fromisoformat(name)
+        start = morning_after(day - timedelta(days=1), zone)
+        return TimeRange(start, morning_after(day, zone) - MILLISECOND, by_start=True)
     if name == "now":
         return TimeRange(now, now)
     first = last = night_of(now, zone)

@@ -7,14 +7,17 @@ from services.events.application.collaborations import CollaborationUseCases
 from services.events.application.events import EventUseCases
 from services.events.application.feed import FeedUseCases
 from services.events.application.search import SearchEvents
+from services.events.application.venues import PlaceSearch, VenueUseCases
 from services.events.domain.search.criteria import MAX_CITIES, MAX_TEXT, SORTS
 from services.events.domain.times import WHEN_VALUES
+from services.events.domain.venues import MAX_QUERY
 from services.events.http.calendars import CalendarController
 from services.events.http.collaborations import CollaborationController
 from services.events.http.controllers import EventController, MediaUrl
 from services.events.http.feed import FeedController
 from services.events.http.internal import get_event_details
 from services.events.http.search import SearchController
+from services.events.http.venues import VenueController
 from services.kit.http.api_docs.openapi import (
     Parameters,
     described,
@@ -32,10 +35,29 @@ LIST = {"type": "array", "items": {"type": "string", "format": "a value, or seve
 
 PARAMETERS: Parameters = {
     "event_id": described(
-        "ID of the event.", "4f0e8a52-8f43-4a0e-9d0a-5a2f6f2f3c11", format="uuid"
+        "ID of the event. `getEvent` also accepts a slug.",
+        "4f0e8a52-8f43-4a0e-9d0a-5a2f6f2f3c11",
+        format="uuid",
     ),
     "organization_id": described(
         "ID of the organization.", "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10", format="id of a user"
+    ),
+    "venue_id": described(
+        "ID of the saved venue, chosen by the client.",
+        "7c1d2f60-3b5e-4a89-b1c4-9e0f5d6a2b37",
+        format="uuid",
+    ),
+    "prefix": described(
+        "The first two or more letters of a city's name, in any language.",
+        "Milano",
+        format="words",
+        maxLength=MAX_QUERY,
+    ),
+    "address": described(
+        "Address or venue name. Omit it to check whether a geocoder is configured.",
+        "Via Roma 2, Rimini",
+        format="words",
+        maxLength=MAX_QUERY,
     ),
     "Idempotency-Key": idempotency_key("event"),
     "secret": described("Secret from the personal calendar URL.", "x", format="opaque"),
@@ -67,7 +89,8 @@ PARAMETERS: Parameters = {
         maxLength=MAX_TEXT,
     ),
     "query": described(
-        "Text to search for in the title, venue name, city and tags. Tolerates typos.",
+        "Text to search for in the title, venue name, city, organizer name, line-up and tags. "
+        "Tolerates typos.",
         "musica cesena",
         format="words",
         maxLength=MAX_TEXT,
@@ -84,12 +107,16 @@ PARAMETERS: Parameters = {
         f"Latest event start, inclusive. {MOMENT}", "2026-12-31T23:59:59", format=LOCAL
     ),
     "organizationId": described(
-        "Only return events that this organization created or collaborates on.",
+        "Only return events that this organization created or collaborates on. With your own ID, "
+        "unlisted events are included.",
         "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10",
         format="id of a user",
     ),
     "city": described(
-        "Text to search for in the city name.", "Cesena", format="words", maxLength=MAX_TEXT
+        "In a search, text to find in the city name. In the feed, the full name of a city.",
+        "Cesena",
+        format="words",
+        maxLength=MAX_TEXT,
     ),
     "cities": described(
         f"Only return events in one of these cities (at most {MAX_CITIES}). Full names are "
@@ -99,7 +126,7 @@ PARAMETERS: Parameters = {
         **LIST,
     ),
     "location_name": described(
-        "Text to search for in the venue name.", "Teatro Verdi", format="words", maxLength=MAX_TEXT
+        "Text to search for in the venue name.", "Teatro Brina", format="words", maxLength=MAX_TEXT
     ),
     "sortBy": described(
         f"Sort field: {', '.join(SORTS)}. `instant` is the creation time. The default is "
@@ -133,7 +160,8 @@ PARAMETERS: Parameters = {
     ),
     "when": described(
         f"Only return events in the rest of a period: {', '.join(WHEN_VALUES)}. Tonight is "
-        "18:00 to 06:00, and the weekend is Friday 18:00 to Monday 06:00. `status` then defaults "
+        "18:00 to 06:00, and the weekend is Friday 18:00 to Monday 06:00. A date (YYYY-MM-DD) "
+        "returns the events with that `nightOf`. In each case, `status` defaults "
         "to PUBLISHED and COMPLETED, because an event without an end date completes at its start.",
         "tonight",
         format="name",
@@ -159,6 +187,7 @@ API = Api(
         FeedController,
         CalendarController,
         CollaborationController,
+        VenueController,
         get_event_details,
     ],
     error_format=error_object,
@@ -174,4 +203,6 @@ class RouteDependencies(TypedDict):
     search: SearchEvents
     feed: FeedUseCases
     calendars: CalendarUseCases
+    venues: VenueUseCases
+    places: PlaceSearch
     media: MediaUrl

@@ -12,7 +12,7 @@ from litestar.params import FromPath, JSONBody, MultipartBody, QueryParameter
 from services.contracts.errors import InvalidError
 from services.contracts.pictures import MAX_PICTURE_BYTES
 from services.events.application.events import EventUseCases
-from services.events.domain.event import TAGS, Status
+from services.events.domain.event import HIDDEN_EVENT, TAGS, Status
 from services.events.http import schemas
 from services.events.http.cache_policy import cache_event_response
 from services.events.http.schemas import (
@@ -133,8 +133,11 @@ class EventController(Controller):
     ) -> EventView:
         """Return an event by its ID, or by its current or any earlier slug.
 
-        Drafts are visible only to their creator and collaborators.
+        Drafts are visible only to their creator and collaborators. The nil UUID, which public
+        reviews of unlisted events refer to, returns a fixed placeholder.
         """
+        if event_id == HIDDEN_EVENT.id:
+            return schemas.view(HIDDEN_EVENT, media.url)
         requested_at = utc_now()
         event = await events.get(visitor, event_id)
         cache_event_response(event, requested_at)
