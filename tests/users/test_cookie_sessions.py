@@ -1,5 +1,6 @@
 """Tests of browser sessions: the HttpOnly refresh cookie and the same-origin check."""
 
+import re
 import uuid
 from http.cookies import Morsel, SimpleCookie
 from typing import Any, Final
@@ -172,3 +173,25 @@ async def test_password_change_revokes_other_browser_sessions(product: Client) -
     assert changed.status_code == 204, changed.text
     assert (await browser_request(product, "PUT", token=cookie(other).value)).status_code == 401
     assert (await browser_request(product, "PUT", token=cookie(own).value)).status_code == 200
+
+
+@pytest.mark.parametrize(("name", "prefix"), [("Zoë Rossi", "zoe"), ("王小明", "member")])
+async def test_registration_without_username_generates_one_and_signs_in_by_email(
+    backend: Backend, name: str, prefix: str
+) -> None:
+    email = f"{uuid.uuid4().hex}@example.com"
+    body = {"name": name, "email": email, "password": PASSWORD, "role": "member"}
+    user = (await browser_request(backend, "POST", "/session/registration", **body)).json()
+    assert user["profile"]["name"] == name
+    assert re.fullmatch(rf"{prefix}-[0-9a-f]{{8}}", user["account"]["username"])
+    session = await browser_request(backend, "POST", username=email, password=PASSWORD)
+    assert session.json()["id"] == user["id"]
+    repeated = await browser_request(backend, "POST", "/session/registration", **body)
+    assert repeated.json()["code"] == "already-registered"
+
+
+async def test_registration_without_username_or_name_returns_400(backend: Backend) -> None:
+    body = {"email": "nameless@example.com", "password": PASSWORD, "role": "member"}
+    response = await browser_request(backend, "POST", "/session/registration", **body)
+    assert response.status_code == 400
+    assert "username" in response.text

@@ -9,7 +9,7 @@ from services.contracts.errors import InvalidError
 from services.users import domain
 
 
-@pytest.mark.parametrize("name", ["Di and Gi Srl", "sing&fun", "Cocoricò", "  padded  "])
+@pytest.mark.parametrize("name", ["Bi and Vu Srl", "hum&strum", "Lunaricò", "  padded  "])
 def test_usernames_with_spaces_accents_and_ampersands_are_legal(name: str) -> None:
     registration = domain.registration(name, "a@example.com", "x", "member")
     assert registration.username == name.strip()
@@ -41,7 +41,7 @@ def test_text_folding_is_idempotent(value: str) -> None:
 
 
 def test_text_folding_removes_case_and_accents() -> None:
-    assert texts.folded("  COCORICÒ ") == "cocorico"
+    assert texts.folded("  LUNARICÒ ") == "lunarico"
 
 
 @pytest.mark.parametrize(
@@ -71,3 +71,10 @@ def test_birth_date_ignores_utc_offset(text: str) -> None:
 )
 def test_unsupported_language_falls_back_to_english(sent: str, expected: str) -> None:
     assert domain.supported_language(sent) == expected
+
+
+@pytest.mark.parametrize("name", ["zoe@example.com", "Zoe <ZOE@example.com>"])
+def test_registration_rejects_email_address_as_name(name: str) -> None:
+    with pytest.raises(InvalidError) as error:
+        domain.registration(None, "zoe@example.com", "x", "member", name=name)
+    assert error.value.field == "name"

@@ -14,11 +14,11 @@ from hostile.keycloak_admin import Keycloak
 
 # A phrase from the verification email, by language.
 PHRASES = {
-    "en": "an EvenToNight account",
-    "it": "un account EvenToNight",
-    "de": "ein EvenToNight-Konto",
-    "es": "una cuenta de EvenToNight",
-    "fr": "un compte EvenToNight",
+    "en": "Welcome to EvenToNight",
+    "it": "benvenuto su EvenToNight",
+    "de": "Willkommen bei EvenToNight",
+    "es": "bienvenida a EvenToNight",
+    "fr": "Bienvenue sur EvenToNight",
 }
 
 FORMAL = {

@@ -91,8 +91,8 @@ def test_sign_in_name_ignores_case_width_and_spacing(other: str) -> None:
 
 
 def test_sign_in_name_distinguishes_accents() -> None:
-    assert domain.sign_in_name("Cocoricò") != domain.sign_in_name("Cocorico")
-    assert domain.sign_in_name("Cocorico\u0300") == domain.sign_in_name("Cocoricò")
+    assert domain.sign_in_name("Lunaricò") != domain.sign_in_name("Lunarico")
+    assert domain.sign_in_name("Lunarico\u0300") == domain.sign_in_name("Lunaricò")
 
 
 def test_line_breaks_are_allowed_in_bio_but_not_in_name() -> None:

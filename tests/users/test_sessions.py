@@ -15,7 +15,7 @@ from services.kit.identity.verifier import TokenVerifier
 
 @pytest.mark.journey
 async def test_registration_returns_tokens_and_full_account(product: Client) -> None:
-    name = f"Cocoricò & Co {uuid.uuid4().hex[:6]}"
+    name = f"Lunaricò & Co {uuid.uuid4().hex[:6]}"
     body = {"username": name, "email": f"{uuid.uuid4().hex}@example.com", "password": PASSWORD}
     response = await product.users("POST", "/register/", json={**body, "role": "organization"})
     assert response.status_code == 201
@@ -173,7 +173,7 @@ async def test_password_reset_sends_email_and_accepts_unknown_addresses(
 
     async def reset() -> bool:
         subjects = [mail["subject"] for mail in await product.mails(person.email)]
-        return "The link for your EvenToNight account" in subjects
+        return "Reset your EvenToNight password" in subjects
 
     await eventually(reset)
 
