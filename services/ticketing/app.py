@@ -10,12 +10,16 @@ from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.orders import OrderUseCases
+from services.ticketing.application.organizer_messages import OrganizerMessageUseCases
+from services.ticketing.application.organizer_orders import OrganizerOrderUseCases
 from services.ticketing.application.payment_sessions import PaymentSessions
 from services.ticketing.application.payments import PaymentUseCases
 from services.ticketing.application.refunds import RefundUseCases
+from services.ticketing.application.resends import ResendUseCases
 from services.ticketing.application.reservations import Reservations
 from services.ticketing.application.sales import SalesUseCases
 from services.ticketing.application.sales_monitor import SalesMonitor
+from services.ticketing.application.sales_overview import SalesOverviewUseCases
 from services.ticketing.application.statement import StatementUseCases
 from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.application.ticket_types import TicketTypeUseCases
@@ -24,6 +28,7 @@ from services.ticketing.application.user_data import UserData
 from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.domain.events import User
 from services.ticketing.gateways.events_client import HttpEventsClient
+from services.ticketing.gateways.flyers import HttpFlyers
 from services.ticketing.gateways.pdf_printer import PdfPrinter
 from services.ticketing.gateways.provider import TicketingSettings as Settings
 from services.ticketing.gateways.provider import build_provider
@@ -35,7 +40,10 @@ from services.ticketing.storage.indexes import INDEXES
 from services.ticketing.storage.ledger import MongoLedger
 from services.ticketing.storage.load_shedding import LoadSheddingCommit
 from services.ticketing.storage.orders import MongoOrders
+from services.ticketing.storage.organizer_messages import MongoOrganizerMessages
+from services.ticketing.storage.organizer_orders import MongoOrganizerOrders
 from services.ticketing.storage.sales import MongoSales
+from services.ticketing.storage.sales_overview import MongoSalesOverview
 from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
 from services.ticketing.storage.webhook_events import MongoWebhookEvents
@@ -53,6 +61,7 @@ def build(settings: Settings) -> Service:
     ticket_types = MongoTicketTypes(database)
     orders = MongoOrders(database)
     ledger = MongoLedger(database)
+    organizer_messages = MongoOrganizerMessages(database)
     sales_queries = MongoSales(database)
     ticket_keys = TicketKeys(database)
     link_key = SharedKey(database, "cancel-links")
@@ -134,13 +143,28 @@ def build(settings: Settings) -> Service:
     order_use_cases = OrderUseCases(
         orders=orders, order_search=sales_queries, events=events, users=users
     )
+    organizer_orders = OrganizerOrderUseCases(events=events, queries=MongoOrganizerOrders(database))
+    resends = ResendUseCases(
+        events=events, orders=orders, order_writer=order_writer, transaction=database.transaction
+    )
+    message_use_cases = OrganizerMessageUseCases(
+        events=events,
+        users=users,
+        messages=organizer_messages,
+        outbox=context.outbox,
+        transaction=database.transaction,
+        require_verified_email=settings.require_verified_email,
+    )
     tickets = TicketUseCases(
         events=events,
         users=users,
         ticket_types=ticket_types,
         orders=orders,
         order_writer=order_writer,
-        printer=PdfPrinter(simulated=is_simulated),
+        printer=PdfPrinter(
+            simulated=is_simulated,
+            flyers=HttpFlyers(media_url=settings.media_url, client=context.client),
+        ),
         wallet=_build_wallet(settings, simulated=is_simulated),
         keys=ticket_keys,
         ticket_urls=SignedTicketUrls(app_url, ticket_keys),
@@ -161,6 +185,7 @@ def build(settings: Settings) -> Service:
         ticket_types=ticket_types,
         orders=orders,
         order_writer=order_writer,
+        sent_messages=organizer_messages,
     )
     consumer_use_cases = messaging.UseCases(
         events=event_use_cases, users=users, erasure=context.erasure(user_data)
@@ -177,7 +202,12 @@ def build(settings: Settings) -> Service:
             types=ticket_type_use_cases,
             refunds=refunds,
             orders=order_use_cases,
+            organizer_orders=organizer_orders,
+            resends=resends,
+            messages=message_use_cases,
+            cursors=Cursors(link_key),
             sales=sales,
+            sales_overview=SalesOverviewUseCases(queries=MongoSalesOverview(database)),
             tickets=tickets,
             return_urls=return_urls,
         ),

@@ -57,7 +57,12 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
 
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
-    event = Event(creator_id=message.creator_id, status="PUBLISHED", title=message.name)
+    event = Event(
+        creator_id=message.creator_id,
+        status="PUBLISHED",
+        title=message.name,
+        is_unlisted=message.unlisted,
+    )
     await use_cases.events.apply_change(message.event_id, event, delivery.version)
 
 

@@ -26,6 +26,7 @@ from services.ticketing.domain.orders import (
     TicketStatus,
     WebhookEvent,
 )
+from services.ticketing.domain.organizer_messages import OrganizerMessage
 from services.ticketing.domain.ticket_types import TicketType
 
 CLAIM_TIMEOUT = timedelta(seconds=30)
@@ -109,9 +110,11 @@ class TicketTypes:
         )
         return True
 
-    async def set_open(self, event_id: str, *, is_open: bool) -> None:
+    async def set_open(self, event_id: str, *, is_open: bool, is_unlisted: bool) -> None:
         for ticket_type in await self.list_by_event(event_id):
-            self.rows[ticket_type.id] = replace(ticket_type, is_open=is_open)
+            self.rows[ticket_type.id] = replace(
+                ticket_type, is_open=is_open, is_unlisted=is_unlisted
+            )
 
     async def schedule_refunds(
         self, type_ids: Collection[str], ticket_status: TicketStatus
@@ -447,3 +450,16 @@ class EventsClient:
 
 async def signed_in() -> None:
     """Simulate a login check that succeeds."""
+
+
+class SentMessages(Table[OrganizerMessage]):
+    async def iter_by_sender(self, user_id: str) -> AsyncIterator[OrganizerMessage]:
+        for message in self.values():
+            if message.sender_id == user_id:
+                yield message
+
+    async def delete_by_sender(self, user_id: str) -> int:
+        message_ids = [message.id async for message in self.iter_by_sender(user_id)]
+        for message_id in message_ids:
+            del self[message_id]
+        return len(message_ids)

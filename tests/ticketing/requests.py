@@ -110,6 +110,7 @@ async def _refund_all(scene: Scene, _: RouteCase) -> Call:
 @request("ticketing POST /orders/{order_id}/cancellation")
 @request("ticketing POST /orders/{order_id}/refund")
 @request("ticketing POST /orders/{order_id}/refund/retry")
+@request("ticketing POST /orders/{order_id}/resend")
 @request("ticketing GET /internal/orders/{order_id}/pdf")
 async def _order_request(scene: Scene, route_case: RouteCase) -> Call:
     _, order_id = await _paid_order(scene, route_case)
@@ -135,6 +136,10 @@ async def _ticket_request(scene: Scene, route_case: RouteCase) -> Call:
 @request("ticketing GET /events/{event_id}/sales")
 @request("ticketing GET /events/{event_id}/attendees")
 @request("ticketing GET /events/{event_id}/attendees/csv")
+@request("ticketing GET /events/{event_id}/messages")
+@request("ticketing GET /organizations/{user_id}/events")
+@request("ticketing GET /organizations/{user_id}/orders")
+@request("ticketing GET /organizations/{user_id}/orders/csv")
 @request("ticketing GET /users/{user_id}/events/{event_id}/pdf")
 async def _event_request(scene: Scene, route_case: RouteCase) -> Call:
     event_id, _ = await _paid_order(scene, route_case)
@@ -155,3 +160,24 @@ async def _return(scene: Scene, route_case: RouteCase) -> Call:
         order = await scene.client.order(scene.owner, order_id, "COMPLETED")
         scene.cached_ids["free ticket"] = order["ticketIds"][0]
     return Call(route_case.path.format(ticket_id=scene.cached_ids["free ticket"]))
+
+
+@request("ticketing GET /organizations/{organization_id}/sales/days")
+async def _sales_by_day(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.format(organization_id=scene.owner.id)
+    return Call(path, {"params": {"from": "2026-01-01", "to": "2026-12-31"}})
+
+
+@request("ticketing GET /organizations/{organization_id}/sales/events")
+async def _sales_by_event(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.format(organization_id=scene.owner.id)
+    return Call(path, {"params": {"eventIds": await scene.event(route_case.case)}})
+
+
+@request("ticketing POST /events/{event_id}/messages")
+async def _message(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id = await _type(scene, fresh=route_case.allowed)
+    if route_case.allowed:
+        await scene.client.buy(scene.owner, type_id)
+    body = {"subject": "New entrance", "text": "Please use the garden gate."}
+    return Call(f"/events/{event_id}/messages", {"json": body})

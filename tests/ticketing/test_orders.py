@@ -39,6 +39,7 @@ def order_of(*prices: int, order_id: str = "order_1") -> Order:
     ]
     return Order(
         id=order_id,
+        number="K7QM-4X2P",
         user_id="anna",
         event_id="event",
         currency="EUR",

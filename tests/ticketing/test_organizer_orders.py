@@ -55,7 +55,7 @@ class Sale:
         return await self.backend.ticketing("POST", path, headers=self.club.auth)
 
     async def search(self, **params: Any) -> list[str]:
-        page = (await self.get("/organizers/{club}/orders", **params)).json()
+        page = (await self.get("/organizations/{club}/orders", **params)).json()
         return [order["id"] for order in page["items"]]
 
     async def send(self, key: str, **fields: str) -> httpx.Response:
@@ -95,7 +95,7 @@ async def test_order_search_spans_events_and_applies_filters(backend: Backend, s
     assert await sale.search(eventId=sale.event_id) == [first["id"]]
     assert await sale.search(orderState="refunded") == [second["id"]]
     assert await sale.search(orderState="cancelled") == []
-    cursor = (await sale.get("/organizers/{club}/orders", limit=1)).json()["nextCursor"]
+    cursor = (await sale.get("/organizations/{club}/orders", limit=1)).json()["nextCursor"]
     assert await sale.search(cursor=cursor) == [first["id"]]
     assert (await sale.get("/events/{event}/attendees", name=number)).json()["totalItems"] == 1
 
@@ -111,10 +111,10 @@ async def test_collaborator_sees_event_but_not_its_orders(backend: Backend, sale
     order = await shared.order(creator)
     await backend.drain()
 
-    events = (await sale.get("/organizers/{club}/events")).json()["items"]
+    events = (await sale.get("/organizations/{club}/events")).json()["items"]
     assert [event["eventId"] for event in events if not event["isCreator"]] == [shared.event_id]
     assert await sale.search() == await sale.search(query=order["orderNumber"]) == []
-    for path in ("/organizers/{club}/orders", "/organizers/{club}/orders/csv"):
+    for path in ("/organizations/{club}/orders", "/organizers/{club}/orders/csv"):
         assert (await sale.get(path, eventId=shared.event_id)).status_code == 403
 
 
@@ -139,7 +139,7 @@ async def test_name_search_continues_after_scan_limit(
 async def test_order_export_escapes_formulas(backend: Backend) -> None:
     sale = await Sale.open(backend, await backend.register("organization"), title="@SUM(A1)")
     order = await sale.order(sale.club, "=1+1")
-    response = await sale.get("/organizers/{club}/orders/csv")
+    response = await sale.get("/organizations/{club}/orders/csv")
     (row,) = csv.DictReader(io.StringIO(response.content.decode("utf-8-sig")))
     assert row["order"] == order["orderNumber"]
     assert (row["event"], row["attendees"]) == ("'@SUM(A1)", "'=1+1")

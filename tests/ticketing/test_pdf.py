@@ -1,5 +1,7 @@
 """Ticket PDFs: scannable QR codes, font coverage, translations and resource use."""
 
+import asyncio
+import io
 import resource
 import unicodedata
 from collections.abc import Sequence
@@ -7,6 +9,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+import httpx
 import pypdfium2
 import pytest
 import typst
@@ -17,6 +20,7 @@ from PIL import Image, ImageChops
 from services.ticketing.application.tickets import PrintableTicket
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Payment
+from services.ticketing.gateways import flyers
 from services.ticketing.gateways.pdf import load_fonts
 from services.ticketing.gateways.pdf_printer import PdfPrinter
 from services.ticketing.gateways.ticket_text import LABELS, format_location, format_start
@@ -63,13 +67,15 @@ def tickets(names: Sequence[str], title: str = "Notte Bianca") -> list[Printable
         title=title,
         date="2026-12-31T23:00:00",
         time_zone="Europe/Rome",
-        location_name="Teatro Verdi",
+        location_name="Teatro Brina",
+        poster="https://media.example/events/1/poster.jpg",
     )
     return [
         PrintableTicket(
             order=replace(order, created_at=datetime(2026, 5, 1, tzinfo=UTC)),
             ticket=replace(ticket, attendee_name=name, status="ACTIVE"),
             event=event,
+            seller_name="Club Aurora",
             qr_url=f"http://localhost:8080/verify/{ticket.id}?s=1.{'A' * 86}",
         )
         for ticket, name in zip(order.tickets, names, strict=True)
@@ -90,7 +96,7 @@ async def test_pdf_page_has_attendee_name_and_scannable_qr_code(printer: PdfPrin
     text = texts(document)
     assert "Ada Lovelace" in text[0]
     assert "王小明" in text[1]
-    assert "venerdì 1 gennaio 2027, 00:00 (Europe/Rome)" in " ".join(text[0].split())
+    assert "venerdì 1 gennaio 2027, 00:00" in " ".join(text[0].split())
     assert "15,00" in text[0]
 
 
@@ -179,9 +185,9 @@ async def test_pdf_with_unsupported_characters_is_still_generated(
 @pytest.mark.parametrize(
     ("language", "expected"),
     [
-        ("en", "Saturday, 16 January 2027, 00:30 (Europe/Rome), the night of Friday"),
-        ("de", "Samstag, 16. Januar 2027, 00:30 (Europe/Rome), die Nacht von Freitag"),
-        ("es", "sábado, 16 de enero de 2027, 00:30 (Europe/Rome), la noche del viernes"),
+        ("en", "Saturday, 16 January 2027, 00:30 (Friday night)"),
+        ("de", "Samstag, 16. Januar 2027, 00:30 (Freitagnacht)"),
+        ("es", "sábado, 16 de enero de 2027, 00:30 (noche del viernes)"),
     ],
 )
 def test_start_after_midnight_is_labelled_with_previous_evening(
@@ -193,8 +199,8 @@ def test_start_after_midnight_is_labelled_with_previous_evening(
 
 def test_formatted_location_omits_missing_name_or_address() -> None:
     assert format_location(
-        Event(location_name="Teatro Verdi", location_address="Via Roma 1, Cesena")
-    ) == ("Teatro Verdi, Via Roma 1, Cesena")
+        Event(location_name="Teatro Brina", location_address="Via Roma 1, Cesena")
+    ) == ("Teatro Brina, Via Roma 1, Cesena")
     assert format_location(Event(location_address="Cesena")) == "Cesena"
     assert format_location(Event()) == ""
 
@@ -227,6 +233,55 @@ async def test_unpaid_or_refunded_ticket_is_printed_without_qr_code(
     assert LABELS["en"][label] in " ".join(texts(document)[0].split())
 
 
+def jpeg(width: int, height: int) -> bytes:
+    buffer = io.BytesIO()
+    Image.new("RGB", (width, height), "red").save(buffer, "JPEG")
+    return buffer.getvalue()
+
+
+async def print_with_flyer(response: httpx.Response | None) -> pypdfium2.PdfPage:
+    """Print a ticket while the media service returns `response`, or hangs if it is None."""
+
+    async def respond(request: httpx.Request) -> httpx.Response:
+        assert request.url.host == "media"
+        return response or await asyncio.Future[httpx.Response]()
+
+    async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as client:
+        source = flyers.HttpFlyers(media_url="http://media", client=client)
+        document = await PdfPrinter(simulated=False, flyers=source).pdf(tickets(["Ada"]), "en")
+    assert b"<pdfuaid:part>1</pdfuaid:part>" in document
+    (page,) = pypdfium2.PdfDocument(document)
+    return page
+
+
+@pytest.mark.parametrize("height", [200, 3_000])
+async def test_flyer_keeps_its_aspect_ratio_on_one_page(height: int) -> None:
+    page = await print_with_flyer(httpx.Response(200, content=jpeg(640, height)))
+    (image,) = [item for item in page.get_objects() if isinstance(item, pypdfium2.PdfImage)]
+    left, bottom, right, top = image.get_bounds()
+    assert (top - bottom) / (right - left) == pytest.approx(height / 640, rel=0.01)
+
+
+@pytest.mark.parametrize(
+    "response",
+    [
+        None,
+        httpx.Response(503),
+        httpx.Response(200, content=b"not an image"),
+        httpx.Response(200, content=jpeg(8, 8) + bytes(flyers.MAX_BYTES)),
+        httpx.Response(200, content=jpeg(640, 4_000)),
+    ],
+    ids=["slow", "unavailable", "corrupt", "too large", "too many pixels"],
+)
+async def test_ticket_with_unusable_flyer_is_printed_without_it(
+    response: httpx.Response | None, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(flyers, "TIMEOUT_SECONDS", 0.05)
+    page = await print_with_flyer(response)
+    assert not any(isinstance(item, pypdfium2.PdfImage) for item in page.get_objects())
+    assert zxingcpp.read_barcodes(page.render(scale=2).to_pil())
+
+
 def cpu_seconds() -> float:
     used = resource.getrusage(resource.RUSAGE_SELF)
     return used.ru_utime + used.ru_stime
@@ -249,6 +304,8 @@ async def test_rendering_ten_tickets_stays_within_cpu_budget(printer: PdfPrinter
 def test_rendering_large_pdfs_does_not_leak_memory(printer: PdfPrinter) -> None:
     sizes = []
     for run in range(6):
-        printer._pdf(tickets([f"{run} {n} {'Ada ' * 40}" for n in range(100)], str(run)), "en")
+        printer._pdf(
+            tickets([f"{run} {n} {'Ada ' * 40}" for n in range(100)], str(run)), "en", None
+        )
         sizes.append(int(Path("/proc/self/statm").read_text().split()[1]) * resource.getpagesize())
     assert sizes[-1] - sizes[1] < 40 * 2**20

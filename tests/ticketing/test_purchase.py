@@ -23,6 +23,7 @@ from client import Person, eventually, local_date
 from in_process.backend import Backend
 from services.kit.storage.mongo import Mongo
 from services.ticketing.__main__ import statement
+from services.ticketing.domain import order_numbers
 
 ROOT = Path(__file__).parents[2]
 
@@ -51,6 +52,39 @@ def codes(document: bytes) -> list[str]:
     pages = pypdfium2.PdfDocument(document)
     pictures = [page.render(scale=2).to_pil() for page in pages]
     return [code.text for picture in pictures for code in zxingcpp.read_barcodes(picture)]
+
+
+async def test_order_has_number_on_pdf_and_id_in_success_url(
+    backend: Backend, sale: tuple[Person, str, str]
+) -> None:
+    club, event_id, type_id = sale
+    buyer = await backend.register()
+    await backend.drain()
+    site = f"http://{backend.servers.setup.paths.host}"
+    purchase = {
+        "userId": buyer.id,
+        "items": [{"ticketTypeId": type_id, "attendeeName": "Ada"}],
+        "successUrl": f"{site}/orders/{{ORDER_ID}}",
+        "cancelUrl": site,
+    }
+    checkout = await backend.ticketing(
+        "POST", "/checkout-sessions", json=purchase, headers=buyer.auth
+    )
+    order_id = checkout.json()["orderId"]
+    stored = await backend.databases["ticketing"]["orders"].find_one({"_id": order_id})
+    assert stored is not None
+    assert stored["checkout"]["successUrl"] == f"{site}/orders/{order_id}"
+
+    order = await backend.ticketing("GET", f"/orders/{order_id}", headers=buyer.auth)
+    number = order.json()["orderNumber"]
+    assert order_numbers.parse(f"#{number.lower().replace('-', ' ')}") == number
+    assert order_numbers.parse("Ada Rossi") is None
+    (page,) = pypdfium2.PdfDocument(await pdf(backend, f"/orders/{order_id}/pdf", buyer))
+    text = "".join(page.get_textpage().get_text_range().split())
+    assert number in text
+    assert club.username in text
+    assert not any(key in text for key in (event_id, "order_", "ticket_"))
+    assert any(isinstance(item, pypdfium2.PdfImage) for item in page.get_objects())
 
 
 async def test_tickets_paid_after_declined_card_can_be_checked_in_once(

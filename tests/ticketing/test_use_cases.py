@@ -54,6 +54,7 @@ from ticketing.fakes import (
     Orders,
     Printer,
     Provider,
+    SentMessages,
     TicketTypes,
     WebhookEvents,
     signed_in,
@@ -133,6 +134,7 @@ class Context(UseCases):
             ticket_types=self.types,
             orders=self.orders,
             order_writer=self.order_writer,
+            sent_messages=SentMessages(self.database),
         )
         erasure = Erasure(
             "ticketing",
@@ -990,7 +992,9 @@ async def test_deleting_user_anonymizes_their_orders(context: Context) -> None:
     ticket_type = await context.sell()
     order = await context.paid(ticket_type.id)
     lines = [line async for line in context.data.export("anna")]
-    assert any(isinstance(line, ExportItem) and "tickets" in line.value for line in lines)
+    exported = next(line.value for line in lines if isinstance(line, ExportItem))
+    assert exported["orderNumber"] == order.number
+    assert exported["tickets"]
     await context.consume(UserDeleted(id="anna"))
     stored = context.orders.rows[order.id]
     assert (stored.user_id, stored.tickets[0].attendee_name) == (DELETED_USER_ID, "")

@@ -49,7 +49,9 @@ class EventUseCases:
         stored_event = await store_event(self.events, self.users, event_id, event, version)
         if stored_event is None:
             return
-        await self.ticket_types.set_open(event_id, is_open=stored_event.is_on_sale)
+        await self.ticket_types.set_open(
+            event_id, is_open=stored_event.is_on_sale, is_unlisted=bool(stored_event.is_unlisted)
+        )
         if stored_event.status == "CANCELLED":
             await self.orders.expire_holds(event_id)
             await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")

@@ -33,6 +33,7 @@ def order_changed(
     """
     ids: dict[str, Any] = {
         "order_id": after.id,
+        "order_number": after.number,
         "user_id": after.user_id,
         "event_id": after.event_id,
         "event_name": after.checkout.title,
@@ -47,8 +48,7 @@ def order_changed(
     if before is None:
         return []
     if after.status == "CANCELLED" and before.status == "PENDING":
-        has_failed = after.payment.is_processing and not after.payment.received
-        messages.append(OrderRejected(**ids, payment_failed=has_failed))
+        messages.append(OrderRejected(**ids, payment_failed=after.has_failed_payment))
     if after.has_failed_refund and after.payment.failed_refunds != before.payment.failed_refunds:
         owed = major(after.owed, after.currency)
         messages.append(
@@ -91,22 +91,24 @@ def _is_external_refund(before: Order, after: Order) -> bool:
 
 def type_created(ticket_type: TicketType, now: datetime) -> Message:
     """Return the `ticket-type.created` message for a new ticket type."""
-    price = major(ticket_type.price_at(now), ticket_type.currency)
-    return TicketTypeCreated(
-        event_id=ticket_type.event_id,
-        ticket_type_id=ticket_type.id,
-        price=price,
-        currency=ticket_type.currency,
-        is_available=ticket_type.is_available_at(now),
-    )
+    return TicketTypeCreated(event_id=ticket_type.event_id, **_offer(ticket_type, now))
 
 
 def type_updated(ticket_type: TicketType, now: datetime) -> Message:
     """Return the `ticket-type.updated` message with the current price and availability."""
-    price = major(ticket_type.price_at(now), ticket_type.currency)
-    return TicketTypeUpdated(
-        ticket_type_id=ticket_type.id,
-        price=price,
-        currency=ticket_type.currency,
-        is_available=ticket_type.is_available_at(now),
-    )
+    return TicketTypeUpdated(**_offer(ticket_type, now))
+
+
+def _offer(ticket_type: TicketType, now: datetime) -> dict[str, Any]:
+    currency = ticket_type.currency
+    start = ticket_type.sale_start
+    upcoming_price = major(ticket_type.price_at(start), currency) if start and now < start else None
+    return {
+        "ticket_type_id": ticket_type.id,
+        "price": major(ticket_type.price_at(now), currency),
+        "currency": currency,
+        "is_available": ticket_type.is_available_at(now),
+        "is_sold_out": ticket_type.available == 0,
+        "is_sale_over": ticket_type.sale_end is not None and ticket_type.sale_end <= now,
+        "upcoming_price": upcoming_price,
+    }

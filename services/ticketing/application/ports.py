@@ -19,6 +19,7 @@ from services.ticketing.domain.orders import (
     TicketStatus,
     WebhookEvent,
 )
+from services.ticketing.domain.organizer_messages import OrganizerMessage
 from services.ticketing.domain.ticket_types import TicketType
 
 
@@ -106,8 +107,8 @@ class TicketTypes(Protocol):
         """
         ...
 
-    async def set_open(self, event_id: str, *, is_open: bool) -> None:
-        """Open or close the sale of an event."""
+    async def set_open(self, event_id: str, *, is_open: bool, is_unlisted: bool) -> None:
+        """Open or close the sale of an event, and set whether it is left out of public lists."""
         ...
 
     async def schedule_refunds(
@@ -266,6 +267,31 @@ class Orders(Protocol):
             The number of orders anonymized. The transaction's write limit can leave some for the
                 next call.
         """
+        ...
+
+
+class SentMessages(Protocol):
+    """Export and erasure of the messages that an organizer sent to ticket holders."""
+
+    def iter_by_sender(self, user_id: str) -> AsyncIterator[OrganizerMessage]: ...
+
+    async def delete_by_sender(self, user_id: str) -> int:
+        """Delete a user's messages up to the transaction's write limit, and return the count."""
+        ...
+
+
+class OrganizerMessages(Protocol):
+    """The repository of messages from organizers to ticket holders."""
+
+    async def get(self, message_id: str) -> OrganizerMessage | None: ...
+    async def insert(self, message: OrganizerMessage) -> None: ...
+
+    async def list_by_event(self, event_id: str, window: Window) -> Sequence[OrganizerMessage]:
+        """Return a page of an event's messages, newest first."""
+        ...
+
+    async def count_recipients(self, event_id: str) -> int:
+        """Count the accounts that hold tickets for an event."""
         ...
 
 

@@ -121,6 +121,7 @@ class TicketTypeUseCases:
                 free=0,
                 created_at=self.clock(),
                 is_open=event.is_on_sale,
+                is_unlisted=bool(event.is_unlisted),
             )
             ticket_type = await self._with_terms(
                 blank.rescheduled(start_time(latest or event)), terms, others

@@ -47,12 +47,14 @@ class PrintableTicket(msgspec.Struct, frozen=True, kw_only=True):
 
     Args:
         qr_url: the signed verification URL in the ticket's QR code.
+        seller_name: the name of the event's creator. It is empty if the account was deleted.
     """
 
     order: Order
     ticket: Ticket
     event: Event
     qr_url: str
+    seller_name: str = ""
 
 
 class Printer(Protocol):
@@ -379,9 +381,14 @@ class TicketUseCases:
         order, _ = tickets[0]
         event = await self.events.get(order.event_id) or Event(title=order.checkout.title)
         user = await self.users.get(order.user_id) or User()
+        seller = await self.users.get(event.creator_id) or User()
         printable = [
             PrintableTicket(
-                order=order, ticket=ticket, event=event, qr_url=self.ticket_urls.qr_url(ticket.id)
+                order=order,
+                ticket=ticket,
+                event=event,
+                qr_url=self.ticket_urls.qr_url(ticket.id),
+                seller_name=seller.name,
             )
             for order, ticket in tickets
         ]

@@ -13,25 +13,26 @@ from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text
 from services.kit.storage.ports import Replica
 from services.ticketing.application.order_writer import OrderWriter
-from services.ticketing.application.ports import Events, Orders, TicketTypes
+from services.ticketing.application.ports import Events, Orders, SentMessages, TicketTypes
 from services.ticketing.application.refunds import schedule_event_refunds
 from services.ticketing.domain.events import User
 from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import refunded
 
 PAGE_SIZE = 500
-RETENTION_REASON = "the law wants accounts to be kept for years; these no longer name who bought"
+RETENTION_REASON = "accounting law requires us to retain these orders, which are now anonymized"
 
 
 @dataclass(frozen=True, kw_only=True)
 class UserData:
-    """Exports and erases a user's orders and replicated profile."""
+    """Exports and erases a user's orders, messages to ticket holders and replicated profile."""
 
     events: Events
     users: Replica[User]
     ticket_types: TicketTypes
     orders: Orders
     order_writer: OrderWriter
+    sent_messages: SentMessages
 
     async def erase(self, user_id: str) -> Erased:
         """Anonymize a user's orders, and delete the local copy of the user's profile.
@@ -45,7 +46,10 @@ class UserData:
         for event_id in await self.events.remove_organizer(user_id):
             await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
         return Erased(
-            removed={"profile copies": await self.users.delete(user_id)},
+            removed={
+                "profile copies": await self.users.delete(user_id),
+                "messages": await self.sent_messages.delete_by_sender(user_id),
+            },
             kept=[RetainedData(kind="orders", count=order_count, reason=RETENTION_REASON)]
             if order_count
             else [],
@@ -67,8 +71,8 @@ class UserData:
             await self.order_writer.write(order, replace(changed, version=order.version + 1))
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Yield a user's orders and replicated profile as export lines."""
-        yield Section(name="orders", about="What you bought, oldest first.")
+        """Yield a user's orders, replicated profile and messages as export lines."""
+        yield Section(name="orders", about="Your orders, oldest first.")
         offset = 0
         while orders := await self.orders.list_by_user(user_id, Window(PAGE_SIZE, offset)):
             offset += len(orders)
@@ -85,7 +89,12 @@ class UserData:
                     }
                     for ticket in order.tickets
                 ]
-                summary = {"orderId": order.id, "eventId": order.event_id, "status": order.status}
+                summary = {
+                    "orderId": order.id,
+                    "orderNumber": order.number,
+                    "eventId": order.event_id,
+                    "status": order.status,
+                }
                 payment = {"currency": order.currency, "paymentId": order.payment.id or None}
                 yield Item({**summary, **dates, **payment, "tickets": tickets})
         yield Section(
@@ -99,5 +108,15 @@ class UserData:
                     "name": user.name,
                     "username": user.username,
                     "language": user.language,
+                }
+            )
+        yield Section(name="messages", about="Messages that you sent to ticket holders.")
+        async for message in self.sent_messages.iter_by_sender(user_id):
+            yield Item(
+                {
+                    "eventId": message.event_id,
+                    "subject": message.subject,
+                    "text": message.text,
+                    "createdAt": instant_text(message.created_at),
                 }
             )

@@ -23,6 +23,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         end_date: the end, in the same format.
         time_zone: the time zone of the venue.
         night_of: the local date of the evening that the event belongs to.
+        poster: the public URL of the uploaded flyer.
+        is_unlisted: whether the event must be left out of public lists.
         refunded_at: when the organizer first refunded all tickets. Ticketing owns this field.
         buyer_limit: the organizer's limit on tickets per buyer. Ticketing owns this field.
     """
@@ -37,6 +39,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     location_name: str | None = None
     location_address: str | None = None
     night_of: str | None = None
+    poster: str | None = None
+    is_unlisted: bool | None = None
     refunded_at: datetime | None = None
     buyer_limit: int | None = None
 
@@ -160,6 +164,8 @@ def from_message(details: EventDetails) -> Event:
         location_name=details.location_name or "",
         location_address=details.location_address or "",
         night_of=details.night_of,
+        is_unlisted=details.unlisted,
+        poster=details.poster or "",
     )
 
 

@@ -187,14 +187,17 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     """Tickets that were bought together; each change increments ``version``.
 
     Args:
+        number: the short order number that buyers and organizers see. It is not unique.
         held_until: when the tickets are released if the order is still unpaid.
         refund_due: the total to refund in minor units, including refunds already sent.
         purchase_digest: the hash of the purchase, to detect repeats and reused idempotency keys.
         abandoned_at: when the hold was released without the buyer having paid.
         retried_refunds: how many of the payment's failed refunds have been retried.
+        resent_at: when the organizer last resent the tickets, most recent first.
     """
 
     id: str
+    number: str
     user_id: str
     event_id: str
     currency: str
@@ -209,11 +212,18 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     version: int = 1
     abandoned_at: datetime | None = None
     retried_refunds: int = 0
+    resent_at: tuple[datetime, ...] = ()
 
     @property
     def has_failed_refund(self) -> bool:
         """Whether money is owed after a failed refund, and waits for a user to retry it."""
         return self.owed > 0 and len(self.payment.failed_refunds) > self.retried_refunds
+
+    @property
+    def has_failed_payment(self) -> bool:
+        """Whether the buyer completed the checkout, but the delayed payment never arrived."""
+        payment = self.payment
+        return self.status == "CANCELLED" and payment.is_processing and not payment.received
 
     def with_payment(self, update: Payment) -> "Order":
         """Return a copy with an update from the payment provider merged in."""

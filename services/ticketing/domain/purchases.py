@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
-from services.ticketing.domain import money
+from services.ticketing.domain import money, order_numbers
 from services.ticketing.domain.orders import (
     HOLD_DURATION,
     MAX_TICKETS,
@@ -23,6 +23,8 @@ from services.ticketing.domain.orders import (
 from services.ticketing.domain.ticket_types import TicketType
 
 MAX_ATTENDEE_NAME = 200
+# Lets a client name the confirmation page of an order that does not exist yet.
+ORDER_ID_PLACEHOLDER = "{ORDER_ID}"
 
 
 class Item(msgspec.Struct, frozen=True):
@@ -130,6 +132,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         )
         return Order(
             id=order_id,
+            number=order_numbers.generate(),
             user_id=self.user_id,
             event_id=first_type.event_id,
             currency=first_type.currency,
@@ -138,7 +141,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             created_at=now,
             held_until=now + HOLD_DURATION,
             checkout=Checkout(
-                success_url=self.success_url,
+                success_url=self.success_url.replace(ORDER_ID_PLACEHOLDER, order_id),
                 cancel_url=self.cancel_url,
                 title=event_title,
                 language=language,

@@ -40,6 +40,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         phases: the earlier prices, in chronological order.
         buyer_limit: the maximum number of tickets per buyer, across all orders.
         is_open: whether the event is published and the ticket type is not withdrawn.
+        is_unlisted: whether the event is unlisted, and so left out of the search by price.
         overbooked: by how many tickets the capacity was set below the held and sold ones. ``free``
             can be negative by this much, so that released tickets are not sold again.
         event_start: the event start (UTC) that the sale end and the phases are relative to.
@@ -61,6 +62,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     buyer_limit: int | None = None
     created_at: datetime
     is_open: bool = False
+    is_unlisted: bool = False
     is_withdrawn: bool = False
     version: int = 1
     overbooked: int = 0

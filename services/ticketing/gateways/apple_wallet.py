@@ -29,9 +29,10 @@ from services.ticketing.gateways.ticket_text import (
     LABELS,
     format_location,
     format_start,
-    price,
+    order_facts,
     supported_language,
     title,
+    type_name,
     was_simulated,
 )
 
@@ -140,10 +141,9 @@ def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) ->
     labels = LABELS[language]
     ticket = printable.ticket
     start = start_time(printable.event)
-    back_fields = [
-        ("price", labels["price"], price(printable, language)),
-        ("ticket", labels["ticket"], ticket.id),
-    ]
+    facts = order_facts(printable, language)
+    back_fields = [(key, labels[key], value) for key, value in facts.items()]
+    back_fields.append(("once", labels["code"], labels["once"]))
     if simulated or was_simulated(printable):
         back_fields.append(("simulated", "", labels["simulated"]))
     return {
@@ -159,15 +159,18 @@ def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) ->
             {
                 "format": "PKBarcodeFormatQR",
                 "message": printable.qr_url,
+                "altText": printable.order.number,
                 "messageEncoding": "iso-8859-1",
             }
         ],
         "eventTicket": {
             "primaryFields": _fields(("event", labels["event"], title(printable))),
-            "secondaryFields": _fields(("when", "", format_start(printable.event, language))),
+            "secondaryFields": _fields(
+                ("when", labels["date"], format_start(printable.event, language))
+            ),
             "auxiliaryFields": _fields(
-                ("where", "", format_location(printable.event)),
-                ("attendee", ticket.type_name, ticket.attendee_name),
+                ("where", labels["venue"], format_location(printable.event)),
+                ("attendee", type_name(printable, language), ticket.attendee_name),
             ),
             "backFields": _fields(*back_fields),
         },

@@ -1,25 +1,27 @@
 """Renders tickets as an accessible PDF (PDF/UA-1) with one page per ticket."""
 
+import base64
+import io
 import json
 import unicodedata
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
-from zoneinfo import ZoneInfo
 
 import typst
 import zxingcpp
-from babel.dates import format_date
+from PIL import Image
 
 from services.ticketing.application.tickets import PrintableTicket
 from services.ticketing.gateways.ticket_text import (
     LABELS,
     format_location,
     format_start,
-    price,
+    order_facts,
     supported_language,
     title,
+    type_name,
     void_notice,
     was_simulated,
 )
@@ -34,6 +36,8 @@ LAST_BMP_CHARACTER: Final = "\uffff"
 # Typst caches layouts for ten compilations, using up to 1 MB per page.
 CACHED_COMPILATIONS = 10
 MAX_CACHED_PAGES = 10
+# A small file can decode to a very large image.
+MAX_FLYER_PIXELS = 2_000_000
 
 
 class Typesetter:
@@ -48,10 +52,10 @@ class Typesetter:
         self._simulated = simulated
         self._compiler = typst.Compiler(str(TEMPLATE), font_paths=load_fonts())
 
-    def pdf(self, tickets: Sequence[PrintableTicket], language: str) -> bytes:
+    def pdf(self, tickets: Sequence[PrintableTicket], language: str, flyer: bytes | None) -> bytes:
         """Return a PDF with a page for each ticket. This method is not thread-safe."""
         data = json.dumps(self._data(tickets, supported_language(language)), ensure_ascii=False)
-        document = _compile(self._compiler, data)
+        document = _compile(self._compiler, data, _flyer_svg(flyer) if flyer else "")
         if len(tickets) > MAX_CACHED_PAGES:
             _evict()
         return document
@@ -63,8 +67,7 @@ class Typesetter:
             "title": f"{title(tickets[0])} - {labels['ticket']}",
             "language": language,
             "note": labels["simulated"] if is_simulated else "",
-            "codeMeaning": labels["code"],
-            "once": labels["once"],
+            "labels": labels,
             "tickets": [_page(printable, language) for printable in tickets],
         }
 
@@ -83,12 +86,28 @@ def load_fonts() -> typst.Fonts:
     )
 
 
-def _compile(compiler: typst.Compiler, data: str) -> bytes:
+def _flyer_svg(flyer: bytes) -> str:
+    """Wrap a flyer in SVG, because Typst's inputs are text. Return "" for an unusable image."""
+    try:
+        with Image.open(io.BytesIO(flyer), formats=["JPEG", "PNG"]) as image:
+            if image.width * image.height > MAX_FLYER_PIXELS:
+                return ""
+            image.load()
+            size = f'width="{image.width}" height="{image.height}"'
+            url = f"data:{image.get_format_mimetype()};base64,{base64.b64encode(flyer).decode()}"
+    except OSError:
+        return ""
+    return f'<svg xmlns="http://www.w3.org/2000/svg" {size}><image {size} href="{url}"/></svg>'
+
+
+def _compile(compiler: typst.Compiler, data: str, flyer: str) -> bytes:
     # PDF/UA forbids missing glyphs, so retry without emoji and then without rare characters.
     for text in (data, _without_symbols(data), _without_rare_characters(data)):
         with suppress(typst.TypstError):
-            return _bytes(compiler.compile(sys_inputs={"data": text}, pdf_standards="ua-1"))
-    return _bytes(compiler.compile(sys_inputs={"data": data}))
+            return _bytes(
+                compiler.compile(sys_inputs={"data": text, "flyer": flyer}, pdf_standards="ua-1")
+            )
+    return _bytes(compiler.compile(sys_inputs={"data": data, "flyer": flyer}))
 
 
 def _evict() -> None:
@@ -119,25 +138,28 @@ def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
     labels = LABELS[language]
     order = printable.order
     ticket = printable.ticket
-    purchased_at = order.created_at.astimezone(ZoneInfo(printable.event.time_zone or "UTC"))
+    number = [other.id for other in order.tickets].index(ticket.id) + 1
+    event_facts = {
+        "date": format_start(printable.event, language),
+        "venue": format_location(printable.event),
+    }
     return {
         "title": title(printable),
-        "when": format_start(printable.event, language),
-        "where": format_location(printable.event),
+        "position": labels["position"].format(number=number, count=len(order.tickets)),
         "attendee": ticket.attendee_name,
-        "type": ticket.type_name,
-        "facts": [
-            [labels["price"], price(printable, language)],
-            [labels["bought"], format_date(purchased_at.date(), "long", locale=language)],
-            [labels["ticket"], ticket.id],
-            [labels["event"], order.event_id],
-        ],
+        "type": type_name(printable, language),
+        "eventFacts": _labelled(event_facts, labels),
+        "orderFacts": _labelled(order_facts(printable, language), labels),
         **(
             {"void": void}
             if (void := void_notice(printable, labels))
             else {"code": _qr_code(printable.qr_url)}
         ),
     }
+
+
+def _labelled(facts: Mapping[str, str], labels: Mapping[str, str]) -> list[tuple[str, str]]:
+    return [(labels[key], value) for key, value in facts.items() if value]
 
 
 def _qr_code(url: str) -> str:

@@ -22,6 +22,7 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     payments_secret_key: str = ""
     payments_webhook_secret: str = ""
     events_url: Url
+    media_url: Url
     require_verified_email: bool = True
     wallet_certificate: str = ""
     wallet_key: str = ""

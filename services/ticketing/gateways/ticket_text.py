@@ -1,7 +1,7 @@
 """Translated labels and formatted values for ticket PDFs and wallet passes."""
 
 from collections.abc import Mapping
-from datetime import UTC, date
+from datetime import UTC, date, datetime
 from typing import Final
 from zoneinfo import ZoneInfo
 
@@ -18,63 +18,108 @@ LOCALES: Final = {"en": "en_GB"}
 LABELS: Final[Mapping[str, Mapping[str, str]]] = {
     "en": {
         "ticket": "Ticket",
+        "position": "Ticket {number} of {count}",
         "event": "Event",
-        "night": "the night of {day}",
+        "flyer": "Event flyer",
+        "date": "Date",
+        "night": "{day} night",
+        "venue": "Venue",
         "price": "Price",
-        "bought": "Bought on",
-        "code": "Code that opens the door once",
-        "once": "Opens the door once: show it to nobody before.",
-        "unpaid": "Not paid: it opens no door.",
-        "void": "No longer valid.",
-        "simulated": "Simulated payment: no money was paid for this ticket.",
+        "free": "Free",
+        "order": "Order number",
+        "ordered": "Order date",
+        "seller": "Sold by",
+        "code": "Ticket QR code",
+        "entry": "Show this QR code at the door, on your phone or printed.",
+        "once": "Valid for one entry. Do not share it.",
+        "unpaid": "Unpaid. Not valid for entry.",
+        "void": "This ticket is no longer valid.",
+        "simulated": "Simulated payment. No money was charged.",
+        "standard": "Standard",
     },
     "it": {
         "ticket": "Biglietto",
+        "position": "Biglietto {number} di {count}",
         "event": "Evento",
-        "night": "la notte di {day}",
+        "flyer": "Locandina dell'evento",
+        "date": "Data",
+        "night": "{day} notte",
+        "venue": "Luogo",
         "price": "Prezzo",
-        "bought": "Acquistato il",
-        "code": "Codice che apre la porta una volta",
-        "once": "Apre la porta una volta sola: non mostrarlo prima.",
-        "unpaid": "Non pagato: non apre nessuna porta.",
-        "void": "Non più valido.",
-        "simulated": "Pagamento simulato: questo biglietto non è stato pagato.",
+        "free": "Gratis",
+        "order": "Numero d'ordine",
+        "ordered": "Data dell'ordine",
+        "seller": "Venduto da",
+        "code": "Codice QR del biglietto",
+        "entry": "Mostra il codice QR all'ingresso, sul telefono o stampato.",
+        "once": "Valido per un solo ingresso. Non condividerlo.",
+        "unpaid": "Non pagato. Non valido per l'ingresso.",
+        "void": "Questo biglietto non è più valido.",
+        "simulated": "Pagamento simulato. Nessun importo è stato addebitato.",
+        "standard": "Standard",
     },
     "de": {
         "ticket": "Ticket",
-        "event": "Veranstaltung",
-        "night": "die Nacht von {day}",
+        "position": "Ticket {number} von {count}",
+        "event": "Event",
+        "flyer": "Flyer des Events",
+        "date": "Datum",
+        "night": "{day}nacht",
+        "venue": "Location",
         "price": "Preis",
-        "bought": "Gekauft am",
-        "code": "Code, der die Tür einmal öffnet",
-        "once": "Öffnet die Tür einmal: zeig ihn vorher niemandem.",
-        "unpaid": "Nicht bezahlt: es öffnet keine Tür.",
-        "void": "Nicht mehr gültig.",
-        "simulated": "Simulierte Zahlung: für dieses Ticket floss kein Geld.",
+        "free": "Kostenlos",
+        "order": "Bestellnummer",
+        "ordered": "Bestelldatum",
+        "seller": "Verkauft von",
+        "code": "QR-Code des Tickets",
+        "entry": "Zeig den QR-Code am Einlass, auf dem Handy oder ausgedruckt.",
+        "once": "Gültig für einen Eintritt. Bitte nicht weitergeben.",
+        "unpaid": "Nicht bezahlt. Kein Einlass.",
+        "void": "Dieses Ticket ist nicht mehr gültig.",
+        "simulated": "Simulierte Zahlung. Es wurde nichts abgebucht.",
+        "standard": "Standard",
     },
     "es": {
         "ticket": "Entrada",
+        "position": "Entrada {number} de {count}",
         "event": "Evento",
-        "night": "la noche del {day}",
+        "flyer": "Cartel del evento",
+        "date": "Fecha",
+        "night": "noche del {day}",
+        "venue": "Lugar",
         "price": "Precio",
-        "bought": "Comprada el",
-        "code": "Código que abre la puerta una vez",
-        "once": "Abre la puerta una sola vez: no lo enseñes antes.",
-        "unpaid": "Sin pagar: no abre ninguna puerta.",
-        "void": "Ya no es válida.",
-        "simulated": "Pago simulado: nadie ha pagado esta entrada.",
+        "free": "Gratis",
+        "order": "Número de pedido",
+        "ordered": "Fecha del pedido",
+        "seller": "Vendido por",
+        "code": "Código QR de la entrada",
+        "entry": "Muestra el código QR en la puerta, en el móvil o impreso.",
+        "once": "Válido para un solo acceso. No lo compartas.",
+        "unpaid": "Sin pagar. No permite el acceso.",
+        "void": "Esta entrada ya no es válida.",
+        "simulated": "Pago simulado. No se ha realizado ningún cargo.",
+        "standard": "General",
     },
     "fr": {
         "ticket": "Billet",
+        "position": "Billet {number} sur {count}",
         "event": "Événement",
-        "night": "la nuit du {day}",
+        "flyer": "Affiche de l'événement",
+        "date": "Date",
+        "night": "nuit de {day}",
+        "venue": "Lieu",
         "price": "Prix",
-        "bought": "Acheté le",
-        "code": "Code qui ouvre la porte une fois",
-        "once": "Ouvre la porte une seule fois : ne le montre à personne avant.",
-        "unpaid": "Non payé : il n'ouvre aucune porte.",
-        "void": "N'est plus valable.",
-        "simulated": "Paiement simulé : ce billet n'a pas été payé.",
+        "free": "Gratuit",
+        "order": "Numéro de commande",
+        "ordered": "Date de commande",
+        "seller": "Vendu par",
+        "code": "QR code du billet",
+        "entry": "Présente ce QR code à l'entrée, sur ton téléphone ou imprimé.",
+        "once": "Valable pour une seule entrée. Ne le partage pas.",
+        "unpaid": "Non payé. Ne permet pas l'entrée.",
+        "void": "Ce billet n'est plus valable.",
+        "simulated": "Paiement simulé. Aucun montant n'a été débité.",
+        "standard": "Standard",
     },
 }
 
@@ -101,24 +146,46 @@ def title(printable: PrintableTicket) -> str:
 
 def price(printable: PrintableTicket, language: str) -> str:
     """Format the price paid for a ticket in the given language."""
+    if not printable.ticket.price:
+        return LABELS[language]["free"]
     currency = printable.order.currency
     return format_currency(major(printable.ticket.price, currency), currency, locale=language)
 
 
+def type_name(printable: PrintableTicket, language: str) -> str:
+    """Return the ticket type's name. Only the built-in STANDARD type is translated."""
+    name = printable.ticket.type_name
+    return LABELS[language]["standard"] if name == "STANDARD" else name
+
+
+def order_facts(printable: PrintableTicket, language: str) -> dict[str, str]:
+    """Return the details of the purchase by label key. A deleted seller's name is empty."""
+    return {
+        "order": printable.order.number,
+        "ordered": _format_time(printable.order.created_at, printable.event, language),
+        "price": price(printable, language),
+        "seller": printable.seller_name,
+    }
+
+
 def format_start(event: Event, language: str) -> str:
-    """Format an event's start in its time zone, adding "the night of ..." after midnight."""
+    """Format an event's start in its time zone, adding "(Friday night)" after midnight."""
     start = start_time(event)
     if start is None:
         return ""
-    zone = ZoneInfo(event.time_zone or "UTC")
-    local_start = start.replace(tzinfo=UTC).astimezone(zone)
-    locale = LOCALES.get(language, language)
-    day = format_date(local_start.date(), "full", locale=locale)
-    text = f"{day}, {local_start:%H:%M} ({zone.key})"
+    local_start = start.replace(tzinfo=UTC).astimezone(ZoneInfo(event.time_zone or "UTC"))
+    text = _format_time(local_start, event, language)
     if event.night_of in {None, str(local_start.date())}:
         return text
-    evening = format_date(date.fromisoformat(event.night_of or ""), "EEEE", locale=locale)
-    return f"{text}, {LABELS[language]['night'].format(day=evening)}"
+    evening = format_date(date.fromisoformat(event.night_of or ""), "EEEE", locale=language)
+    return f"{text} ({LABELS[language]['night'].format(day=evening)})"
+
+
+def _format_time(moment: datetime, event: Event, language: str) -> str:
+    """Format a time on the venue's clock. Without a time zone, the time is labelled as UTC."""
+    local_time = moment.astimezone(ZoneInfo(event.time_zone or "UTC"))
+    day = format_date(local_time.date(), "full", locale=LOCALES.get(language, language))
+    return f"{day}, {local_time:%H:%M}{'' if event.time_zone else ' UTC'}"
 
 
 def format_location(event: Event) -> str:

@@ -9,13 +9,19 @@ from services.kit.http.api_docs.openapi import (
     integer_parameter,
 )
 from services.kit.http.app import Api
+from services.kit.http.cursors import Cursors
 from services.kit.http.error_responses import status_object
+from services.kit.http.report_parameters import REPORT_PARAMETERS
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.orders import OrderUseCases
+from services.ticketing.application.organizer_messages import OrganizerMessageUseCases
+from services.ticketing.application.organizer_orders import OrganizerOrderUseCases
 from services.ticketing.application.payments import PaymentUseCases
 from services.ticketing.application.refunds import RefundUseCases
+from services.ticketing.application.resends import ResendUseCases
 from services.ticketing.application.sales import SalesUseCases
+from services.ticketing.application.sales_overview import SalesOverviewUseCases
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.tickets import TicketUseCases
 from services.ticketing.application.webhooks import WebhookUseCases
@@ -25,8 +31,11 @@ from services.ticketing.http.orders import (
     confirmation_pdf,
     has_orders,
 )
+from services.ticketing.http.organizer_messages import OrganizerMessageController
+from services.ticketing.http.organizer_orders import ORDER_STATES, OrganizerOrderController
 from services.ticketing.http.parameters import MAX_LIMIT, STATUSES
 from services.ticketing.http.sales import SalesController
+from services.ticketing.http.sales_overview import SalesOverviewController
 from services.ticketing.http.schemas import EXAMPLE_ID, EXAMPLE_TICKET, EXAMPLE_TYPE
 from services.ticketing.http.ticket_types import (
     EventController,
@@ -50,6 +59,8 @@ PARAMETERS: Parameters = {
     "order_id": described("Order ID.", f"order_{EXAMPLE_ID}", format="id of an order"),
     "ticket_id": described("Ticket ID.", EXAMPLE_TICKET, format="id of a ticket"),
     "user_id": described("User ID.", EXAMPLE_ID, format="id of a user"),
+    "organization_id": described("The organization's user ID.", EXAMPLE_ID, format="id of a user"),
+    **REPORT_PARAMETERS,
     "session_id": described("Checkout Session ID.", "cs_x", format="opaque"),
     "redirect_to": described(
         "URL to redirect the buyer to. A URL on another site is replaced by the home page.",
@@ -61,18 +72,26 @@ PARAMETERS: Parameters = {
         "Signed token that identifies the order to cancel.", "x", maxLength=2_000, default=""
     ),
     "s": described("Signature from the ticket's QR code, if available.", "1.x", format="opaque"),
-    "eventId": described("Only tickets of this event.", EXAMPLE_ID, maxLength=255),
+    "eventId": described("Only tickets or orders of this event.", EXAMPLE_ID, maxLength=255),
     "name": described(
-        "Words of the attendee's or the buyer's name, in any order. Case and accents are ignored.",
+        "An order number, or words of the attendee's or buyer's name. Ignores case and accents.",
         "ada",
         maxLength=200,
         default="",
     ),
     "query": described(
-        "Words of an attendee's or the buyer's name, or at least 8 characters of the order ID.",
+        "An order number, or words of an attendee's or buyer's name. Ignores case and accents.",
         "ada",
         maxLength=200,
         default="",
+    ),
+    "orderState": described(
+        "Only orders in this state. A partially refunded order is both confirmed and refunded.",
+        "confirmed",
+        enum=[*ORDER_STATES, ""],
+    ),
+    "cursor": described(
+        "The `nextCursor` of the previous page. Filters must be unchanged.", "", format="opaque"
     ),
     "orderStatus": described(
         "Only orders with this status.", "PENDING", enum=[*ORDER_STATUSES, ""]
@@ -87,7 +106,7 @@ PARAMETERS: Parameters = {
     "limit": described(f"Page size. The default and the maximum are {MAX_LIMIT}.", 20)
     | integer_parameter(1),
     "offset": described("Number of items to skip.", 0) | integer_parameter(0),
-    "Idempotency-Key": idempotency_key("purchase or check-in"),
+    "Idempotency-Key": idempotency_key("purchase, check-in or message"),
 }
 
 API = Api(
@@ -96,6 +115,7 @@ API = Api(
         TicketTypeController,
         EventController,
         SalesController,
+        SalesOverviewController,
         CheckoutController,
         payment_webhook,
         OrderController,
@@ -104,6 +124,8 @@ API = Api(
         UserController,
         register_event,
         OrderListController,
+        OrganizerOrderController,
+        OrganizerMessageController,
         has_orders,
         confirmation_pdf,
     ],
@@ -123,6 +145,11 @@ class RouteDependencies(TypedDict):
     types: TicketTypeUseCases
     refunds: RefundUseCases
     orders: OrderUseCases
+    organizer_orders: OrganizerOrderUseCases
+    resends: ResendUseCases
+    messages: OrganizerMessageUseCases
+    cursors: Cursors
     sales: SalesUseCases
+    sales_overview: SalesOverviewUseCases
     tickets: TicketUseCases
     return_urls: SameSiteReturnUrls

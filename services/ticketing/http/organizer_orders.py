@@ -78,7 +78,7 @@ class OrganizerOrderController(Controller):
     security = BEARER
 
     @get(
-        "/organizers/{user_id:str}/events",
+        "/organizations/{user_id:str}/events",
         responses=documented(401, 403, 503),
         summary="List the events of an organizer",
         operation_id="listOrganizedEvents",
@@ -103,7 +103,7 @@ class OrganizerOrderController(Controller):
         return OrganizedEventList(items)
 
     @get(
-        "/organizers/{user_id:str}/orders",
+        "/organizations/{user_id:str}/orders",
         responses=documented(400, 401, 403, 404, 503),
         summary="Search the orders of an organizer",
         operation_id="searchOrganizerOrders",
@@ -140,7 +140,7 @@ class OrganizerOrderController(Controller):
         )
 
     @get(
-        "/organizers/{user_id:str}/orders/csv",
+        "/organizations/{user_id:str}/orders/csv",
         media_type=CSV,
         responses=documented(400, 401, 403, 404, 503),
         summary="Export orders as CSV",

@@ -19,7 +19,17 @@ from services.ticketing.http.parameters import Name, Number, window
 from services.ticketing.http.sales_schemas import AttendeePage, SalesView
 
 CSV = "text/csv"
-COLUMNS = ("ticket", "attendee", "type", "price", "currency", "status", "bought", "admitted")
+COLUMNS = (
+    "ticket",
+    "attendee",
+    "type",
+    "price",
+    "currency",
+    "status",
+    "purchased",
+    "checked in",
+    "order",
+)
 # Matches the start of a spreadsheet formula (CSV injection). A formula can also start after a
 # semicolon, which is the cell separator in locales with a decimal comma.
 FORMULA = re.compile(r"(^|;)(?=[\s\"]*[=+\-@\t\r\uff1d\uff0b\uff0d\uff20])")
@@ -87,7 +97,7 @@ class SalesController(Controller):
 
 
 async def _lines(attendees: AsyncIterator[Attendee]) -> AsyncIterator[str]:
-    yield BYTE_ORDER_MARK + _line(COLUMNS)
+    yield BYTE_ORDER_MARK + csv_line(COLUMNS)
     async for attendee in attendees:
         view = sales_schemas.attendee(attendee)
         values = (
@@ -99,11 +109,13 @@ async def _lines(attendees: AsyncIterator[Attendee]) -> AsyncIterator[str]:
             view.status.value,
             view.purchase_date,
             view.used_at or "",
+            view.order_number,
         )
-        yield _line(values)
+        yield csv_line(values)
 
 
-def _line(values: tuple[object, ...]) -> str:
+def csv_line(values: tuple[object, ...]) -> str:
+    """Return the values as one CSV record, including the line ending."""
     buffer = io.StringIO()
     csv.writer(buffer).writerow(values)
     return buffer.getvalue()

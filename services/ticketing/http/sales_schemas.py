@@ -52,6 +52,7 @@ class AttendeeView(View, frozen=True, kw_only=True):
 
     ticket_id: str
     order_id: str
+    order_number: str
     attendee_name: str
     type: str
     price: MoneyView
@@ -104,6 +105,7 @@ def attendee(order_and_ticket: Attendee) -> AttendeeView:
     return AttendeeView(
         ticket_id=view.id,
         order_id=view.order_id,
+        order_number=view.order_number,
         attendee_name=view.attendee_name,
         type=view.type,
         price=view.price,

@@ -25,6 +25,9 @@ EXAMPLE_TYPE = f"ett_{EXAMPLE_ID}"
 EXAMPLE_TICKET = f"ticket_{EXAMPLE_ID}"
 EXAMPLE_TIME = "2099-12-31T23:00:00Z"
 
+OrderNumber = Annotated[
+    str, about("Short number to show and to search by. It is not a unique key.", "K7QM-4X2P")
+]
 Price = Annotated[float, about("Ticket price in major units, such as dollars.", 15.0)]
 Quantity = Annotated[
     int, Meta(description=f"Total number of tickets, from 1 to {MAX_QUANTITY}.", examples=[100])
@@ -128,7 +131,11 @@ class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
         ),
     ]
     success_url: Annotated[
-        str, about("URL the buyer is redirected to after paying.", "http://localhost/x")
+        str,
+        about(
+            "URL the buyer is redirected to after paying. `{ORDER_ID}` becomes the order's ID.",
+            "http://localhost/x",
+        ),
     ]
     cancel_url: Annotated[
         str,
@@ -184,6 +191,7 @@ class TicketView(View, frozen=True, kw_only=True):
 
     id: str
     order_id: str
+    order_number: OrderNumber
     event_id: str
     user_id: str
     attendee_name: str
@@ -208,9 +216,11 @@ class OrderView(View, frozen=True, kw_only=True):
 
     `refunded` is the amount that was refunded or is being refunded. `owed` is the amount of a
     failed refund that can be retried. Only the buyer of an unpaid order receives `paymentUrl`.
+    `paymentFailed` is true if a delayed payment, such as a bank debit, was declined.
     """
 
     id: str
+    order_number: OrderNumber
     user_id: str
     event_id: str
     ticket_ids: list[str]
@@ -220,6 +230,7 @@ class OrderView(View, frozen=True, kw_only=True):
     total: MoneyView
     refunded: MoneyView | None = None
     is_processing: bool = False
+    payment_failed: bool | None = None
     tickets: list[TicketView]
     event_title: str | None = None
     buyer_name: str | None = None
@@ -404,6 +415,7 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
     is_payable = order.status == "PENDING" and not order.payment.is_processing
     return OrderView(
         id=order.id,
+        order_number=order.number,
         user_id=order.user_id,
         event_id=order.event_id,
         ticket_ids=[ticket.id for ticket in order.tickets],
@@ -413,6 +425,7 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         total=money(order.total, order.currency),
         refunded=money(order.returned_amount, order.currency) if order.returned_amount else None,
         is_processing=order.status == "PENDING" and order.payment.is_processing,
+        payment_failed=order.has_failed_payment or None,
         tickets=[ticket_view((order, item)) for item in order.tickets],
         event_title=order.checkout.title,
         buyer_name=buyer.name or None,
@@ -440,6 +453,7 @@ def ticket_view(
     return TicketView(
         id=ticket.id,
         order_id=order.id,
+        order_number=order.number,
         event_id=order.event_id,
         user_id=order.user_id,
         attendee_name=ticket.attendee_name,

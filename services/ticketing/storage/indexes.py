@@ -1,12 +1,20 @@
 """The indexes of all ticketing collections."""
 
 from services.kit.storage.mongo import Indexes
-from services.ticketing.storage import events, ledger, orders, ticket_types, webhook_events
+from services.ticketing.storage import (
+    events,
+    ledger,
+    orders,
+    organizer_messages,
+    ticket_types,
+    webhook_events,
+)
 
 INDEXES: Indexes = {
     **events.INDEXES,
     **ticket_types.INDEXES,
     **orders.INDEXES,
+    **organizer_messages.INDEXES,
     **webhook_events.INDEXES,
     **ledger.INDEXES,
 }

@@ -41,6 +41,7 @@ REFUND_DUE: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("tickets.id", unique=True),
+        IndexModel("number"),
         IndexModel(BY_BUYER),
         IndexModel([("eventId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
         IndexModel("purchaseDigest", partialFilterExpression={"status": "PENDING"}),

@@ -13,6 +13,7 @@ from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import USERS_COLLECTION
 from services.ticketing.application.orders import OrderFilter
 from services.ticketing.application.sales import Attendee, Day, Total
+from services.ticketing.domain import order_numbers
 from services.ticketing.domain.orders import SOLD, Order
 from services.ticketing.storage import orders
 
@@ -78,24 +79,31 @@ class MongoSales:
     async def _matching_ids(
         self, stages: Sequence[Document], id_field: str, attendee_names: str | list[str], query: str
     ) -> list[str]:
-        """Return the IDs of the rows in which an attendee, the buyer or the ID matches a query.
+        """Return the IDs of the rows whose attendee, buyer, order number or ID matches a query.
 
         Names are compared here, because MongoDB's regular expressions cannot ignore accents.
         """
         names = {"$concatArrays": [attendee_names, "$buyer.name", "$buyer.username"]}
-        pipeline = [*stages, WITH_BUYER, {"$project": {"_id": id_field, "names": names}}]
+        fields = {"_id": id_field, "names": names, "number": 1}
+        pipeline = [*stages, WITH_BUYER, {"$project": fields}]
+        number = order_numbers.parse(query)
         id_part = query.strip().lower()
         return [
             row["_id"]
             async for row in await self._rows.aggregate(pipeline, batchSize=orders.BATCH)
             if any(matches_words(query, name) for name in row["names"])
+            or row["number"] == number
             or (len(id_part) >= MIN_ID_PART and id_part in row["_id"])
         ]
 
     async def totals(self, event_id: str) -> Sequence[Total]:
         """Return an event's ticket counts and revenue, grouped by ticket type and status."""
         key = {"typeId": "$tickets.typeId", "status": "$tickets.status"}
-        stages = [*_revenue_share(event_id), *_tickets(event_id, {}), _group_totals(key)]
+        stages = [
+            *with_revenue_share({"eventId": event_id}),
+            *_tickets(event_id, {}),
+            group_totals(key),
+        ]
         rows = await self._rows.aggregate(stages)
         return [
             Total(
@@ -121,9 +129,9 @@ class MongoSales:
     async def _days(self, event_id: str, time_zone: str) -> Sequence[Day]:
         day = {"date": "$createdAt", "format": "%Y-%m-%d", "timezone": time_zone}
         stages = [
-            *_revenue_share(event_id),
+            *with_revenue_share({"eventId": event_id}),
             *_tickets(event_id, COUNTS_AS_SOLD),
-            _group_totals({"$dateToString": day}),
+            group_totals({"$dateToString": day}),
             {"$sort": {"_id": -1}},
             {"$limit": MAX_DAYS},
         ]
@@ -174,7 +182,7 @@ def _tickets(event_id: str, query: Document) -> list[Document]:
     ]
 
 
-def _revenue_share(event_id: str) -> list[Document]:
+def with_revenue_share(order_query: Document) -> list[Document]:
     """Return pipeline stages that compute the share of its ticket prices that each order earned.
 
     The share is below 1 after a partial refund in the Stripe dashboard or a lost dispute.
@@ -185,7 +193,7 @@ def _revenue_share(event_id: str) -> list[Document]:
     sold_total = _sum("$tickets", {"$in": ["$$item.status", list(SOLD)]}, "price")
     paid = {"$and": [{"$gt": ["$payment.received", 0]}, {"$gt": [sold_total, 0]}]}
     share = {"$cond": [paid, {"$min": [{"$divide": [balance, sold_total]}, 1]}, 1]}
-    return [{"$match": {"eventId": event_id}}, {"$set": {"revenueShare": share}}]
+    return [{"$match": order_query}, {"$set": {"revenueShare": share}}]
 
 
 def _sum(array: str, condition: Document, field: str) -> Document:
@@ -194,7 +202,7 @@ def _sum(array: str, condition: Document, field: str) -> Document:
     return {"$sum": {"$map": {"input": {"$filter": chosen}, "in": f"$$this.{field}"}}}
 
 
-def _group_totals(key: Document) -> Document:
+def group_totals(key: Document) -> Document:
     """Return a `$group` stage that sums the ticket count, revenue and check-ins."""
     is_sold = {"$in": ["$tickets.status", list(SOLD)]}
     revenue = {"$cond": [is_sold, {"$multiply": ["$tickets.price", "$revenueShare"]}, 0]}

@@ -183,11 +183,11 @@ class MongoTicketTypes:
         await mongo.increment(self._rows, {change.type_id: _increments(change)})
         return True
 
-    async def set_open(self, event_id: str, *, is_open: bool) -> None:
-        """Open or close the sale of an event."""
-        query = {"eventId": event_id, "isWithdrawn": False, "isOpen": not is_open}
-        change = {"$set": {"isOpen": is_open}}
-        await self._rows.update_many(query, change, session=mongo.session())
+    async def set_open(self, event_id: str, *, is_open: bool, is_unlisted: bool) -> None:
+        """Open or close the sale of an event, and set whether it is left out of public lists."""
+        state = {"isOpen": is_open, "isUnlisted": is_unlisted}
+        query = {"eventId": event_id, "isWithdrawn": False, "$nor": [state]}
+        await self._rows.update_many(query, {"$set": state}, session=mongo.session())
 
     async def schedule_refunds(
         self, type_ids: Collection[str], ticket_status: TicketStatus
@@ -253,7 +253,7 @@ def _event_id_stages(ranges: Sequence[PriceRange], now: datetime) -> list[Docume
         }
         for price_range in ranges
     ]
-    query = dict(OPEN)
+    query = {**OPEN, "isUnlisted": {"$ne": True}}
     if prices:
         query |= {
             "$or": prices,
