@@ -2,7 +2,7 @@
 
 import uuid
 from collections.abc import Collection, Mapping
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime, time, timedelta
 from typing import Annotated, Any, Final, Literal, get_args
 from zoneinfo import ZoneInfo
 
@@ -29,6 +29,7 @@ ListedKind = Literal[
     "tickets-refunded",
     "refund-failed",
     "collaboration-invited",
+    "organizer-message",
 ]
 Kind = ListedKind | Literal["message", "message-updated", "message-deleted"]
 # Web push covers chat messages as well as the listed notification kinds.
@@ -57,6 +58,9 @@ MAIL_DELAY = timedelta(minutes=5)
 # Minimum interval between two digest emails to the same user.
 MIN_MAIL_INTERVAL = timedelta(minutes=15)
 DAILY_HOUR: Final = 18
+# After this many emails about changes to one event, further changes are delayed and combined.
+IMMEDIATE_CHANGE_EMAILS: Final = 3
+MAX_CHANGE_EMAIL_INTERVAL = timedelta(days=1)
 # Number of liked events of one organization that triggers a suggestion to follow it.
 FOLLOW_SUGGESTION_LIKES: Final = 3
 _ID_NAMESPACE = uuid.UUID("0c9d6f52-7a0e-5d3e-8f0b-1f2f4d6a5b10")
@@ -296,11 +300,44 @@ class Privacy(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     hides_attendance: bool = False
 
 
+class ChangeEmail(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The latest email to ticket holders about a change to an event.
+
+    Attributes:
+        version: the event version that caused it. Unsent emails of earlier versions are dropped.
+        number: its position among the event's change emails, starting at 1.
+        due_at: the earliest time to send it.
+    """
+
+    version: int
+    number: int
+    due_at: datetime
+
+
+def next_change_email(
+    previous: ChangeEmail | None, version: int, start: datetime, now: datetime
+) -> ChangeEmail:
+    """Schedule the email about a change, so that repeated edits cannot flood ticket holders.
+
+    The interval between emails shrinks near the event's `start`, when changes are urgent.
+    """
+    if previous is None:
+        return ChangeEmail(version=version, number=1, due_at=now)
+    if previous.number < IMMEDIATE_CHANGE_EMAILS:
+        return ChangeEmail(version=version, number=previous.number + 1, due_at=now)
+    interval = min(max(abs(start - now) / 2, MIN_MAIL_INTERVAL), MAX_CHANGE_EMAIL_INTERVAL)
+    if previous.due_at > now:  # The previous email is still waiting, so this one replaces it.
+        due_at = min(previous.due_at, now + interval)
+        return ChangeEmail(version=version, number=previous.number, due_at=due_at)
+    due_at = max(now, previous.due_at + interval)
+    return ChangeEmail(version=version, number=previous.number + 1, due_at=due_at)
+
+
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """Local copy of an event. Dates are ISO 8601 strings in UTC.
 
-    For the location and end date, an empty string means "not set" and None means "not received
-    yet".
+    For the location, end date and entry rules, an empty string or 0 means "not set" and None means
+    "not received yet".
     """
 
     status: str = ""
@@ -310,6 +347,10 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     location_name: str | None = None
     location_address: str | None = None
     time_zone: str | None = None
+    is_unlisted: bool | None = None
+    minimum_age: int | None = None
+    last_entry: str | None = None
+    change_email: ChangeEmail | None = None
 
     @property
     def is_public(self) -> bool:
@@ -320,6 +361,21 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def is_over(self) -> bool:
         """Whether the event is cancelled or completed."""
         return self.status in {"CANCELLED", "COMPLETED"}
+
+    def has_stricter_entry_than(self, other: "Event") -> bool:
+        """Return whether the minimum age is higher, or the last entry is earlier."""
+        is_age_higher = (self.minimum_age or 0) > (other.minimum_age or 0)
+        return is_age_higher or self.entry_period < other.entry_period
+
+    @property
+    def entry_period(self) -> timedelta:
+        """The time from the start to the last entry, which can be after midnight."""
+        if not self.date or not self.last_entry:
+            return timedelta.max
+        zone = ZoneInfo(self.time_zone or "UTC")
+        start = datetime.fromisoformat(self.date).replace(tzinfo=UTC).astimezone(zone)
+        last_entry = datetime.combine(start, time.fromisoformat(self.last_entry), zone)
+        return (last_entry - start) % timedelta(days=1)
 
     def when_and_where(self) -> Mapping[str, str | None]:
         """Return the event's dates and location as notification metadata."""

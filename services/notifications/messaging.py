@@ -29,6 +29,8 @@ from services.contracts.messages import (
     OrderRefunded,
     OrderRefundFailed,
     OrderRejected,
+    OrderResendRequested,
+    OrganizerMessageCreated,
     PrivacyUpdated,
     ReviewAnswerDeleted,
     ReviewAnswered,
@@ -203,6 +205,32 @@ async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Deliv
         await notify("tickets-sold", [message.creator_id], metadata, *about)
 
 
+@subscriptions.on(OrderResendRequested)
+async def _resend_requested(
+    use_cases: UseCases, message: OrderResendRequested, delivery: Delivery
+) -> None:
+    metadata = _order_metadata(message)
+    await use_cases.notifier.email("order-confirmed", message.user_id, metadata, key=delivery.id)
+
+
+@subscriptions.on(OrganizerMessageCreated)
+async def _organizer_message_created(
+    use_cases: UseCases, message: OrganizerMessageCreated, _: Delivery
+) -> None:
+    metadata = {
+        "creatorId": message.creator_id,
+        "creatorName": message.creator_name,
+        "eventId": message.event_id,
+        "eventName": message.event_name,
+        "subject": message.subject,
+        "text": message.text,
+    }
+    about = message.creator_id, message.event_id
+    await use_cases.announcements.announce(
+        "organizer-message", message.event_id, metadata, *about, key=message.message_id
+    )
+
+
 @subscriptions.on(OrderRefunded)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     is_partial = message.keeps_tickets and not message.is_whole
@@ -260,6 +288,8 @@ async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) ->
 
 def _order_metadata(message: Order) -> dict[str, str]:
     metadata = {"eventId": message.event_id, "orderId": message.order_id}
+    if message.order_number:
+        metadata["orderNumber"] = message.order_number
     return {**metadata, "eventName": message.event_name} if message.event_name else metadata
 
 
@@ -282,7 +312,7 @@ async def _attendance_created(use_cases: UseCases, message: AttendanceCreated, _
     if privacy is not None and privacy.hides_attendance:
         return
     event = await use_cases.events.get(message.event_id)
-    if event is not None and event.is_over:
+    if event is not None and (event.is_over or event.is_unlisted):
         return
     metadata = {
         "eventId": message.event_id,
@@ -354,15 +384,18 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
         location_name=message.location_name or "",
         location_address=message.location_address or "",
         time_zone=message.time_zone,
+        minimum_age=message.minimum_age or 0,
+        last_entry=message.last_entry or "",
+        is_unlisted=message.unlisted,
     )
     await use_cases.announcements.event_changed(message.event_id, event, delivery.version)
 
 
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
-    event = Event(status="PUBLISHED", name=message.name)
+    event = Event(status="PUBLISHED", name=message.name, is_unlisted=message.unlisted)
     stored = await use_cases.events.put(message.event_id, event, delivery.version)
-    if stored is not None and stored.is_over:
+    if stored is not None and (stored.is_over or stored.is_unlisted):
         return
     metadata = {
         "creatorId": message.creator_id,

@@ -301,6 +301,8 @@ class EmailQueue:
         del self._due[notification_id]
 
     async def erase_user(self, user_id: str) -> None:
-        for key in [key for key, item in self.rows.items() if item.user_id == user_id]:
+        for key in [
+            key for key, item in self.rows.items() if user_id in {item.user_id, *item.about}
+        ]:
             del self.rows[key]
             self._due.pop(key, None)

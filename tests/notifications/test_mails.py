@@ -163,9 +163,9 @@ async def test_pending_notifications_are_sent_once_in_one_digest(harness: MailHa
     assert await harness.send(minutes=4) == []
     await harness.notify("event-changed", "e")
     (mail,) = await harness.send(minutes=2)
-    assert (mail.to, mail.subject) == ("anna@example.com", "Ci sono 2 novità per te")
+    assert (mail.to, mail.subject) == ("anna@example.com", "Hai 2 nuove notifiche")
     assert "Notte & <b> sta per iniziare: 2 maggio 2026, 22:00 CEST, Teatro" in mail.text
-    assert "<li>Notte &amp; &lt;b&gt; è cambiato" in mail.html
+    assert "<li>Modifiche a Notte &amp; &lt;b&gt;" in mail.html
     assert len(await harness.send(days=1)) == 1
     await harness.notify("event-cancelled", "e")
     assert len(await harness.send(minutes=6)) == 2
@@ -206,7 +206,7 @@ async def test_digest_with_many_likes_lists_cancellation_first(harness: MailHarn
         await harness.notify("like", f"user {number}", "e")
     (mail,) = await harness.send(minutes=6)
     lines = [line for line in mail.text.splitlines() if line.startswith("- ")]
-    assert (mail.subject, len(lines), lines[-1]) == ("Ci sono 31 novità per te", 20, "- e altre 12")
+    assert (mail.subject, len(lines), lines[-1]) == ("Hai 31 nuove notifiche", 20, "- e altre 12")
     assert "annullato" in lines[0]
 
 
@@ -289,7 +289,7 @@ async def test_decided_dispute_emails_only_the_outcome(harness: MailHarness) -> 
     (mail,) = await harness.send(minutes=6)
     won = Item("i", "payment-disputed", {"eventName": EVENT.name, "outcome": "won"}, EVENT)
     assert templates.render_line(won, "it") in mail.text
-    assert mail.subject == "Ci sono 2 novità per te"
+    assert mail.subject == "Hai 2 nuove notifiche"
 
 
 async def test_daily_digest_is_sent_once_per_day_with_concurrent_workers(
@@ -321,7 +321,7 @@ async def test_attendance_and_order_for_cancelled_event_are_not_emailed(
 async def test_cancellation_email_for_deleted_event_includes_date(harness: MailHarness) -> None:
     await harness.notify("event-cancelled", "gone", timeZone="Europe/Rome")
     (mail,) = await harness.send(minutes=6)
-    assert "Notte, 2 maggio 2026, 22:00 CEST, è annullato" in mail.text
+    assert "Evento annullato: Notte, 2 maggio 2026, 22:00 CEST" in mail.text
 
 
 async def test_event_change_email_includes_end_time(harness: MailHarness) -> None:

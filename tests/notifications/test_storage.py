@@ -420,3 +420,14 @@ async def test_block_suspends_partnership_in_both_directions(
         for user_id, other_id in (("anna", "club"), ("club", "anna")):
             assert await store.partners(user_id) == ([] if is_blocked else [other_id])
             assert await store.are_partners(user_id, other_id) is not is_blocked
+
+
+async def test_change_email_schedule_survives_event_updates(replicas: list[Stores]) -> None:
+    announcer = wire(replicas[0]).announcements
+    for version in range(1, 8):
+        event = Event(status="PUBLISHED", date=f"2026-05-0{version}T20:00:00")
+        await announcer.event_changed("e", event, version)
+    stored = await replicas[0].events.get("e")
+    assert stored is not None
+    assert stored.change_email is not None
+    assert (stored.change_email.version, stored.change_email.number) == (7, 4)

@@ -1,17 +1,37 @@
 """Emails about orders and booked events."""
 
-from typing import get_args
+from datetime import timedelta
+from typing import Any, get_args
 
 import pytest
 
 from notifications.test_use_cases import Context, as_caller, like
 from services.contracts.contact import Contact
 from services.contracts.errors import UnavailableError
-from services.contracts.messages import EventCancelled, EventUpdated, OrderConfirmed, OrderRefunded
+from services.contracts.messages import (
+    BlockCreated,
+    EventCancelled,
+    EventUpdated,
+    OrderConfirmed,
+    OrderRefunded,
+    OrderResendRequested,
+    OrganizerMessageCreated,
+)
+from services.kit.runtime.clock import utc_now
+from services.kit.storage.mongo import Mongo
+from services.notifications.application import announcements, templates
 from services.notifications.application.transactional_emails import TransactionalEmails
-from services.notifications.domain import EmailContent, ListedKind, QuietHours
+from services.notifications.domain import (
+    ChangeEmail,
+    EmailContent,
+    ListedKind,
+    QuietHours,
+    next_change_email,
+    notification,
+)
+from services.notifications.storage.email_queue import MongoEmailQueue
 
-ORDER = OrderConfirmed(order_id="o", user_id="anna", event_id="e")
+ORDER = OrderConfirmed(order_id="o", order_number="K7QM-4X2P", user_id="anna", event_id="e")
 
 
 class Mailroom(Context):
@@ -58,9 +78,11 @@ class Mailroom(Context):
             pass
         return self._sent
 
-    async def schedule(self, day: int) -> None:
+    async def schedule(self, day: int, **details: Any) -> None:
         date = f"2030-06-{day}T21:00:00"
-        await self.consume(EventUpdated(event_id="e", status="PUBLISHED", name="Notte", date=date))
+        await self.consume(
+            EventUpdated(event_id="e", status="PUBLISHED", name="Notte", date=date, **details)
+        )
 
 
 @pytest.fixture
@@ -127,3 +149,119 @@ async def test_email_is_retried_for_three_days(
     mailroom.is_down = False
     mailroom.clock.advance(minutes=15)
     assert len(await mailroom.flush()) == delivered
+
+
+async def test_resend_emails_tickets_to_buyer_again(mailroom: Mailroom) -> None:
+    confirmation = await mailroom.flush()
+    await mailroom.consume(
+        OrderResendRequested(
+            order_id="o", order_number=ORDER.order_number, user_id="anna", event_id="e"
+        )
+    )
+    assert await mailroom.flush() == confirmation
+
+
+async def test_organizer_message_is_emailed_once_per_holder_across_batches(
+    mailroom: Mailroom, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(announcements, "BATCH", 2)
+    for index, user_id in enumerate(["anna", "anna", "blocked", "blocker", "carla"]):
+        await mailroom.consume(OrderConfirmed(order_id=f"o{index}", user_id=user_id, event_id="e"))
+    await mailroom.consume(BlockCreated(blocker_id="blocker", blocked_id="club"))
+    await mailroom.consume(BlockCreated(blocker_id="club", blocked_id="blocked"))
+    await mailroom.flush()
+    message = OrganizerMessageCreated(
+        message_id="m",
+        event_id="e",
+        event_name="Notte",
+        creator_id="club",
+        creator_name="Club",
+        subject="New entrance",
+        text="Please use the garden gate.",
+    )
+    await mailroom.consume(message)
+    assert [address for address, _, _ in await mailroom.flush()] == ["anna", "blocked", "carla"]
+    await mailroom.consume(message)
+    assert await mailroom.flush() == []
+
+
+def test_organizer_message_email_escapes_markup() -> None:
+    markup = "<img src=x> {amount}"
+    metadata = {
+        "eventId": "e",
+        "creatorId": "club",
+        "creatorName": markup,
+        "subject": markup,
+        "text": markup,
+    }
+    item = templates.Item("i", "organizer-message", metadata)
+    content = templates.transactional_email(item, "en", "http://app/")
+    assert content.text.count(markup) == 3
+    assert "<img src=x" not in content.html
+
+
+async def test_email_queue_sends_tickets_before_older_organizer_message(database: Mongo) -> None:
+    queue = MongoEmailQueue(database)
+    now = utc_now()
+    message = notification("organizer-message", "anna", {}, (), now - timedelta(minutes=1))
+    tickets = notification("order-confirmed", "bruno", {}, (), now)
+    await queue.add([message, tickets])
+    claimed = [await queue.claim(now), await queue.claim(now)]
+    assert [email.id for email in claimed if email] == [tickets.id, message.id]
+
+
+async def test_confirmation_email_has_order_number() -> None:
+    mailroom = Mailroom()
+    await mailroom.consume(ORDER)
+    ((_, text, _),) = await mailroom.flush()
+    assert "Order number: K7QM-4X2P" in text
+
+
+async def test_repeated_changes_are_combined_into_email_with_final_details(
+    mailroom: Mailroom,
+) -> None:
+    await mailroom.flush()
+    counts = []
+    for venue in "ABABABAB":
+        await mailroom.schedule(11, location_name=f"Hall {venue}")
+        counts.append(len(await mailroom.flush()))
+        mailroom.clock.advance(hours=1)
+    assert counts == [1, 1, 1, 0, 0, 0, 0, 0]
+    mailroom.clock.advance(hours=18)
+    ((_, text, _),) = await mailroom.flush()
+    assert "11 June 2030, 21:00 UTC, Hall B" in text
+    await mailroom.schedule(12)
+    assert await mailroom.flush() == []
+
+
+@pytest.mark.parametrize("previous_hours", [0, 20])
+def test_delayed_change_email_is_due_before_event_starts(previous_hours: int) -> None:
+    now = utc_now()
+    previous = ChangeEmail(version=9, number=5, due_at=now + timedelta(hours=previous_hours))
+    email = next_change_email(previous, 10, now + timedelta(hours=2), now)
+    assert email.due_at == now + timedelta(hours=1)
+
+
+@pytest.mark.parametrize(
+    ("age", "last_entry", "count"),
+    [(21, "01:00", 1), (18, "23:30", 1), (16, "02:00", 0), (None, None, 0)],
+)
+async def test_only_stricter_entry_rules_are_emailed(
+    mailroom: Mailroom, age: int | None, last_entry: str | None, count: int
+) -> None:
+    await mailroom.flush()
+    await mailroom.schedule(10, minimum_age=18, last_entry="01:00")
+    ((_, text, _),) = await mailroom.flush()
+    assert "minimum age 18, last entry 01:00" in text
+    await mailroom.schedule(10, minimum_age=age, last_entry=last_entry)
+    assert len(await mailroom.flush()) == count
+
+
+@pytest.mark.parametrize("language", templates.OPEN)
+def test_organizer_message_is_quoted_and_followed_by_footer(language: str) -> None:
+    metadata = {"eventId": "e", "creatorId": "club", "creatorName": "Club", "text": "Hi\n\nBye"}
+    item = templates.Item("i", "organizer-message", metadata)
+    content = templates.transactional_email(item, language, "http://app/")
+    assert f"> Hi\n>\n> Bye\n\n{templates.ORGANIZER_MESSAGE_FOOTER[language]}" in content.text
+    assert "<p>Bye</p></blockquote>" in content.html
+    assert f"http://app/{language}/users/club" in content.text

@@ -7,6 +7,7 @@ causes no duplicates. Pending announcements are processed round-robin.
 import asyncio
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from typing import Any, Final
 
 from services.kit.runtime import write_budget
@@ -27,6 +28,7 @@ from services.notifications.domain import (
     Event,
     ListedKind,
     Notification,
+    next_change_email,
     notification,
 )
 
@@ -79,7 +81,7 @@ class AnnouncementUseCases:
         await self.announcements.insert(announcement)
 
     async def event_changed(self, event_id: str, event: Event, version: int) -> None:
-        """Update the local copy of an event, and announce a new time or place if it is public."""
+        """Update the local copy of an event, and announce a new time, place or stricter entry."""
         before = await self.events.get(event_id)
         after = await self.events.put(event_id, event, version)
         if before and after and after.is_unlisted and not before.is_unlisted:
@@ -88,10 +90,18 @@ class AnnouncementUseCases:
             return
         if before.date is None:  # The event had no date, so no change needs announcing.
             return
-        if before.when_and_where() != after.when_and_where():
-            change = {**after.when_and_where(), "before": before.when_and_where()}
-            metadata = {"eventId": event_id, "eventName": after.name, **change}
-            await self.announce("event-changed", event_id, metadata, event_id, key=str(version))
+        is_moved = before.when_and_where() != after.when_and_where()
+        if not is_moved and not after.has_stricter_entry_than(before):
+            return
+        # Ticket holders need the email before both the old start and the new start.
+        start = datetime.fromisoformat(min(before.date, after.date or before.date))
+        email = next_change_email(
+            before.change_email, version, start.replace(tzinfo=UTC), self.clock()
+        )
+        await self.events.put(event_id, Event(change_email=email), version)
+        change = {**after.when_and_where(), "before": before.when_and_where(), "version": version}
+        metadata = {"eventId": event_id, "eventName": after.name, **change}
+        await self.announce("event-changed", event_id, metadata, event_id, key=str(version))
 
     async def _retract_from_followers(self, event_id: str) -> None:
         """Delete the queued and delivered notifications that advertise an event to followers."""

@@ -15,24 +15,24 @@ from services.notifications.domain import GROUPED, EmailContent, Event, Kind
 FALLBACK: Final = "en"
 MAX_SUBJECT: Final = 150
 MAX_LINES: Final = 20
-# Placeholders are notification metadata fields. `when` and `where` come from the event.
+# Placeholders are notification metadata fields. `when`, `where` and `entry` come from the event.
 LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
     "like": {
-        "en": "{userName} likes {eventName}",
+        "en": "{userName} liked {eventName}",
         "it": "A {userName} piace {eventName}",
         "de": "{userName} gefällt {eventName}",
         "es": "A {userName} le gusta {eventName}",
-        "fr": "{userName} aime {eventName}",
+        "fr": "{userName} a aimé {eventName}",
     },
     "follow": {
-        "en": "{followerName} follows you",
-        "it": "{followerName} ti segue",
-        "de": "{followerName} folgt dir",
-        "es": "{followerName} te sigue",
-        "fr": "{followerName} te suit",
+        "en": "{followerName} started following you",
+        "it": "{followerName} ha iniziato a seguirti",
+        "de": "{followerName} folgt dir jetzt",
+        "es": "{followerName} ha empezado a seguirte",
+        "fr": "{followerName} a commencé à te suivre",
     },
     "review": {
-        "en": "{userName} has reviewed {eventName}",
+        "en": "{userName} reviewed {eventName}",
         "it": "{userName} ha recensito {eventName}",
         "de": "{userName} hat {eventName} bewertet",
         "es": "{userName} ha valorado {eventName}",
@@ -46,39 +46,39 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "Nouveau chez {creatorName} : {eventName}, {when}{where}",
     },
     "review-answered": {
-        "en": "{organizationName} has answered your review of {eventName}",
+        "en": "{organizationName} replied to your review of {eventName}",
         "it": "{organizationName} ha risposto alla tua recensione di {eventName}",
         "de": "{organizationName} hat auf deine Bewertung von {eventName} geantwortet",
         "es": "{organizationName} ha respondido a tu reseña de {eventName}",
         "fr": "{organizationName} a répondu à ton avis sur {eventName}",
     },
     "event-changed": {
-        "en": "{eventName} has changed: it is now {when}{where}",
-        "it": "{eventName} è cambiato: ora è {when}{where}",
-        "de": "{eventName} hat sich geändert: jetzt {when}{where}",
-        "es": "{eventName} ha cambiado: ahora es {when}{where}",
-        "fr": "{eventName} a changé : c'est maintenant {when}{where}",
+        "en": "Changes to {eventName}: {when}{where}{entry}",
+        "it": "Modifiche a {eventName}: {when}{where}{entry}",
+        "de": "Änderungen bei {eventName}: {when}{where}{entry}",
+        "es": "Cambios en {eventName}: {when}{where}{entry}",
+        "fr": "Changements pour {eventName}\u00a0: {when}{where}{entry}",
     },
     "event-cancelled": {
-        "en": "{eventName}, {when}, is cancelled",
-        "it": "{eventName}, {when}, è annullato",
-        "de": "{eventName}, {when}, fällt aus",
-        "es": "{eventName}, {when}, se ha cancelado",
-        "fr": "{eventName}, {when}, est annulé",
+        "en": "Event cancelled: {eventName}, {when}",
+        "it": "Evento annullato: {eventName}, {when}",
+        "de": "Event abgesagt: {eventName}, {when}",
+        "es": "Evento cancelado: {eventName}, {when}",
+        "fr": "Événement annulé : {eventName}, {when}",
     },
     "follow-suggestion": {
-        "en": "You like several nights of the same organization: follow it to hear of the next",
-        "it": "Ti piacciono più serate della stessa organizzazione: seguila per le prossime",
-        "de": "Dir gefallen mehrere Nächte desselben Veranstalters: folge ihm für die nächsten",
-        "es": "Te gustan varias noches de la misma organización: síguela para las próximas",
-        "fr": "Plusieurs soirées de la même organisation te plaisent : suis-la pour les prochaines",
+        "en": "You've liked several events by the same organizer. Follow them for updates",
+        "it": "Ti piacciono diversi eventi dello stesso organizzatore. Seguilo per le novità",
+        "de": "Dir gefallen mehrere Events eines Veranstalters. Folge ihm, um nichts zu verpassen",
+        "es": "Te gustan varios eventos del mismo organizador. Síguelo para no perderte nada",
+        "fr": "Tu as aimé plusieurs événements du même organisateur. Suis-le pour ne rien rater",
     },
     "friend-goes": {
-        "en": "{userName} goes to {eventName}, {when}{where}",
-        "it": "{userName} va a {eventName}, {when}{where}",
+        "en": "{userName} is going to {eventName}, {when}{where}",
+        "it": "{userName} parteciperà a {eventName}, {when}{where}",
         "de": "{userName} geht zu {eventName}, {when}{where}",
         "es": "{userName} irá a {eventName}, {when}{where}",
-        "fr": "{userName} va à {eventName}, {when}{where}",
+        "fr": "{userName} participe à {eventName}, {when}{where}",
     },
     "order-confirmed": {
         "en": "Your tickets for {eventName} are ready: {when}{where}",
@@ -95,18 +95,18 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "Ton remboursement pour {eventName}",
     },
     "payment-failed": {
-        "en": "Your payment for {eventName} failed: the order is cancelled",
-        "it": "Il tuo pagamento per {eventName} non è riuscito: l'ordine è annullato",
-        "de": "Deine Zahlung für {eventName} ist gescheitert: Die Bestellung ist storniert",
-        "es": "Tu pago de {eventName} ha fallado: el pedido queda anulado",
-        "fr": "Ton paiement pour {eventName} a échoué : la commande est annulée",
+        "en": "Your payment for {eventName} failed and your order was cancelled",
+        "it": "Il pagamento per {eventName} non è riuscito e l'ordine è stato annullato",
+        "de": "Deine Zahlung für {eventName} ist fehlgeschlagen. Die Bestellung wurde storniert",
+        "es": "Tu pago de {eventName} ha fallado y el pedido se ha cancelado",
+        "fr": "Ton paiement pour {eventName} a échoué et ta commande a été annulée",
     },
     "payment-disputed": {
-        "en": "A payment for {eventName} is disputed: its tickets are suspended",
-        "it": "Un pagamento per {eventName} è contestato: i suoi biglietti sono sospesi",
-        "de": "Eine Zahlung für {eventName} ist angefochten: Die Tickets dazu sind gesperrt",
-        "es": "Un pago de {eventName} está en disputa: sus entradas quedan suspendidas",
-        "fr": "Un paiement pour {eventName} est contesté : ses billets sont suspendus",
+        "en": "A payment for {eventName} is disputed. The tickets are suspended",
+        "it": "Un pagamento per {eventName} è stato contestato. I biglietti sono sospesi",
+        "de": "Eine Zahlung für {eventName} wurde angefochten. Die Tickets sind gesperrt",
+        "es": "Un pago de {eventName} está en disputa. Las entradas quedan suspendidas",
+        "fr": "Un paiement pour {eventName} est contesté. Les billets sont suspendus",
     },
     "tickets-sold": {
         "en": "Tickets sold for {eventName}",
@@ -116,11 +116,11 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "Billets vendus pour {eventName}",
     },
     "tickets-refunded": {
-        "en": "Tickets for {eventName} were refunded at the payment provider",
-        "it": "Dei biglietti per {eventName} sono stati rimborsati presso il gestore dei pagamenti",
-        "de": "Tickets für {eventName} wurden beim Zahlungsanbieter erstattet",
+        "en": "Tickets for {eventName} were refunded through the payment provider",
+        "it": "Biglietti per {eventName} rimborsati tramite il gestore dei pagamenti",
+        "de": "Tickets für {eventName} wurden über den Zahlungsanbieter erstattet",
         "es": "Se han reembolsado entradas de {eventName} desde el proveedor de pagos",
-        "fr": "Des billets pour {eventName} ont été remboursés chez le prestataire de paiement",
+        "fr": "Des billets pour {eventName} ont été remboursés via le prestataire de paiement",
     },
     "refund-failed": {
         "en": "A refund for {eventName} failed",
@@ -131,13 +131,20 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
     },
     "collaboration-invited": {
         "en": "{creatorName} invited you to co-host an event",
-        "it": "{creatorName} ti ha invitato a collaborare a un evento",
+        "it": "{creatorName} ti ha invitato a co-organizzare un evento",
         "de": "{creatorName} lädt dich als Mitveranstalter ein",
         "es": "{creatorName} te ha invitado a coorganizar un evento",
-        "fr": "{creatorName} t'invite à co-organiser un événement",
+        "fr": "{creatorName} t'invite à coorganiser un événement",
+    },
+    "organizer-message": {
+        "en": "Message about {eventName}: {subject}",
+        "it": "Messaggio su {eventName}: {subject}",
+        "de": "Nachricht zu {eventName}: {subject}",
+        "es": "Mensaje sobre {eventName}: {subject}",
+        "fr": "Message concernant {eventName}\u00a0: {subject}",
     },
     "reminder": {
-        "en": "{eventName} begins soon: {when}{where}",
+        "en": "{eventName} starts soon: {when}{where}",
         "it": "{eventName} sta per iniziare: {when}{where}",
         "de": "{eventName} beginnt bald: {when}{where}",
         "es": "{eventName} empieza pronto: {when}{where}",
@@ -147,18 +154,18 @@ LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
 # Replaces the "payment-disputed" template once the dispute is decided.
 DISPUTE_OUTCOMES: Final[Mapping[str, Mapping[str, str]]] = {
     "won": {
-        "en": "The dispute of a payment for {eventName} is decided: the payment stands",
-        "it": "La contestazione di un pagamento per {eventName} è chiusa: il pagamento è valido",
-        "de": "Über die angefochtene Zahlung für {eventName} ist entschieden: Sie bleibt gültig",
-        "es": "La disputa de un pago de {eventName} está resuelta: el pago sigue siendo válido",
-        "fr": "La contestation d'un paiement pour {eventName} est close : le paiement est valable",
+        "en": "Dispute closed for {eventName}: the payment was upheld",
+        "it": "Contestazione chiusa per {eventName}: il pagamento è confermato",
+        "de": "Anfechtung für {eventName} abgeschlossen: Die Zahlung bleibt gültig",
+        "es": "Disputa cerrada para {eventName}: el pago se mantiene",
+        "fr": "Litige clos pour {eventName} : le paiement est maintenu",
     },
     "lost": {
-        "en": "The dispute of a payment for {eventName} is decided: the bank took the money back",
-        "it": "La contestazione di un pagamento per {eventName} è chiusa: la banca lo ha stornato",
-        "de": "Über die angefochtene Zahlung für {eventName} ist entschieden: Sie geht zurück",
-        "es": "La disputa de un pago de {eventName} está resuelta: el banco lo ha devuelto",
-        "fr": "La contestation d'un paiement pour {eventName} est close : la banque l'a annulé",
+        "en": "Dispute closed for {eventName}: the payment was reversed",
+        "it": "Contestazione chiusa per {eventName}: il pagamento è stato stornato",
+        "de": "Anfechtung für {eventName} abgeschlossen: Die Zahlung wurde zurückgebucht",
+        "es": "Disputa cerrada para {eventName}: el pago se ha devuelto",
+        "fr": "Litige clos pour {eventName} : le paiement a été annulé",
     },
 }
 # Replaces the "order-refunded" template when the refunded amount is zero.
@@ -207,19 +214,67 @@ DETAILS: Final[Mapping[Kind, Mapping[str, str]]] = {
         "fr": "Les billets payés sont remboursés automatiquement sur ton moyen de paiement.",
     },
 }
+# Names the author, so that an organizer's text is not mistaken for a message from the platform.
+ORGANIZER_MESSAGE_INTRO: Final = {
+    "en": "The organizer {name} sent this message to all ticket holders:",
+    "it": "L'organizzatore {name} ha scritto a tutti i possessori di biglietto:",
+    "de": "Der Veranstalter {name} hat allen Ticketinhabern geschrieben:",
+    "es": "El organizador {name} ha escrito a todos los titulares de entradas:",
+    "fr": "L'organisateur {name} a écrit à tous les détenteurs de billets\u00a0:",
+}
+ORGANIZER_MESSAGE_FOOTER: Final = {
+    "en": "The quoted text was written by the organizer, not by EvenToNight. "
+    "To stop these messages, block the organizer on their profile. Your tickets remain valid.",
+    "it": "Il testo citato è stato scritto dall'organizzatore, non da EvenToNight. "
+    "Per non ricevere più questi messaggi, bloccalo dal suo profilo. I biglietti restano validi.",
+    "de": "Der zitierte Text stammt vom Veranstalter, nicht von EvenToNight. Blockiere ihn in "
+    "seinem Profil, um diese Nachrichten abzustellen. Deine Tickets bleiben gültig.",
+    "es": "El texto citado lo ha escrito el organizador, no EvenToNight. Para dejar de recibir "
+    "estos mensajes, bloquéalo desde su perfil. Tus entradas siguen siendo válidas.",
+    "fr": "Le texte cité a été écrit par l'organisateur, pas par EvenToNight. Pour ne plus "
+    "recevoir ces messages, bloque-le depuis son profil. Tes billets restent valables.",
+}
+ORGANIZER_PROFILE: Final = {
+    "en": "Organizer's profile",
+    "it": "Profilo dell'organizzatore",
+    "de": "Profil des Veranstalters",
+    "es": "Perfil del organizador",
+    "fr": "Profil de l'organisateur",
+}
+MINIMUM_AGE: Final = {
+    "en": "minimum age",
+    "it": "età minima",
+    "de": "Mindestalter",
+    "es": "edad mínima",
+    "fr": "âge minimum",
+}
+LAST_ENTRY: Final = {
+    "en": "last entry",
+    "it": "ultimo ingresso",
+    "de": "letzter Einlass",
+    "es": "último acceso",
+    "fr": "dernière entrée",
+}
 DIGEST_SUBJECT: Final = {
-    "en": "{count} things are new for you",
-    "it": "Ci sono {count} novità per te",
-    "de": "{count} Neuigkeiten für dich",
-    "es": "Tienes {count} novedades",
-    "fr": "{count} nouveautés pour toi",
+    "en": "You have {count} new notifications",
+    "it": "Hai {count} nuove notifiche",
+    "de": "Du hast {count} neue Benachrichtigungen",
+    "es": "Tienes {count} notificaciones nuevas",
+    "fr": "Tu as {count} nouvelles notifications",
 }
 MORE: Final = {
     "en": "and {count} more",
     "it": "e altre {count}",
     "de": "und {count} weitere",
     "es": "y {count} más",
-    "fr": "et {count} de plus",
+    "fr": "et {count} autres",
+}
+ORDER_NUMBER: Final = {
+    "en": "Order number: {number}",
+    "it": "Numero d'ordine: {number}",
+    "de": "Bestellnummer: {number}",
+    "es": "Número de pedido: {number}",
+    "fr": "Numéro de commande : {number}",
 }
 OPEN: Final = {
     "en": "Open EvenToNight",
@@ -229,18 +284,18 @@ OPEN: Final = {
     "fr": "Ouvrir EvenToNight",
 }
 UNSUBSCRIBE_LABEL: Final = {
-    "en": "No more of these mails",
-    "it": "Non ricevere più queste e-mail",
-    "de": "Keine solchen E-Mails mehr",
-    "es": "No recibir más estos correos",
-    "fr": "Ne plus recevoir ces e-mails",
+    "en": "Unsubscribe from these emails",
+    "it": "Annulla l'iscrizione a queste email",
+    "de": "Diese E-Mails abbestellen",
+    "es": "Darse de baja de estos correos",
+    "fr": "Se désabonner de ces e-mails",
 }
 UNSUBSCRIBED_TEXT: Final = {
-    "en": "You get no more of these mails. What is new is still in the app.",
-    "it": "Non riceverai più queste e-mail. Le novità restano nell'app.",
-    "de": "Du bekommst keine solchen E-Mails mehr. Neues steht weiter in der App.",
-    "es": "Ya no recibirás estos correos. Las novedades siguen en la app.",
-    "fr": "Tu ne recevras plus ces e-mails. Les nouveautés restent dans l'application.",
+    "en": "You have been unsubscribed. We will still email you about your orders and tickets.",
+    "it": "Iscrizione annullata. Continuerai a ricevere le email su ordini e biglietti.",
+    "de": "E-Mails abbestellt. Infos zu deinen Bestellungen und Tickets erhältst du weiterhin.",
+    "es": "Te has dado de baja. Seguirás recibiendo correos sobre tus pedidos y entradas.",
+    "fr": "Désabonnement confirmé. Tu recevras toujours les e-mails sur tes commandes et billets.",
 }
 
 
@@ -275,6 +330,10 @@ def render_line(item: Item, language: str) -> str:
         values["when"] += f" - {_format_time(event.end_date, event.time_zone, language)}"
     place = event.location_name, event.location_address
     values["where"] = "".join(f", {part}" for part in place if part)
+    rules = (MINIMUM_AGE, event.minimum_age), (LAST_ENTRY, event.last_entry)
+    values["entry"] = "".join(
+        f", {translate(label, language)} {value}" for label, value in rules if value
+    )
     translations = DISPUTE_OUTCOMES.get(values.get("outcome", "")) or LINES.get(
         item.kind, {FALLBACK: MESSAGE}
     )
@@ -338,18 +397,54 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
         paragraphs.append(details.format(amount=amount))
     elif details and "{amount}" not in details:
         paragraphs.append(details)
+    if number := metadata.get("orderNumber"):
+        paragraphs.append(translate(ORDER_NUMBER, language).format(number=number))
     order_id = metadata.get("orderId")
     path = f"orders/{order_id}" if order_id else f"events/{metadata['eventId']}"
-    url = f"{app_url}{locale}/{path}"
-    label = translate(OPEN, language)
-    body = "".join(f"<p>{escape(paragraph)}</p>" for paragraph in paragraphs)
+    blocks = [_paragraph(text) for text in paragraphs]
+    if item.kind == "organizer-message":
+        intro = translate(ORGANIZER_MESSAGE_INTRO, language).format(name=metadata["creatorName"])
+        profile_url = f"{app_url}{locale}/users/{metadata['creatorId']}"
+        blocks += [
+            _paragraph(intro),
+            _quote(metadata["text"]),
+            _paragraph(translate(ORGANIZER_MESSAGE_FOOTER, language)),
+            _link(translate(ORGANIZER_PROFILE, language), profile_url),
+        ]
+    blocks.append(_link(translate(OPEN, language), f"{app_url}{locale}/{path}"))
+    body = "".join(block.html for block in blocks)
     return EmailContent(
         subject=paragraphs[0][:MAX_SUBJECT],
-        text="\n\n".join([*paragraphs, f"{label}: {url}\n"]),
+        text="\n\n".join(block.text for block in blocks) + "\n",
         html=(
             f'<!doctype html><html lang="{locale}"><body style="font-family:sans-serif">'
-            f'{body}<p><a href="{escape(url)}">{label}</a></p></body></html>'
+            f"{body}</body></html>"
         ),
+    )
+
+
+class _Block(msgspec.Struct, frozen=True):
+    """A section of an email body, as plain text and as HTML."""
+
+    text: str
+    html: str
+
+
+def _paragraph(text: str) -> _Block:
+    return _Block(text, f"<p>{escape(text)}</p>")
+
+
+def _link(label: str, url: str) -> _Block:
+    return _Block(f"{label}: {url}", f'<p><a href="{escape(url)}">{label}</a></p>')
+
+
+def _quote(text: str) -> _Block:
+    lines = [line for line in text.splitlines() if line.strip()]
+    body = "".join(_paragraph(line).html for line in lines)
+    style = "margin:0;padding-left:1em;border-left:3px solid #888"
+    return _Block(
+        "\n>\n".join(f"> {line}" for line in lines),
+        f'<blockquote style="{style}">{body}</blockquote>',
     )
 
 

@@ -5,7 +5,7 @@ once: a crash after the SMTP server has accepted an email repeats that email.
 """
 
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit import worker_pool
@@ -20,7 +20,7 @@ from services.notifications.application.ports import (
     Mailer,
     TicketDocuments,
 )
-from services.notifications.domain import Notification
+from services.notifications.domain import Event, Notification
 
 # Each confirmation renders a PDF in ticketing, which must stay responsive during a rush.
 WORKERS = 2
@@ -55,7 +55,13 @@ class TransactionalEmails:
         age = self.clock() - notification.created_at
         outcome = "postponed" if age < MAX_AGE else "failed"
         try:
-            outcome = "sent" if await self._send(notification) else "skipped"
+            event = await self.events.get(notification.metadata["eventId"])
+            due_at = _due_at(notification, event)
+            if due_at is not None and due_at > self.clock():
+                await self.queue.postpone(notification.id, due_at)
+                return True
+            is_sent = due_at is not None and await self._send(notification, event)
+            outcome = "sent" if is_sent else "skipped"
         except NotFoundError:  # The account was deleted, or the order was refunded.
             outcome = "skipped"
         except UnavailableError as error:
@@ -70,15 +76,10 @@ class TransactionalEmails:
         DELIVERIES.labels("mail", outcome).inc()
         return True
 
-    async def _send(self, notification: Notification) -> bool:
+    async def _send(self, notification: Notification, event: Event | None) -> bool:
         if self.mailer is None:
             return False
         metadata = notification.metadata
-        event = await self.events.get(metadata["eventId"])
-        if notification.type == "event-changed" and event is not None:
-            is_latest = event.when_and_where().items() <= metadata.items()
-            if not is_latest or event.status == "CANCELLED":
-                return False  # A later email supersedes this one.
         contact = await self.contacts.get(notification.user_id)
         tickets = None
         if notification.type == "order-confirmed":
@@ -86,3 +87,12 @@ class TransactionalEmails:
         item = templates.Item(notification.id, notification.type, metadata, event)
         content = templates.transactional_email(item, contact.language, self.app_url)
         return await self.mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
+
+
+def _due_at(notification: Notification, event: Event | None) -> datetime | None:
+    """Return the earliest time to send an email, or None if a later email supersedes it."""
+    if notification.type != "event-changed" or event is None or event.change_email is None:
+        return notification.created_at
+    if event.status == "CANCELLED" or notification.metadata["version"] < event.change_email.version:
+        return None
+    return event.change_email.due_at

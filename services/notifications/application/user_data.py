@@ -59,7 +59,7 @@ class UserData:
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Yield the sections and items of a user's personal data export."""
-        yield Section(name="notifications", about="What you were told, newest first.")
+        yield Section(name="notifications", about="Your notifications, newest first.")
         number = None
         while page := await self.notifications.list_before(
             user_id, number, PAGE, with_blocked=True
@@ -71,21 +71,21 @@ class UserData:
                     "read": notification.read,
                 }
                 yield Item({"type": notification.type, **notification.metadata, **status})
-        yield Section(name="interests", about="Organizations and events of which you are told.")
+        yield Section(name="interests", about="Organizers and events you are notified about.")
         for subject_id in await self.interests.list_subject_ids(user_id):
             yield Item({"id": subject_id})
-        yield Section(name="blocks", about="Who does not see when you are here.")
+        yield Section(name="blocks", about="Blocked accounts, which cannot see your online status.")
         for block in await self.blocks.list_for_user(user_id):
             if block.blocker_id == user_id:
                 yield Item({"userId": block.blocked_id})
-        yield Section(name="privacy", about="What others are not told of you.")
+        yield Section(name="privacy", about="Your privacy settings.")
         if privacy := await self.privacy.get(user_id):
             yield Item(msgspec.to_builtins(privacy))
-        yield Section(name="profile copies", about="Your name and avatar in others' notifications.")
+        yield Section(name="profile copies", about="Your name and photo as shown in notifications.")
         if profile := await self.profiles.get(user_id):
             yield Item(msgspec.to_builtins(profile))
-        yield Section(name="devices", about="Where news is pushed to.")
+        yield Section(name="devices", about="Devices registered for push notifications.")
         for device in await self.subscriptions.list_for_user(user_id):
             yield Item({"endpoint": device.endpoint})
-        yield Section(name="preferences", about="What you want to be told, and how.")
+        yield Section(name="preferences", about="Your notification settings.")
         yield Item(msgspec.to_builtins(await self.notifications.preferences(user_id)))
