@@ -17,7 +17,16 @@ from rich.table import Table
 
 from eventonight_operator import reconcile as operator
 from eventonight_operator.cli import render
-from local import environment, fetch, lifecycle, map_source, payment_provider, ports, processes
+from local import (
+    demo_history,
+    environment,
+    fetch,
+    lifecycle,
+    map_source,
+    payment_provider,
+    ports,
+    processes,
+)
 from local import logs as log_files
 from local.components import prometheus
 from local.configuration import ROOT, STATE, StackConfig
@@ -35,7 +44,7 @@ from local.stack import (
 
 UP_SECONDS = 1800.0
 RESTART_SECONDS = 180.0
-SEED_SECONDS = 300
+SEED_SECONDS = 900
 # Seed from a separate IP address, so demo accounts do not use up the browser's sign-up email quota.
 SEED_SOURCE = "127.0.0.2"
 COMMAND_TIMEOUT_SECONDS = 120
@@ -450,12 +459,21 @@ def _progress_lines(state: dict[str, Any]) -> list[str]:
 
 def _seed_and_print_urls(config: StackConfig, args: argparse.Namespace) -> int:
     marker = config.paths.state / "seeded"
+    journal = config.paths.state / "seed-journal.jsonl"
     base = f"http://{config.paths.host}"
     if not args.no_seed and not marker.exists():
         console.print("Loading demo users and events ...")
         variables = {**os.environ, **environment.service_variables(config, "users")}
         for arguments in (
-            ["services", "seed", "--gateway", base, "--source", SEED_SOURCE],
+            [
+                "services",
+                "seed",
+                "--gateway",
+                base,
+                "--source",
+                SEED_SOURCE,
+                f"--journal={journal}",
+            ],
             sale_health.GRANT_PLATFORM_ROLE,
         ):
             command = [sys.executable, "-m", *arguments]
@@ -464,6 +482,7 @@ def _seed_and_print_urls(config: StackConfig, args: argparse.Namespace) -> int:
             )
             if result.returncode != 0:
                 return result.returncode
+        demo_history.run(config, journal)
         marker.touch()
     console.print(f"\nEvenToNight runs at {base}")
     console.print(f"  demo accounts, API docs  {base}/dev")

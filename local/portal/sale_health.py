@@ -64,7 +64,7 @@ def sale_page(report: Mapping[str, Any]) -> str:
         for name, url in report["consoles"].items()
     )
     return page(
-        "Tonight",
+        "Sales status",
         f"<h1 class={report['state']}>{report['state']}</h1><p>{escape(report['message'])}</p>"
         f"<ul class=cards>{alerts}{graphs}</ul><p>{consoles}</p>",
     )

@@ -33,21 +33,21 @@ def home_page(host: str, services: list[str], accounts: list[dict[str, str]]) ->
         for account in accounts
     )
     return page(
-        "EvenToNight on this machine",
+        "EvenToNight developer portal",
         "<header><p class=mark aria-hidden=true>&#9790;</p><h1>EvenToNight</h1>"
-        f"<p>Developer portal. <a href='http://{host}/'>The web app</a></p></header>"
-        "<section><h2>Tonight's sale</h2>"
+        f"<p>Developer portal. <a href='http://{host}/'>Open the web app</a></p></header>"
+        "<section><h2>Sales status</h2>"
         "<iframe src='/dev/tonight' title='Sale health' loading=lazy></iframe>"
         f"<p><a href='http://{host}/platform/tonight'>Open in the web app</a> as the demo "
         f"administrator <code>{sale_health.DEMO_ADMIN}</code>. "
         "Start with <code>make up monitoring=1</code> to collect metrics.</p></section>"
         f"<section><h2>APIs</h2><ul class=cards>{docs}</ul></section>"
         "<section><h2>Tools</h2><ul class=cards>"
-        f"<li><a href='http://mail.{host}/'>Mail</a><span>all outgoing email</span></li>"
+        f"<li><a href='http://mail.{host}/'>Test inbox</a><span>All outgoing email</span></li>"
         f"<li><a href='http://auth.{host}/realms/eventonight/account'>Account</a>"
-        "<span>Keycloak's own pages: password, sessions, second factor</span></li></ul></section>"
+        "<span>Password, sessions and two-factor authentication</span></li></ul></section>"
         "<section><h2>Demo accounts</h2><div class=scroll><table>"
-        "<thead><tr><th scope=col>Name<th scope=col>E-mail"
+        "<thead><tr><th scope=col>Name<th scope=col>Email"
         "<th scope=col>Password<th scope=col>Role"
         f"</tr></thead><tbody>{rows}</tbody></table></div></section>"
         "<footer><p><code>make status</code> lists the components, <code>make logs</code> shows "

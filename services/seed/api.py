@@ -2,11 +2,14 @@
 
 import asyncio
 import time
+import uuid
 from collections.abc import Collection
 from typing import Any
 
 import httpx
 import msgspec
+
+from services.seed.journal import Journal
 
 CALL_SECONDS = 30.0
 MAX_ATTEMPTS = 4
@@ -29,7 +32,8 @@ class Session(msgspec.Struct, frozen=True):
 class Api:
     """Sends requests to the services behind the gateway at the URL `gateway`."""
 
-    def __init__(self, gateway: str, client: httpx.AsyncClient) -> None:
+    def __init__(self, gateway: str, client: httpx.AsyncClient, journal: Journal) -> None:
+        self.journal = journal
         self.gateway = gateway.rstrip("/")
         self._client = client
         self._semaphore = asyncio.Semaphore(MAX_CONCURRENT_REQUESTS)
@@ -75,10 +79,10 @@ class Api:
         """
         deadline = time.monotonic() + SYNC_SECONDS
         expected = {201, 409, *retry_on}
+        # The key prevents a duplicate if a request times out and is repeated.
+        headers = {"Idempotency-Key": str(uuid.uuid4()), **user.headers}
         while True:
-            response = await self.call(
-                "POST", path, headers=user.headers, expected=expected, **options
-            )
+            response = await self.call("POST", path, headers=headers, expected=expected, **options)
             if response.status_code not in retry_on:
                 return response
             if time.monotonic() > deadline:

@@ -82,7 +82,7 @@ class DemoEvent(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     Attributes:
         lineup: each act's start time. Running and past events have no fixed times.
         day: the weekday, or None for tonight.
-        weeks_ahead: the number of weeks after the next such weekday.
+        weeks_ahead: the number of weeks after the next such weekday. Negative for past events.
         hours: the start and the end, such as "23:00-05:00".
         orders: the number of orders, each from a different member.
         regulars: members who are always among the buyers.

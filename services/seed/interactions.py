@@ -13,7 +13,10 @@ async def follow(api: Api, account: DemoAccount, sessions: dict[str, Session]) -
     member = sessions[account.username]
     path = f"interactions/users/{member.id}/following"
     for username in account.follows:
-        await api.post_when_replicated(path, member, json={"followedId": sessions[username].id})
+        followed_id = sessions[username].id
+        response = await api.post_when_replicated(path, member, json={"followedId": followed_id})
+        if response.is_success:
+            api.journal.add("follow", followed_id, user_id=member.id)
 
 
 async def show_activity(api: Api, member: Session) -> None:
@@ -28,7 +31,9 @@ async def like(api: Api, event: DemoEvent, event_id: str, sessions: dict[str, Se
     path = f"interactions/events/{event_id}/likes"
     for account in MEMBERS:
         if set(account.interests) & set(event.tags):
-            await api.post_when_replicated(path, sessions[account.username])
+            member = sessions[account.username]
+            if (await api.post_when_replicated(path, member)).is_success:
+                api.journal.add("like", event_id, user_id=member.id)
 
 
 async def view_page(api: Api, event: DemoEvent, event_id: str) -> None:
@@ -83,4 +88,6 @@ async def post_review(
         path = f"{path}/{member.id}/answer"
         headers = organizer.headers
         await api.call("PUT", path, json={"text": review.reply}, headers=headers, expected={200})
+    if not stored.is_success:
+        api.journal.add("review", event_id, user_id=member.id, rating=review.rating)
     return True

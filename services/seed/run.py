@@ -5,7 +5,9 @@ import json
 import sys
 import time
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
+from pathlib import Path
 from typing import Any
 
 import httpx
@@ -15,14 +17,17 @@ from services.seed.api import Api, SeedError, Session
 from services.seed.conversations import CONVERSATIONS
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, ORGANIZATIONS, PASSWORD, DemoAccount
 from services.seed.events import DemoEvent, demo_events
+from services.seed.journal import Journal
 from services.seed.sales import Sale
-from services.seed.schedule import Schedule, schedule_of, set_times
+from services.seed.schedule import Schedule, backdated_schedule_of, schedule_of, set_times
 
 PAGE_SIZE = 20
 MAX_PAGES = 50
-# To keep seeding short, only this organization's events get page views.
+# To keep seeding short, only this organization's events get page views through the API.
 SHOWCASE_ORGANIZATION = "sunset"
 SERVICES = ("users", "events", "media", "interactions", "chat", "ticketing", "notifications")
+# Every thread that renders an image retains memory, and the seed Job has a memory limit.
+RENDERER = ThreadPoolExecutor(max_workers=1)
 
 
 def accounts() -> list[dict[str, str]]:
@@ -44,6 +49,7 @@ class Seed:
 
     def __init__(self, api: Api) -> None:
         self._api = api
+        self._is_backdated = api.journal.path is not None
         self._events = demo_events()
         self._sessions: dict[str, Session] = {}
         # The events in the API's format, by organizer and title.
@@ -121,7 +127,7 @@ class Seed:
         }
         path = f"users/{session.id}"
         await self._api.call("PUT", path, json=body, headers=session.headers, expected={204})
-        picture = await asyncio.to_thread(artwork.avatar, account)
+        picture = await asyncio.wrap_future(RENDERER.submit(artwork.avatar, account))
         files = {"avatar": ("image.jpg", picture, "image/jpeg")}
         await self._api.call(
             "POST", f"{path}/avatar", files=files, headers=session.headers, expected={200}
@@ -175,14 +181,19 @@ class Seed:
             await self._api.call("DELETE", f"events/{event_id}", headers=headers, expected={200})
         if is_new and event.state in {"running", "upcoming"} and not event.unlisted:
             await interactions.like(self._api, event, event_id, self._sessions)
-        if is_new and event.organizer == SHOWCASE_ORGANIZATION:
+        if is_new and event.organizer == SHOWCASE_ORGANIZATION and not self._is_backdated:
             await interactions.view_page(self._api, event, event_id)
 
     async def _create(self, event: DemoEvent) -> Any:
         organizer = self._sessions[event.organizer]
-        schedule = schedule_of(event, datetime.now(UTC))
-        flyer = await asyncio.to_thread(artwork.flyer, event, schedule)
+        plan = backdated_schedule_of if self._is_backdated else schedule_of
+        advertised = schedule = plan(event, datetime.now(UTC))
+        flyer = await asyncio.wrap_future(RENDERER.submit(artwork.flyer, event, advertised))
+        if event.state in {"running", "past"}:
+            # Read the clock again, because slow rendering could have used up the start delay.
+            schedule = schedule_of(event, datetime.now(UTC))
         body = event_input(event, schedule) | {
+            "lineup": set_times(event, advertised if self._is_backdated else schedule),
             "creatorId": organizer.id,
             "collaboratorIds": [self._sessions[username].id for username in event.collaborators],
         }
@@ -191,6 +202,15 @@ class Seed:
         retry_on = {400} if event.collaborators else ()
         response = await self._api.post_when_replicated(
             "events/", organizer, retry_on=retry_on, files=files
+        )
+        self._api.journal.add(
+            "event",
+            response.json()["eventId"],
+            creator_id=organizer.id,
+            seeded_start=schedule.start,
+            start=advertised.start,
+            end=advertised.end,
+            night=advertised.night,
         )
         return body | response.json()
 
@@ -205,7 +225,7 @@ class Seed:
 
 
 def event_input(event: DemoEvent, schedule: Schedule) -> dict[str, Any]:
-    """Return an event in the format of the events API, without its organizers."""
+    """Return an event in the format of the events API, without its organizers and line-up."""
     return {
         "status": "DRAFT" if event.state == "draft" else "PUBLISHED",
         "title": event.title,
@@ -215,7 +235,6 @@ def event_input(event: DemoEvent, schedule: Schedule) -> dict[str, Any]:
         "endDate": schedule.end.astimezone(UTC).replace(tzinfo=None).isoformat(),
         "timeZone": event.venue.city.time_zone,
         "location": event.venue.location,
-        "lineup": set_times(event, schedule),
         "minimumAge": event.minimum_age,
         "lastEntry": event.last_entry,
         "dressCode": event.dress_code,
@@ -224,7 +243,9 @@ def event_input(event: DemoEvent, schedule: Schedule) -> dict[str, Any]:
     }
 
 
-async def seed(gateway: str, wait: float, host: str = "", source: str | None = None) -> None:
+async def seed(
+    gateway: str, wait: float, host: str, source: str | None, journal: Path | None
+) -> None:
     """Wait for the API to become ready, then load the demo data.
 
     Args:
@@ -232,6 +253,7 @@ async def seed(gateway: str, wait: float, host: str = "", source: str | None = N
         wait: seconds to wait for readiness.
         host: Host header to send, if it differs from the host in `gateway`.
         source: local IP address to connect from, or ``None`` for any.
+        journal: file in which to list the new records, if the caller will backdate them.
 
     Raises:
         SeedError: the API is not ready in time, or rejects a request.
@@ -240,7 +262,7 @@ async def seed(gateway: str, wait: float, host: str = "", source: str | None = N
     headers = {"Host": host} if host else {}
     async with httpx.AsyncClient(headers=headers, transport=transport) as client:
         await _wait_until_ready(client, gateway, wait)
-        await Seed(Api(gateway, client)).run()
+        await Seed(Api(gateway, client, Journal(journal))).run()
 
 
 async def _wait_until_ready(client: httpx.AsyncClient, gateway: str, wait: float) -> None:

@@ -3,7 +3,7 @@
 import asyncio
 import time
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from itertools import cycle, product
 from random import Random
 from typing import Any, NamedTuple
@@ -135,7 +135,24 @@ class Sale:
         order = await self._get_order(checkout.json()["orderId"], awaits_webhook=is_paid)
         if order["status"]["value"] == "COMPLETED":
             await self._check_in_or_refund(planned, order)
+            # Refunds are processed in the background, so refunded orders must not be backdated.
+            if not planned.is_refunded and self.event.state != "cancelled":
+                self.api.journal.add(
+                    "order",
+                    self.event_id,
+                    user_id=buyer.id,
+                    order_id=order["id"],
+                    price_since=self._last_price_change(),
+                )
         return True
+
+    def _last_price_change(self) -> datetime | None:
+        phase_ends = [
+            self.start - timedelta(days=days)
+            for ticket_type in self.event.tickets
+            for days in ticket_type.phases
+        ]
+        return max((end for end in phase_ends if end < datetime.now(UTC)), default=None)
 
     async def _get_order(self, order_id: str, *, awaits_webhook: bool) -> Any:
         deadline = time.monotonic() + SYNC_SECONDS

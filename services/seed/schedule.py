@@ -15,6 +15,9 @@ MIN_NOTICE = timedelta(minutes=10)
 START_DELAY = timedelta(seconds=20)
 # A past event must last long enough for its tickets to be sold and checked in.
 PAST_DURATION = timedelta(seconds=25)
+# After backdating, these periods leave room for the check-ins and for the reviews and replies.
+RUNNING_SINCE = timedelta(hours=2)
+MIN_AGE = timedelta(days=4)
 
 
 class Schedule(NamedTuple):
@@ -36,6 +39,20 @@ def schedule_of(event: DemoEvent, now: datetime) -> Schedule:
         start = now.replace(microsecond=0) + START_DELAY
         end = start + PAST_DURATION if event.state == "past" else _nearest_hour(start + DAY)
         return Schedule(start.astimezone(zone), end.astimezone(zone))
+    return _next_occurrence(event, now)
+
+
+def backdated_schedule_of(event: DemoEvent, now: datetime) -> Schedule:
+    """Return when an event that is seeded at `now` takes place once the demo is backdated."""
+    if event.state == "running":
+        zone = ZoneInfo(event.venue.city.time_zone)
+        start = now.replace(minute=0, second=0, microsecond=0) - RUNNING_SINCE
+        return Schedule(start.astimezone(zone), (start + DAY).astimezone(zone))
+    return _next_occurrence(event, now - MIN_AGE if event.state == "past" else now)
+
+
+def _next_occurrence(event: DemoEvent, now: datetime) -> Schedule:
+    zone = ZoneInfo(event.venue.city.time_zone)
     opens, closes = map(time.fromisoformat, event.hours.split("-"))
     start = datetime.combine(now.astimezone(zone).date(), opens, zone)
     if start < now + MIN_NOTICE:

@@ -4,6 +4,7 @@ import asyncio
 import io
 import sys
 from datetime import UTC, datetime, timedelta
+from itertools import pairwise
 from typing import Any
 
 import pytest
@@ -16,7 +17,7 @@ from services.seed import artwork, demo_accounts
 from services.seed.conversations import CONVERSATIONS
 from services.seed.events import demo_events
 from services.seed.sales import planned_orders
-from services.seed.schedule import schedule_of
+from services.seed.schedule import backdated_schedule_of, schedule_of
 
 # The clocks in Europe go forward within a week of this date.
 NOW = datetime(2026, 3, 24, 0, 20, tzinfo=UTC)
@@ -34,8 +35,28 @@ def test_schedule_at_any_hour_keeps_weekdays_and_local_hours() -> None:
         for event in EVENTS:
             start, end = schedule_of(event, now)
             assert now < start < end
+            start, end = backdated_schedule_of(event, now)
+            if event.state == "past":
+                assert now - timedelta(weeks=3) < start < end < now - timedelta(days=2)
+            if event.state == "running":
+                assert start < now < end
+                assert start.minute == 0
             assert event.hours in {"", f"{start:%H:%M}-{end:%H:%M}"}
             assert f"{start:%A}" == event.day or start - now < timedelta(hours=25)
+
+
+def test_consecutive_events_at_any_hour_have_different_flyer_styles() -> None:
+    listed = [event for event in EVENTS if event.state in {"running", "upcoming"}]
+    lookalikes = set()
+    for hour in range(7 * 24):
+        now = NOW + timedelta(hours=hour)
+        starts = {event.title: schedule_of(event, now).start for event in listed}
+        by_date = sorted(listed, key=lambda event: starts[event.title])
+        by_city = sorted(by_date, key=lambda event: event.venue.city.name)
+        for first, second in (*pairwise(by_date), *pairwise(by_city)):
+            if first.flyer.style == second.flyer.style:
+                lookalikes.add((first.title, second.title))
+    assert not lookalikes
 
 
 def test_planned_orders_sell_out_one_ticket_type_and_oversell_none() -> None:

@@ -2,7 +2,6 @@
 
 import io
 import json
-import threading
 import zlib
 from pathlib import Path
 from typing import Any
@@ -19,13 +18,13 @@ TEMPLATES = Path(__file__).parent
 # `make web` builds the fonts with web/build/flyer-fonts.js.
 FONTS_DIRECTORY = TEMPLATES.parent / "files" / "fonts"
 PALETTES = msgspec.yaml.decode((TEMPLATES / "palettes.yaml").read_bytes())
-# One image is rendered at a time, to stay within the memory limit of the seed Job.
-_RENDER_LOCK = threading.Lock()
 
 
 def flyer(event: DemoEvent, schedule: Schedule) -> bytes:
     """Return an event's flyer as a JPEG."""
     night = schedule.night
+    # A past event has its real hours only if the demo is backdated.
+    hours = event.hours if event.hours == f"{schedule.start:%H:%M}-{schedule.end:%H:%M}" else ""
     return _render(
         "flyer.typ",
         style=event.flyer.style,
@@ -35,7 +34,7 @@ def flyer(event: DemoEvent, schedule: Schedule) -> bytes:
         tagline=event.flyer.tagline,
         organizer=ACCOUNTS[event.organizer].name,
         date=f"{night:%a} {night.day} {night:%B}",
-        hours=event.hours.replace("-", "\N{EN DASH}"),
+        hours=hours.replace("-", "\N{EN DASH}"),
         venue=event.venue.name,
         city=event.venue.city.name,
         lineup=list(event.lineup),
@@ -55,16 +54,15 @@ def avatar(account: DemoAccount) -> bytes:
 def _render(template: str, **data: Any) -> bytes:
     if not FONTS_DIRECTORY.is_dir():
         raise FileNotFoundError(f"no fonts in {FONTS_DIRECTORY}: run `make web`")
-    with _RENDER_LOCK:
-        png = typst.compile(
-            str(TEMPLATES / template),
-            font_paths=[str(FONTS_DIRECTORY)],
-            ignore_system_fonts=True,
-            sys_inputs={"data": json.dumps(data)},
-            format="png",
-            ppi=72,
-        )
-        jpeg = io.BytesIO()
-        with Image.open(io.BytesIO(png)) as image:
-            image.convert("RGB").save(jpeg, "JPEG", quality=90, subsampling=0)
+    png = typst.compile(
+        str(TEMPLATES / template),
+        font_paths=[str(FONTS_DIRECTORY)],
+        ignore_system_fonts=True,
+        sys_inputs={"data": json.dumps(data)},
+        format="png",
+        ppi=72,
+    )
+    jpeg = io.BytesIO()
+    with Image.open(io.BytesIO(png)) as image:
+        image.convert("RGB").save(jpeg, "JPEG", quality=90, subsampling=0)
     return jpeg.getvalue()

@@ -30,7 +30,7 @@ events:
   venue: *kiosk
   hours: 22:00-04:00
   tags: [Disco, House, Bar, Free Entry]
-  flyer: {style: neon, palette: ice, headline: Späti / Deluxe}
+  flyer: {style: neon, palette: neon, headline: Späti / Deluxe}
   lineup: {Uschi Funkel: "22:00", Deniz Discokugel: "01:00"}
   tickets:
   - {name: Free entry, price: 0, quantity: 120}
@@ -47,7 +47,7 @@ events:
   last_entry: "08:00"
   minimum_age: 21
   tags: [Techno, Electronic, Club]
-  flyer: {style: moire, palette: concrete, headline: Dauerstrom, tagline: Twelve hours of techno}
+  flyer: {style: woodtype, palette: flame, headline: Dauer / strom, tagline: Twelve hours of techno}
   lineup: {Ilka Nullleiter: "23:59", Marek Oxyd: "03:00", Vera Ossidiana: "06:00", Trafo Zwei: "09:00"}
   dress_code: Come as you are. No business wear.
   tickets:
@@ -136,7 +136,7 @@ events:
   hours: 14:00-22:00
   last_entry: "19:00"
   tags: [House, Disco, Party, Over 30]
-  flyer: {style: sundown, palette: lagoon, headline: Sonntag / Sirup, tagline: A daytime dance}
+  flyer: {style: burst, palette: mango, headline: Sonntag / Sirup, tagline: A daytime dance}
   lineup: {Deniz Discokugel: "14:00", Mirta Solavento: "16:30", Bruno Honigtau: "19:30"}
   tickets:
   - {name: General admission, price: 16, quantity: 400, phases: {10: 11}}

@@ -174,7 +174,7 @@ events:
   hours: 23:00-04:30
   last_entry: "02:30"
   tags: [Reggaeton, Latin, Party, Students]
-  flyer: {style: burst, palette: mango, headline: Fuego / Lento}
+  flyer: {style: tiles, palette: apricot, headline: Fuego / Lento}
   lineup: {La Guayabita: "23:00", Nico Candelazo: "01:00", Mala Papaya: "03:00"}
   tickets:
   - {name: Student, price: 7, quantity: 200, description: Show your student card at the door}
@@ -225,7 +225,7 @@ events:
   hours: 22:00-02:00
   last_entry: "00:30"
   tags: [R&B, Hip Hop, DJ Set, Bar]
-  flyer: {style: neon, palette: neon, headline: Velluto / slow jams}
+  flyer: {style: woodtype, palette: plum, headline: Velluto / slow jams, tagline: Sunday night R&B}
   lineup: {Samira Dolcenotte: "22:00", Kid Damasco: "00:00"}
   tickets:
   - {name: General admission, price: 8, quantity: 80}
@@ -417,6 +417,9 @@ events:
   organizer: sunset
   venue: *bottonificio
   state: past
+  day: Saturday
+  weeks_ahead: -1
+  hours: 23:00-05:00
   tags: [House, Disco, Club]
   flyer: {style: tiles, palette: plum, headline: Casa / Pompelmo}
   lineup: {Fratelli Cobalto: null, Lella Lamé: null, Teo Lampara: null}
@@ -445,6 +448,9 @@ events:
   organizer: sunset
   venue: *altana
   state: past
+  day: Sunday
+  weeks_ahead: -2
+  hours: 19:00-22:00
   tags: [Ambient, Electronic, Live Music]
   flyer: {style: ribbon, palette: dusk, headline: Onde / sui tetti, tagline: Synthesizers on the roof}
   lineup: {Elio Nebbiolo: null, Sottocorrente Nove: null}
@@ -465,6 +471,9 @@ events:
   organizer: gattolento
   venue: *cantina
   state: past
+  day: Thursday
+  weeks_ahead: -2
+  hours: 21:00-00:30
   tags: [Jazz, Live Music, Free Entry]
   flyer: {style: keys, palette: market, headline: Ottoni / sotto casa}
   lineup: {Fanfara Sghemba: null, Nino Baldovento: null}

@@ -30,7 +30,7 @@ events:
   venue: *laundry
   hours: 20:00-00:30
   tags: [Jazz, Live Music, Bar]
-  flyer: {style: keys, palette: lagoon, headline: Late / Change}
+  flyer: {style: deco, palette: lagoon, headline: Late / Change, tagline: Jazz session}
   lineup: {Imani Thackwell: "20:30", Overground Five: "21:45", Open jam: "23:00"}
   tickets:
   - {name: General admission, price: 9, quantity: 150}
