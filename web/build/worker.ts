@@ -5,8 +5,8 @@ import { join } from "node:path";
 import type { Plugin } from "vite";
 
 const PLACEHOLDER = 'const BUILD = { version: "", files: [] };';
-// The map and the city list are large, and are not needed to show tickets offline.
-const NOT_PRECACHED = /coast-|virtual_cities|maplibre|MapView|MapMarkers|PointMap/;
+// The map is large, and is not needed to show tickets offline.
+const NOT_PRECACHED = /maplibre|MapView|MapFrame|PointMap/;
 
 export function worker(outDir: string): Plugin {
   return {

@@ -2,7 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { violations } from "./kit/axe";
 import { PAGES, visit } from "./kit/pages";
-import type { Role } from "./kit/accounts";
+import { PASSWORD, type Role } from "./kit/accounts";
 
 /**
  * Opens all `details` elements and resizes the viewport to fit the page.
@@ -31,26 +31,54 @@ async function expandPage(page: Page): Promise<void> {
 // These tests are slow because expanding a page loads more content and axe inspects all of it.
 test.slow();
 
-for (const role of Object.keys(PAGES) as Role[]) {
+test.use({ viewport: { width: 390, height: 844 }, contextOptions: { reducedMotion: "reduce" } });
+
+async function expectNoViolations(page: Page): Promise<void> {
+  await expandPage(page);
   for (const colorScheme of ["dark", "light"] as const) {
-    test.describe(`${role}, ${colorScheme}`, () => {
-      test.use({ colorScheme, viewport: { width: 390, height: 844 } });
-      for (const path of PAGES[role]) {
-        test(`/${path}`, async ({ page }) => {
-          const errors: string[] = [];
-          page.on("pageerror", (error) => errors.push(String(error)));
-          page.on(
-            "console",
-            (message) => message.type() === "error" && errors.push(message.text()),
-          );
-          await visit(page, role, path);
-          await expandPage(page);
-          expect(await violations(page)).toEqual([]);
-          const width = await page.evaluate(() => document.documentElement.scrollWidth);
-          expect(width, "scrolls sideways").toBeLessThanOrEqual(390);
-          expect(errors.filter((error) => !error.includes("404"))).toEqual([]);
-        });
-      }
+    await page.emulateMedia({ colorScheme });
+    expect(await violations(page), colorScheme).toEqual([]);
+  }
+}
+
+for (const role of Object.keys(PAGES) as Role[]) {
+  for (const path of PAGES[role]) {
+    test(`${role}: /${path}`, async ({ page }) => {
+      const errors: string[] = [];
+      page.on("pageerror", (error) => errors.push(String(error)));
+      page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
+      await visit(page, role, path);
+      await expectNoViolations(page);
+      const width = await page.evaluate(() => document.documentElement.scrollWidth);
+      expect(width, "scrolls sideways").toBeLessThanOrEqual(390);
+      expect(errors.filter((error) => !error.includes("404"))).toEqual([]);
     });
   }
 }
+
+test("navigation with unread counts", async ({ page }) => {
+  await page.route(/\/unread\/count|\/v2\/notifications\?limit=1$/, async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, json: { ...(await response.json()), unreadCount: 120 } });
+  });
+  await visit(page, "member", "help");
+  await expect(page.getByRole("link", { name: "120 unread" })).toHaveCount(2);
+  await expectNoViolations(page);
+});
+
+test("the sign-up form with an error", async ({ page }) => {
+  await visit(page, "visitor", "sign-up");
+  await page.getByLabel("Username").fill("alice95");
+  await page.getByLabel("Email").fill("another-alice@example.com");
+  await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
+  await page.keyboard.press("Enter");
+  await expect(page.locator("[aria-invalid=true]").first()).toBeVisible();
+  await expectNoViolations(page);
+});
+
+test("the event editor with errors", async ({ page }) => {
+  await visit(page, "organization", "events/new");
+  await page.getByRole("button", { name: /^Publish/ }).press("Enter");
+  await expect(page.locator("[aria-invalid=true]").first()).toBeVisible();
+  await expectNoViolations(page);
+});

@@ -4,6 +4,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { encode } from "uqr";
 import { signUp } from "./kit/accounts";
+import { api, session } from "./kit/api";
 
 test.describe.configure({ mode: "serial" });
 
@@ -13,18 +14,6 @@ let partner: Page;
 let member: Page;
 let eventId = "";
 let typeId = "";
-
-async function session(page: Page): Promise<{ id: string; accessToken: string }> {
-  return page.evaluate(async () => (await fetch("/api/users/session", { method: "PUT" })).json());
-}
-
-/** Calls the API as the page's user, as another device would. */
-async function api(page: Page, method: string, path: string, options: object = {}) {
-  const headers = { Authorization: `Bearer ${(await session(page)).accessToken}` };
-  const response = await page.request.fetch(`/api/${path}`, { method, headers, ...options });
-  await expect(response).toBeOK();
-  return response.json();
-}
 
 async function checkOut(ticketTypeId: string) {
   const data = {
@@ -72,7 +61,7 @@ test("an invited organization accepts, and later leaves", async () => {
   await partner.goto(`/en/events/${eventId}`);
   await partner.getByRole("button", { name: "Stop co-hosting" }).click();
   await partner.getByRole("dialog").getByRole("button", { name: "Stop co-hosting" }).click();
-  await expect(partner.getByRole("link", { name: "Ask a question" })).toBeVisible();
+  await expect(partner.getByRole("link", { name: "Contact organizer" })).toBeVisible();
 });
 
 test("the editor shows the moved sale end before saving", async () => {
@@ -81,7 +70,7 @@ test("the editor shows the moved sale end before saving", async () => {
   await expect(organizer.getByText(/VIP: sales will end on (Jul 4|4 Jul)/)).toBeVisible();
   await expect(organizer.getByRole("button", { name: "Halloween" })).toBeVisible();
   await expect(organizer.getByRole("button", { name: "Private event" })).toBeHidden();
-  await organizer.getByRole("button", { name: /^Save/ }).click();
+  await organizer.getByRole("button", { name: "Save changes" }).click();
   await expect(organizer.getByRole("heading", { name: "Friday Night", level: 1 })).toBeVisible();
   const { saleEnd } = await api(organizer, "GET", `ticketing/ticket-types/${typeId}`);
   expect(saleEnd).toMatch(/^2099-07-04T01:00/);
@@ -90,17 +79,18 @@ test("the editor shows the moved sale end before saving", async () => {
 test("a hold from another device can be resumed, and the organizer can release it", async () => {
   await checkOut(typeId);
   await member.goto(`/en/events/${eventId}`);
-  await expect(member.getByRole("link", { name: "Continue to payment" })).toBeVisible();
+  await expect(member.getByRole("link", { name: "Complete payment" })).toBeVisible();
   await partner.reload();
-  await expect(partner.getByText("All tickets are in other people's carts")).toBeVisible();
-  await organizer.goto(`/en/events/${eventId}/sales`);
+  await expect(partner.getByText("All remaining tickets are reserved")).toBeVisible();
+  await organizer.goto(`/en/organizer/orders?event=${eventId}`);
+  await organizer.getByRole("link", { name: /Awaiting payment/ }).click();
   await organizer.getByRole("button", { name: "Release tickets" }).click();
   await expect(organizer.getByText("Tickets released.").first()).toBeVisible();
 });
 
 test("checkout reports a changed price, and the buyer retries a failed refund", async () => {
   await member.goto(`/en/events/${eventId}/tickets`);
-  const pay = member.getByRole("button", { name: "Go to payment" });
+  const pay = member.getByRole("button", { name: "Continue to payment" });
   await expect(pay).toBeVisible();
   await api(organizer, "PUT", `ticketing/ticket-types/${typeId}`, {
     data: { price: 20, quantity: 1 },
@@ -112,14 +102,16 @@ test("checkout reports a changed price, and the buyer retries a failed refund", 
   await member.waitForURL(/payments\./);
   const paymentUrl = member.url();
   await member.getByRole("button", { name: /^Pay 20/ }).click();
-  await expect(member.getByRole("button", { name: "Show" })).toBeVisible({ timeout: 30_000 });
+  await expect(member.getByRole("button", { name: "Open ticket" })).toBeVisible({
+    timeout: 30_000,
+  });
   const provider = await member.context().newPage();
   await provider.goto(paymentUrl);
   await member.goto("/en/orders");
   await member.getByRole("link", { name: "Friday Night" }).first().click();
-  await provider.getByRole("button", { name: "It is paid back" }).click();
+  await provider.getByRole("button", { name: "Refund payment" }).click();
   await expect(member.getByText("Refunded").first()).toBeVisible({ timeout: 30_000 });
-  await provider.getByRole("button", { name: "The last refund fails" }).click();
+  await provider.getByRole("button", { name: "Simulate failed refund" }).click();
   await member.getByRole("button", { name: "Retry refund" }).click();
   await expect(member.getByText("is still owed")).toBeHidden();
 });

@@ -10,12 +10,12 @@ const OPENERS: [role: Role, path: string, opener: string | RegExp][] = [
   ["organization", "", "Your account"],
   ["member", "ORGANIZER", /follower/],
   ["member", "ORGANIZER", "Block"],
-  ["member", "tickets", "Show"],
-  ["member", "notifications", "What reaches you"],
-  ["member", "settings", "Delete the account"],
-  ["organization", "events/new", "Begin with an earlier event"],
+  ["member", "tickets", "Show ticket"],
+  ["visitor", "explore", "Filters"],
+  ["member", "settings/data", "Delete account"],
+  ["organization", "events/new", "Copy a previous event"],
   ["organization", "MINE/edit", "Cancel event"],
-  ["visitor", "style", "A dialog"],
+  ["visitor", "style", "Dialog"],
 ];
 
 test.use({ viewport: { width: 390, height: 844 } });

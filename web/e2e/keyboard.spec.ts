@@ -21,24 +21,23 @@ test.beforeAll(async ({ browser }) => {
 test("an organization publishes an event by keyboard", async () => {
   const { button, field, heading, link } = locators(organization);
   const saved = organization.getByText("Saved", { exact: true });
-  await activate(link("Begin a draft"));
+  await activate(link("Create your first event"));
   await typeInto(field("Title"), TITLE);
   await expect(saved).toBeVisible();
-  await tabTo(field("Poster"));
+  await tabTo(field("Flyer"));
   const poster = { name: "a.png", mimeType: "image/png", buffer: await organization.screenshot() };
   const chooser = organization.waitForEvent("filechooser");
   await organization.keyboard.press("Space");
   await (await chooser).setFiles(poster);
-  await activate(button("Use this part"));
-  await expect(organization.getByRole("dialog")).toBeHidden();
+  await expect(organization.locator("#event-poster img")).toBeVisible();
   // These values work with either day/month order, and with a 12-hour or 24-hour clock.
   await typeInto(field("Date"), `0101${new Date().getFullYear() + 1}`);
-  await typeInto(field("Begins at"), "1000p");
-  await typeInto(field("Name of the place"), "Teatro Verdi");
+  await typeInto(field("Start time"), "1000p");
+  await typeInto(field("Venue name"), "Teatro Brina");
   await typeInto(field("City"), "Cesena");
-  await activate(button("Add a ticket"));
-  await typeInto(organization.getByLabel("Price in"), "15.50");
-  await typeInto(field("How many"), "20");
+  await activate(button("Add ticket type"));
+  await typeInto(organization.getByLabel("Price ("), "15.50");
+  await typeInto(field("Quantity"), "20");
   await expect(saved).toBeVisible();
   await activate(button("Publish"));
   await expect(heading(TITLE)).toBeVisible();
@@ -46,7 +45,7 @@ test("an organization publishes an event by keyboard", async () => {
 
 test("a member finds an event, likes it and buys tickets by keyboard", async () => {
   const { button, heading, link } = locators(member);
-  await activate(link("Not now"));
+  await activate(link("Skip for now"));
   await typeInto(member.getByRole("searchbox"), runId);
   await member.keyboard.press("Enter");
   await activate(link(TITLE));
@@ -55,41 +54,43 @@ test("a member finds an event, likes it and buys tickets by keyboard", async () 
   await member.keyboard.press("Space");
   await expect(button(`Like ${TITLE}`)).toHaveAttribute("aria-pressed", "true");
   await activate(link("Get tickets"));
-  await activate(button("One more"));
-  await activate(button("Go to payment"));
+  await activate(button("Add one"));
+  await activate(button("Continue to payment"));
   await activate(button(/^Pay \d/));
-  await expect(member.getByRole("status").getByText("The tickets are yours")).toBeVisible({
+  await expect(member.getByRole("status").getByText("You're going!")).toBeVisible({
     timeout: 30_000,
   });
-  await activate(button("Show"));
-  await expect(member.getByRole("img", { name: "Code for the door" })).toBeVisible();
+  await activate(button("Open ticket"));
+  await expect(
+    member.getByRole("dialog").getByRole("img", { name: "Ticket QR code" }),
+  ).toBeVisible();
   await member.keyboard.press("Escape");
-  await expect(button("Show")).toBeFocused();
+  await expect(button("Open ticket")).toBeFocused();
 });
 
 test("a member and an organization exchange messages by keyboard", async () => {
   await activate(locators(member).link(TITLE));
-  await activate(locators(member).link("Ask a question"));
-  await typeInto(member.getByLabel(/^Write to/), "Is there a cloakroom?");
+  await activate(locators(member).link("Contact organizer"));
+  await typeInto(member.getByLabel(/^Message /), "Is there a cloakroom?");
   await member.keyboard.press("Enter");
   await activate(locators(organization).link("Chat"));
   await activate(locators(organization).link(`member-${runId}`));
-  await typeInto(organization.getByLabel(/^Write to/), "There is.");
+  await typeInto(organization.getByLabel(/^Message /), "There is.");
   await organization.keyboard.press("Enter");
   await expect(member.getByText("There is.")).toBeVisible();
 });
 
 test("a member writes and deletes a review by keyboard", async ({ page }) => {
-  await visit(page, "member", "tickets");
-  // The member's first demo event has already started, so it can be reviewed.
-  await activate(page.getByRole("heading", { level: 3 }).getByRole("link").first());
+  // The demo member attended this past event and has not reviewed it.
+  const response = await page.request.get("/api/events/search?status=COMPLETED&title=Pompelmo");
+  await visit(page, "member", `events/${(await response.json()).items[0].eventId}`);
   const ownReview = page.getByRole("region", { name: "Your review" });
   await tabTo(ownReview.getByRole("radio").first());
   await page.keyboard.press("Space");
-  await typeInto(ownReview.getByLabel("In a few words"), `Bella ${runId}`);
-  await activate(ownReview.getByRole("button", { name: "Publish review" }));
+  await typeInto(ownReview.getByLabel("Review title"), `Bella ${runId}`);
+  await activate(ownReview.getByRole("button", { name: "Post review" }));
   await expect(ownReview.getByText(`Bella ${runId}`)).toBeVisible();
   await activate(ownReview.getByRole("button", { name: "Delete" }));
   await activate(page.getByRole("dialog").getByRole("button", { name: "Delete" }));
-  await expect(ownReview.getByRole("button", { name: "Publish review" })).toBeVisible();
+  await expect(ownReview.getByRole("button", { name: "Post review" })).toBeVisible();
 });

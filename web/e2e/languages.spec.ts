@@ -51,7 +51,7 @@ function isUntranslated(text: string, data: Set<string>): boolean {
     (part.match(/[a-z]{2,}/gi) ?? []).every((word) => INTL_WORDS.has(word));
   // The app joins independent strings with separators, so check each part on its own.
   return text
-    .split(" · ")
+    .split(/ ?· ?/)
     .some((part) => !part.includes("é") && !isKnown(part) && !part.split(", ").every(isKnown));
 }
 
@@ -64,11 +64,10 @@ for (const role of ROLES) {
       await enablePseudoLocale(page);
       await visit(page, role, path);
       const texts = await page.evaluate(userFacingTexts);
-      expect
-        .soft(
-          texts.filter((text) => isUntranslated(text, data)),
-          "not translated",
-        )
+      // The page can render a response before the test has received its copy of the body.
+      await expect
+        .configure({ soft: true })
+        .poll(() => texts.filter((text) => isUntranslated(text, data)), "not translated")
         .toEqual([]);
       for (const width of WIDTHS) {
         await page.setViewportSize({ width, height: 900 });

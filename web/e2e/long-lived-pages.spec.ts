@@ -105,15 +105,6 @@ test("a chat draft survives a reload and is cleared on sign-out", async ({ page 
   expect(await page.evaluate(() => JSON.stringify(sessionStorage))).not.toContain("See you at");
 });
 
-test("a map that fails to load shows an error, and retrying recovers", async ({ page }) => {
-  await page.route("**/MapView-*.js", (route) => route.fulfill({ status: 404 }));
-  await page.goto("/en/explore");
-  await expect(page.getByText("The map could not be loaded.")).toBeVisible();
-  await page.unrouteAll();
-  await page.getByRole("link", { name: "Try again" }).click();
-  await expect(page.getByRole("region", { name: "Map" })).toBeVisible();
-});
-
 for (const file of ["index-*.js", "*.css"]) {
   test(`the page reloads itself while ${file} is missing during a rollout`, async ({ page }) => {
     let loads = 0;

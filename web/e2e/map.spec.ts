@@ -151,7 +151,7 @@ test.describe("with the browser in the New York time zone", () => {
     await city.blur();
     await expect(city).toHaveValue("Munich");
     await expect(zone).toHaveValue("Europe/Berlin");
-    await page.getByRole("button", { name: "A different town" }).click();
+    await page.getByRole("button", { name: "City not listed" }).click();
     await expect(city).toHaveValue("München");
     await city.fill("Xyzzy");
     await city.blur();

@@ -5,11 +5,9 @@ import { signUp, signIn } from "./kit/accounts";
 
 test("going back from an event restores the position in a long list", async ({ page }) => {
   await page.goto("/en/explore");
-  for (const loaded of [20, 40]) {
-    await expect(page.locator("article")).toHaveCount(loaded);
-    await page.getByRole("button", { name: "Show more" }).press("Enter");
-  }
-  await leaveAndReturn(page, page.locator("article a").nth(41));
+  await expect(page.locator("article")).toHaveCount(20);
+  await page.getByRole("button", { name: "Show more" }).press("Enter");
+  await leaveAndReturn(page, page.locator("article a").nth(25));
 });
 
 for (const path of ["", "explore", "EVENT"]) {
@@ -37,9 +35,9 @@ for (const path of ["", "explore", "EVENT"]) {
 
 test("a filter that was chosen by keyboard keeps the focus", async ({ page }) => {
   await page.goto("/en/explore");
-  const filter = page.getByRole("link", { name: /^Cesena \d/ });
+  const filter = page.getByRole("link", { name: /^Berlin \d/ });
   await filter.press("Enter");
-  await expect(page.getByRole("link", { name: "Remove Cesena" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "Remove Berlin" })).toBeVisible();
   await expect(filter).toBeFocused();
 });
 
@@ -51,7 +49,7 @@ test("navigating offline stays on the current page and shows an error", async ({
   await expect(page.locator("article").first()).toBeVisible();
   await context.setOffline(true);
   await page.getByRole("link", { name: "Sign in" }).click();
-  await expect(page.getByText("No connection.").first()).toBeVisible();
+  await expect(page.getByText("You're offline.").first()).toBeVisible();
   await context.setOffline(false);
   await page.getByRole("link", { name: "Sign in" }).click();
   await expect(page.getByRole("heading", { name: "Sign in" })).toBeVisible();
@@ -69,11 +67,9 @@ test("a script missing after a deployment triggers a full load of the target pag
 
 test("scroll position and focus in a long list survive a reload", async ({ page }) => {
   await page.goto("/en/explore");
-  for (const loaded of [20, 40]) {
-    await expect(page.locator("article")).toHaveCount(loaded);
-    await page.getByRole("button", { name: "Show more" }).press("Enter");
-  }
-  const id = (await page.locator("article a").nth(41).getAttribute("id")) ?? "";
+  await expect(page.locator("article")).toHaveCount(20);
+  await page.getByRole("button", { name: "Show more" }).press("Enter");
+  const id = (await page.locator("article a").nth(25).getAttribute("id")) ?? "";
   const link = page.locator(`[id="${id}"]`);
   await link.focus();
   const top = () => link.evaluate((element) => element.getBoundingClientRect().top);
@@ -97,7 +93,7 @@ test("a render error shows the error page, and retrying recovers", async ({ page
   const path = await link.getAttribute("href");
   await page.route(`**/api${path?.slice(3)}`, (route) => route.fulfill({ json: {} }), { times: 1 });
   await link.click();
-  await expect(page.getByRole("heading", { name: "That went wrong" })).toBeFocused();
+  await expect(page.getByRole("heading", { name: "Something went wrong" })).toBeFocused();
   await page.getByRole("button", { name: "Try again" }).click();
   await expect(page.getByRole("heading", { name: title, level: 1 })).toBeVisible();
 });
@@ -109,9 +105,12 @@ test("a missing event or user shows a not-found heading and a link to Explore", 
   expect((await page.request.get("/en/events/tags")).status()).toBe(404);
   for (const path of ["events", "users"]) {
     await page.goto(`/en/${path}/00000000-0000-4000-8000-000000000000`);
-    const heading = page.getByRole("heading", { name: "This is not here any more.", level: 1 });
+    const heading = page.getByRole("heading", {
+      name: "This page is no longer available.",
+      level: 1,
+    });
     await expect(heading).toBeVisible();
-    await expect(page).toHaveTitle(/not here any more/);
+    await expect(page).toHaveTitle(/no longer available/);
     await page.locator("main").getByRole("link", { name: "Explore" }).click();
     await expect(page.getByRole("heading", { name: "Explore" })).toBeFocused();
   }
@@ -124,21 +123,19 @@ test("a URL fragment scrolls to content that loads after the page", async ({ pag
   await expect(page.locator("#reviews")).toBeInViewport();
 });
 
-test("a section link scrolls to and focuses the section, and Back undoes the scroll", async ({
-  page,
-}) => {
+test("each settings section has its own URL", async ({ page }) => {
   await visit(page, "member", "settings");
-  await page.getByRole("link", { name: "Signing in" }).press("Enter");
-  const section = page.locator("#security");
-  await expect(section).toBeFocused();
-  expect((await section.boundingBox())?.y).toBeGreaterThan(64);
+  await page.getByRole("link", { name: "Security" }).press("Enter");
+  await expect(page).toHaveURL(/settings\/security$/);
+  await expect(page.locator("#security")).toBeVisible();
+  await expect(page.locator("#profile")).toBeHidden();
   await page.goBack();
-  await expect.poll(() => page.evaluate(() => scrollY)).toBe(0);
+  await expect(page.locator("#profile")).toBeVisible();
 });
 
 test("reloading an event page restores the scroll position", async ({ page }) => {
   await visit(page, "member", "EVENT");
-  await expect(page.getByRole("heading", { name: "Who is in" })).toBeVisible();
+  await expect(page.getByRole("heading", { name: "Who's going" })).toBeVisible();
   await page.evaluate(() => scrollTo(0, 400));
   await page.reload();
   await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(300);
@@ -148,7 +145,7 @@ test("a quick like and unlike are sent in order", async ({ page }) => {
   const likes = page.waitForResponse(/\/users\/.*\/likes/);
   await visit(page, "member", "EVENT");
   await (await likes).finished();
-  const likeButton = page.getByRole("button", { name: /^Like / });
+  const likeButton = page.getByRole("button", { name: /^Like / }).first();
   const statuses: number[] = [];
   let pressedTwice = (): void => undefined;
   const isPressedTwice = new Promise<void>((resolve) => (pressedTwice = resolve));
@@ -172,7 +169,7 @@ test("a duplicate like or unlike request is treated as a success", async ({ page
   const likes = page.waitForResponse(/\/users\/.*\/likes/);
   await visit(page, "member", "EVENT");
   await (await likes).finished();
-  const likeButton = page.getByRole("button", { name: /^Like / });
+  const likeButton = page.getByRole("button", { name: /^Like / }).first();
   const wasLiked = await likeButton.getAttribute("aria-pressed");
   // Send each write twice and give the page the second response.
   await page.route(/\/events\/.*\/likes/, async (route) => {
@@ -199,21 +196,13 @@ test("going back from an attendee's profile focuses that attendee's link", async
   await signIn(page, "member");
   const response = await page.request.get("/api/events/search?status=COMPLETED&limit=1");
   await page.goto(`/en/events/${(await response.json()).items[0].eventId}`);
-  const guests = page.getByRole("region", { name: "Who is in" });
+  const guests = page.getByRole("region", { name: "Who's going" });
   await leaveAndReturn(page, guests.getByRole("link").first());
-});
-
-test("the filter panel on a phone stays open after going back", async ({ page }) => {
-  await page.setViewportSize({ width: 360, height: 700 });
-  await page.goto("/en/explore");
-  await page.getByText("Filters").click();
-  await leaveAndReturn(page, page.locator("article a").first());
-  await expect(page.getByRole("link", { name: "This weekend" })).toBeVisible();
 });
 
 test("invalid filters in the URL are shown verbatim and can be removed", async ({ page }) => {
   await page.goto("/en/explore?when=x&price=abc&startDate=soon");
-  await expect(page.getByText("Something in this address cannot be read.")).toBeVisible();
+  await expect(page.getByText("This link is invalid.")).toBeVisible();
   for (const value of ["x", "abc", "soon"]) {
     await page.getByRole("link", { name: `Remove ${value}`, exact: true }).click();
   }
@@ -223,8 +212,9 @@ test("invalid filters in the URL are shown verbatim and can be removed", async (
 test("autosaving a new draft does not cancel a back navigation", async ({ browser }) => {
   const page = await signUp(browser, "Organization", Date.now().toString(36));
   await page.goto("/en/explore");
-  await page.getByRole("link", { name: "New event" }).click();
+  await page.getByRole("button", { name: "Your account" }).click();
+  await page.getByRole("link", { name: "Create event" }).click();
   await page.getByRole("textbox", { name: "Title" }).fill("Left at once");
   await page.evaluate(() => history.back());
-  await expect(page.getByRole("link", { name: /^Cesena \d/ })).toBeVisible();
+  await expect(page.getByRole("link", { name: /^Berlin \d/ })).toBeVisible();
 });

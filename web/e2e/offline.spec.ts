@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import AxeBuilder from "@axe-core/playwright";
 import { expect, test, type Page } from "@playwright/test";
 import { signIn } from "./kit/accounts";
+import { resolvePath } from "./kit/pages";
 
 test.use({ serviceWorkers: "allow" });
 
@@ -22,20 +23,30 @@ test("tickets open offline and show when they were last updated", async ({ page,
   await prepareForOffline(page);
   await context.setOffline(true);
   await page.goto("/en/tickets");
-  await expect(page.getByText(/^No connection\. These are your tickets as of/)).toBeVisible();
-  await page.getByRole("button", { name: "Show" }).first().click();
-  await expect(page.getByRole("img", { name: "Code for the door" })).toBeVisible();
+  await expect(page.getByText(/^You're offline\. Tickets last updated/)).toBeVisible();
+  await page.getByRole("button", { name: "Show ticket" }).first().click();
+  await expect(page.getByRole("img", { name: "Ticket QR code" })).toBeVisible();
   const { violations } = await new AxeBuilder({ page }).analyze();
   expect(violations.map(({ id }) => id)).toEqual([]);
   await page.keyboard.press("Escape");
   await context.setOffline(false);
-  await expect(page.getByText(/^No connection\. These are your tickets/)).toBeHidden();
+  await expect(page.getByText(/^You're offline\. Tickets last updated/)).toBeHidden();
+});
+
+test("an order confirmation that cannot load opens the offline tickets", async ({
+  page,
+  context,
+}) => {
+  await prepareForOffline(page);
+  await context.setOffline(true);
+  await page.goto("/en/orders/any/confirmation");
+  await expect(page.getByRole("button", { name: "Show ticket" }).first()).toBeVisible();
 });
 
 test("a ticket PDF that was downloaded once is available offline", async ({ page, context }) => {
   await prepareForOffline(page);
   await page.goto("/en/tickets");
-  const button = page.getByRole("button", { name: "Save as PDF" }).first();
+  const button = page.getByRole("button", { name: "Download PDF" }).first();
   const save = async () => {
     const [download] = await Promise.all([page.waitForEvent("download"), button.click()]);
     return readFile(await download.path());
@@ -70,10 +81,23 @@ test("a new app version is announced and loads on the next navigation", async ({
     // Registering a different URL installs a new service worker, as a new build would.
     return navigator.serviceWorker.register("/sw.js?next");
   });
-  await expect(page.getByText("There is a new version of this site.").first()).toBeVisible();
+  await expect(page.getByText("An update is available.").first()).toBeVisible();
   await page.getByRole("link", { name: "Explore" }).first().click();
   await expect(page.getByRole("heading", { name: "Explore", level: 1 })).toBeVisible();
   expect(await page.evaluate(() => "isOld" in window)).toBe(false);
+});
+
+test("a new app version is not announced during checkout", async ({ page }) => {
+  await prepareForOffline(page);
+  await page.goto(`/en/${await resolvePath(page, "EVENT/tickets", "")}`);
+  await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
+  await page.evaluate(async () => {
+    const workers = navigator.serviceWorker;
+    const changed = new Promise((resolve) => workers.addEventListener("controllerchange", resolve));
+    await workers.register("/sw.js?next");
+    await changed;
+  });
+  expect(await page.getByText(/update is available/).count()).toBe(0);
 });
 
 test("signing out offline ends the server session after reconnecting", async ({

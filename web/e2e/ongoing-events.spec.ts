@@ -24,18 +24,20 @@ test("tickets for an ongoing event are listed before upcoming events", async ({ 
   await expect(eventLink).toHaveCount(1);
 });
 
-test("an ongoing event is not listed as past on the organizer's profile", async ({ page }) => {
-  const response = await page.request.get("/api/events/search?status=COMPLETED");
-  const event = { ...(await response.json()).items[0], ongoing: true };
-  const { creatorId, eventId } = event;
-  await page.route(/search\?.*status=COMPLETED/, (route) =>
-    route.fulfill({ json: { items: [event] } }),
-  );
-  await page.goto(`/en/users/${creatorId}`);
-  const card = (name: string) => page.getByRole("region", { name }).locator(`[href$="${eventId}"]`);
-  await expect(card("Coming up")).toBeVisible();
-  await expect(card("Past nights")).toBeHidden();
-});
+for (const status of ["PUBLISHED", "COMPLETED"]) {
+  test(`an ongoing ${status} event is upcoming on the organizer's profile`, async ({ page }) => {
+    const response = await page.request.get(`/api/events/search?status=${status}`);
+    const event = { ...(await response.json()).items[0], ongoing: true };
+    await page.route(new RegExp(`search\\?.*status=${status}`), (route) =>
+      route.fulfill({ json: { items: [event] } }),
+    );
+    await page.goto(`/en/users/${event.creatorId}`);
+    const card = (name: string) =>
+      page.getByRole("region", { name }).locator(`[href$="${event.slug}"]`);
+    await expect(card("Upcoming events")).toBeVisible();
+    await expect(card("Past events")).toBeHidden();
+  });
+}
 
 test("the organizer can open check-in after the event has started", async ({ page }) => {
   const id = await signIn(page, "organization");
@@ -43,7 +45,7 @@ test("the organizer can open check-in after the event has started", async ({ pag
   const { eventId, title } = (await response.json()).items[0];
   await mockOngoingEvent(page, eventId);
   await page.goto(`/en/events/${eventId}/sales`);
-  await page.getByRole("link", { name: "Let people in" }).click();
+  await page.getByRole("link", { name: "Scan tickets" }).click();
   await expect(page.locator("main").getByText(title)).toBeVisible();
   await expect(page).toHaveURL(new RegExp(`/verify/next\\?event=${eventId}$`));
 });
@@ -64,8 +66,8 @@ test("the organizer can refund all tickets of an ongoing event", async ({ page }
   });
   await page.goto(`/en/events/${eventId}/sales`);
   await expect(page.getByText(/1,500\.50/)).toBeVisible();
-  await page.getByRole("button", { name: "Pay everybody back" }).click();
-  await page.getByRole("dialog").getByRole("button", { name: "Pay everybody back" }).click();
+  await page.getByRole("button", { name: "Refund all orders" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Refund all orders" }).click();
   await expect(page.getByText(/1,500\.50/)).toBeHidden({ timeout: 10_000 });
 });
 
@@ -90,9 +92,9 @@ test("a code scanned during a slow check-in gets its own result", async ({ page 
   await page.keyboard.type("ticket_slow\nticket_foreign\n");
   openGate();
   await expect(
-    page.locator("main").getByText("This is not a ticket of your events."),
+    page.locator("main").getByText("This ticket isn't for one of your events."),
   ).toBeVisible();
-  await expect(page.getByText("Just before – Ada: Come in")).toBeVisible();
+  await expect(page.getByText("Previous scan: Ada: Checked in")).toBeVisible();
 });
 
 test("a ticket URL opened by the camera app uses the last selected event", async ({ page }) => {
@@ -110,9 +112,7 @@ test("a ticket for a deleted event can still be shown", async ({ page }) => {
   await page.route(/\/api\/events\/[\da-f-]{36}$/, (route) => route.fulfill({ status: 404 }));
   await page.goto("/en/tickets");
   await page.getByRole("article").getByRole("button", { name: /^Show/ }).first().click();
-  await expect(
-    page.getByRole("dialog", { name: "A deleted event" }).getByRole("img"),
-  ).toBeVisible();
+  await expect(page.getByRole("dialog", { name: "Deleted event" }).getByRole("img")).toBeVisible();
 });
 
 test("attendee search finds a name without loading every page", async ({ page }) => {
@@ -139,8 +139,8 @@ test("attendee search finds a name without loading every page", async ({ page })
     attendeeName = attendees.items[0].attendeeName;
     return route.fulfill({ json: { ...attendees, items: [], hasMore: true } });
   });
-  await page.goto(`/en/events/${eventId}/sales`);
-  const field = page.getByRole("region", { name: "Guests" }).getByRole("searchbox");
+  await page.goto(`/en/organizer/attendees?event=${eventId}`);
+  const field = page.getByRole("region", { name: "Attendees" }).getByRole("searchbox");
   await expect(field).toBeVisible();
   await field.fill(attendeeName.toUpperCase());
   await expect(page.getByRole("listitem").getByText(attendeeName).first()).toBeVisible();

@@ -24,14 +24,14 @@ const HEALTHY = {
   consoles: { Grafana: "https://grafana.example/" },
 };
 const STATES: [words: string, night: typeof HEALTHY][] = [
-  ["All is well, and tickets are sold.", HEALTHY],
-  ["Tickets are sold, but slowly.", { ...HEALTHY, state: "amber", reason: "slow" }],
+  ["All systems are working and tickets are selling.", HEALTHY],
+  ["Checkout is slower than usual.", { ...HEALTHY, state: "amber", reason: "slow" }],
   [
-    "Tickets cannot be bought, or not by everybody.",
+    "Checkout is failing for some or all buyers.",
     { ...HEALTHY, state: "red", reason: "failing", alerts: [ALERT, { ...ALERT, page: "" }] },
   ],
   [
-    "The sale is not watched: Prometheus does not answer.",
+    "Monitoring is unavailable: Prometheus isn't responding.",
     { ...HEALTHY, state: "unknown", reason: "silent", graphs: {} as typeof HEALTHY.graphs },
   ],
 ];
@@ -61,7 +61,7 @@ test("alert links are reachable by keyboard, and graphs have text alternatives",
   page,
 }) => {
   await open(page, { ...HEALTHY, state: "red", reason: "failing", alerts: [ALERT] });
-  await expect(page.getByRole("img", { name: "Places left: At most 72" })).toBeVisible();
+  await expect(page.getByRole("img", { name: "Available tickets: Peak: 72" })).toBeVisible();
   await page.getByRole("heading", { level: 1 }).focus();
   await page.keyboard.press("Tab");
   await expect(page.getByRole("link", { name: ALERT.summary })).toBeFocused();
@@ -72,14 +72,16 @@ test("alert links are reachable by keyboard, and graphs have text alternatives",
 test("a healthy status changes to unknown when polling fails", async ({ page }) => {
   await page.clock.install();
   await open(page, HEALTHY);
-  await expect(page.getByText("Healthy")).toBeVisible();
+  await expect(page.getByText("Operational")).toBeVisible();
   await page.route("**/tonight.json", (route) => route.abort());
   await page.clock.runFor(31_000);
-  await expect(page.getByText("Nobody knows")).toBeVisible();
-  await expect(page.getByText("Healthy")).toBeHidden();
+  await expect(page.getByText("Unknown")).toBeVisible();
+  await expect(page.getByText("Operational")).toBeHidden();
 });
 
 test("users without the platform role are denied access", async ({ page }) => {
   await visit(page, "member", PATH);
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText("This is not yours to see.");
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText(
+    "You don't have access to this page.",
+  );
 });

@@ -5,7 +5,7 @@ import { visit } from "./kit/pages";
 test("the home page has landmarks, headings and named controls", async ({ page }) => {
   await visit(page, "visitor", "");
   await expect(page.locator("body")).toMatchAriaSnapshot(`
-    - link "Skip to the content"
+    - link "Skip to content"
     - banner:
       - link /EvenToNight – Home/
       - navigation "Main":
@@ -51,11 +51,8 @@ test("the event page presents details, actions and tickets in that order", async
         - definition
         - term: Where
         - definition
-        - term: By
-        - definition
         - button /^Like .+/
         - button "Share"
-        - link "Ask a question"
         - region "Tickets":
           - heading "Tickets" [level=2]
           - list
@@ -66,11 +63,11 @@ test("the event page presents details, actions and tickets in that order", async
 
 test("a dialog has a name, a close button and its own live region", async ({ page }) => {
   await visit(page, "member", "notifications");
-  await page.getByRole("button", { name: "What reaches you" }).press("Enter");
-  const dialog = page.getByRole("dialog", { name: "What reaches you" });
+  await page.getByRole("button", { name: "Notification settings" }).press("Enter");
+  const dialog = page.getByRole("dialog", { name: "Notification settings" });
   await expect(dialog).toMatchAriaSnapshot(`
-    - dialog "What reaches you":
-      - heading "What reaches you" [level=2]
+    - dialog "Notification settings":
+      - heading "Notification settings" [level=2]
       - button "Close"
       - status
   `);

@@ -24,7 +24,7 @@ async function save(page: Page, label: string, text: string): Promise<void> {
 
 test.beforeAll(async ({ browser }) => {
   firstTab = await signUp(browser, "Organization", `tabs-${runId}`);
-  await firstTab.getByRole("link", { name: "Begin a draft" }).click();
+  await firstTab.getByRole("link", { name: "Create your first event" }).click();
   await firstTab.getByLabel("Title").fill("Twice");
   await expect(firstTab).toHaveURL(/draft=/);
   eventPath = `/en/events/${new URL(firstTab.url()).searchParams.get("draft")}`;
@@ -34,16 +34,17 @@ test.beforeAll(async ({ browser }) => {
 });
 
 test("edits to one draft from two tabs are merged", async () => {
-  await save(firstTab, "Name of the place", LONG_WORD);
+  await save(firstTab, "Venue name", LONG_WORD);
   await save(secondTab, "Title", LONG_WORD);
-  await expect(secondTab.getByLabel("Name of the place")).toHaveValue(LONG_WORD);
+  await expect(secondTab.getByLabel("Venue name")).toHaveValue(LONG_WORD);
   await save(firstTab, "City", "Berlin");
   await expect(firstTab.getByLabel("Title")).toHaveValue(LONG_WORD);
 });
 
 test("a stale tab does not revert a privacy setting changed in another tab", async () => {
   const pages = await Promise.all([firstTab.context().newPage(), firstTab.context().newPage()]);
-  for (const page of pages) await page.goto("/en/settings").then(() => waitUntilLoaded(page));
+  for (const page of pages)
+    await page.goto("/en/settings/privacy").then(() => waitUntilLoaded(page));
   for (const [index, page] of pages.entries()) {
     const saved = page.waitForResponse(
       (response) => response.request().method() === "PUT" && response.url().endsWith("/privacy"),
@@ -64,7 +65,7 @@ test("a stale tab does not unmute notifications muted in another tab", async () 
     page.getByRole("row").nth(row).getByRole("checkbox").first();
   for (const page of pages) {
     await page.goto("/en/notifications");
-    await page.getByRole("button", { name: "What reaches you" }).click();
+    await page.getByRole("button", { name: "Notification settings" }).click();
     await expect(checkbox(page, 2)).toBeChecked();
   }
   for (const [index, page] of pages.entries()) {
@@ -78,51 +79,34 @@ test("a stale tab does not unmute notifications muted in another tab", async () 
   for (const page of pages) await page.close();
 });
 
-test("a previous venue fills in its address only on an exact name match", async () => {
-  const page = await firstTab.context().newPage();
-  await page.goto("/en/explore");
-  await page.getByRole("link", { name: "New event" }).click();
-  await expect(page.locator("#known-places option")).toHaveCount(1);
-  const name = page.getByLabel("Name of the place");
-  const city = page.getByLabel("City", { exact: true });
-  await name.pressSequentially(`${LONG_WORD}2`);
-  await name.press("Tab");
-  await expect(city).toHaveValue("");
-  await name.fill(LONG_WORD);
-  await name.press("Tab");
-  await expect(city).toHaveValue("Berlin");
-  await page.close();
-});
-
 test("changing a quantity does not revert a price changed in another tab", async () => {
   const created = firstTab.waitForResponse(
     (response) =>
       response.request().method() === "POST" && response.url().endsWith("/ticket-types"),
   );
-  await firstTab.getByRole("button", { name: "Add a ticket" }).click();
-  await firstTab.getByLabel("Price in EUR").fill("15");
+  await firstTab.getByRole("button", { name: "Add ticket type" }).click();
+  await firstTab.getByLabel("Price (EUR)").fill("15");
   await created;
   await expect(firstTab.getByText("Saved", { exact: true })).toBeVisible();
   await secondTab.reload();
   await waitUntilLoaded(secondTab);
-  await save(firstTab, "Price in EUR", "25");
-  await save(secondTab, "How many", "200");
-  await expect(secondTab.getByLabel("Price in EUR")).toHaveValue(/^25/);
-  await expect(secondTab.getByLabel("How many")).toBeFocused();
+  await save(firstTab, "Price (EUR)", "25");
+  await save(secondTab, "Quantity", "200");
+  await expect(secondTab.getByLabel("Price (EUR)")).toHaveValue(/^25/);
+  await expect(secondTab.getByLabel("Quantity")).toBeFocused();
 });
 
 test("a draft that was published in another tab is not deleted", async () => {
   const poster = { name: "poster.png", mimeType: "image/png", buffer: await firstTab.screenshot() };
-  await firstTab.getByLabel("Poster", { exact: true }).setInputFiles(poster);
-  await firstTab.getByRole("button", { name: "Use this part" }).click();
-  await expect(firstTab.getByRole("dialog")).toBeHidden();
+  await firstTab.getByLabel("Flyer", { exact: true }).setInputFiles(poster);
+  await expect(firstTab.locator("#event-poster img")).toBeVisible();
   await firstTab.getByLabel("Date", { exact: true }).fill("2099-06-01");
-  await firstTab.getByLabel("Begins at").fill("22:00");
+  await firstTab.getByLabel("Start time").fill("22:00");
   await firstTab.getByRole("button", { name: "Publish" }).click();
-  await expect(firstTab).toHaveURL(eventPath);
+  await expect(firstTab.getByRole("button", { name: "Share" })).toBeVisible();
   await secondTab.getByRole("button", { name: "Delete draft" }).click();
   await secondTab.getByRole("dialog").getByRole("button", { name: "Delete draft" }).click();
-  await expect(secondTab.getByText(/^Nothing was done/).first()).toBeVisible();
+  await expect(secondTab.getByText(/has since been published/).first()).toBeVisible();
   const event = await firstTab.request.get(eventPath.replace("/en", "/api"));
   expect((await event.json()).status).toBe("PUBLISHED");
 });
@@ -148,7 +132,7 @@ test("edits to one profile from two tabs are merged", async () => {
 
 test("a long word causes no horizontal scrolling on a phone", async () => {
   await firstTab.setViewportSize({ width: 320, height: 640 });
-  for (const path of [eventPath, `${eventPath}/edit`, `${eventPath}/sales`, "/en/insights"]) {
+  for (const path of [eventPath, `${eventPath}/edit`, `${eventPath}/sales`, "/en/organizer"]) {
     await firstTab.goto(path);
     await waitUntilLoaded(firstTab);
     expect(await firstTab.evaluate(horizontalOverflow), path).toBe(0);
@@ -156,8 +140,8 @@ test("a long word causes no horizontal scrolling on a phone", async () => {
 });
 
 test("the Keycloak account page links to the app and is signed out with the app", async () => {
-  await secondTab.goto("/en/settings");
-  await secondTab.getByRole("link", { name: /account page/i }).click();
+  await secondTab.goto("/en/settings/security");
+  await secondTab.getByRole("link", { name: "Manage account security" }).click();
   await secondTab.locator("#username").fill(`organization-tabs-${runId}`);
   await secondTab.locator("#password").fill(PASSWORD);
   await secondTab.keyboard.press("Enter");
@@ -175,7 +159,7 @@ test("the Keycloak account page links to the app and is signed out with the app"
 
 test("a draft preview is hidden when its owner signs out", async ({ browser }) => {
   const page = await signUp(browser, "Organization", `draft-${runId}`);
-  await page.getByRole("link", { name: "Begin a draft" }).click();
+  await page.getByRole("link", { name: "Create your first event" }).click();
   await page.getByLabel("Title").fill("Secret line-up");
   await expect(page).toHaveURL(/draft=/);
   const preview = await page.context().newPage();

@@ -27,16 +27,16 @@ test("keyboard shortcuts work unless the user is typing or has disabled them", a
 test("unsaved profile edits survive session expiry but not sign-out", async ({ page }) => {
   await signIn(page, "member");
   await page.goto("/en/settings");
-  const bio = page.getByLabel("About you");
+  const bio = page.getByLabel("Bio");
   const saved = await bio.inputValue();
   await bio.fill("Dances until the lights go on.");
   await page.context().clearCookies();
   await page.reload();
-  await page.getByLabel("Username or e-mail").fill("alice95");
+  await page.getByLabel("Username or email").fill("alice95");
   await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
   await page.locator("main").getByRole("button", { name: "Sign in" }).click();
   await expect(bio).toHaveValue("Dances until the lights go on.");
-  await expect(page.getByText("What you had typed is here again.")).toBeVisible();
+  await expect(page.getByText("We've restored your unsaved changes.")).toBeVisible();
   await page.getByRole("button", { name: "Your account" }).click();
   await page.getByRole("button", { name: "Sign out" }).click();
   await signIn(page, "member");

@@ -94,6 +94,7 @@ self.addEventListener("notificationclick", (event) => {
 function notificationUrl({ type, conversationId, eventId }) {
   if (conversationId) return `/chat/${conversationId}`;
   if (type === "order-confirmed") return "/tickets";
+  if (type === "organizer-message") return "/notifications";
   return eventId ? `/events/${eventId}` : "/notifications";
 }
 

@@ -28,11 +28,11 @@ function freePort(): Promise<number> {
 for (const name of ["home", "explore", "event"]) {
   test(name, async ({ baseURL, launchOptions, request }) => {
     const response = await request.get("/api/events/search?other=upcoming&limit=1");
-    const { eventId } = (await response.json()).items[0];
+    const { slug } = (await response.json()).items[0];
     const paths: Record<string, string> = {
       home: "",
       explore: "explore",
-      event: `events/${eventId}`,
+      event: `events/${slug}`,
     };
     const measurements = new Map<string, Measurement>();
     const record = (id: string, value: number, limit: Measurement["limit"]) => {

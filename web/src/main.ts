@@ -7,6 +7,7 @@ import { showToast } from "@/kit/toasts";
 import "@/kit/theme";
 import { router } from "@/router";
 import { restoreSession } from "@/users/session";
+import "@fontsource-variable/figtree/wght.css";
 import "@/styles/tokens.css";
 import "@/styles/elements.css";
 import "@/styles/layout.css";
@@ -19,7 +20,7 @@ router.onError(async (_error, to) => {
   );
   const lastReloadAt = Number(sessionStorage.getItem("reloaded"));
   if (!isServerReachable || Date.now() - lastReloadAt < 60_000) {
-    const message = t(isServerReachable ? "problem.other" : "problem.unsent");
+    const message = t(isServerReachable ? "problem.generic" : "problem.offlineRetry");
     return router.currentRoute.value.matched.length
       ? showToast(message, "bad")
       : showFatalError(message);

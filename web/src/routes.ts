@@ -7,6 +7,8 @@ declare module "vue-router" {
     for?: "account" | "organization";
     /** Whether the page fills the viewport and has no footer. */
     full?: boolean;
+    /** Whether app updates must neither show a notice on this page nor reload it. */
+    uninterrupted?: boolean;
   }
 }
 
@@ -33,7 +35,13 @@ export const pages: RouteRecordRaw[] = [
     path: "events/:id/tickets",
     name: "checkout",
     component: () => import("@/ticketing/buying/CheckoutPage.vue"),
-    meta: forAccount,
+    meta: { uninterrupted: true },
+  },
+  {
+    path: "orders/:id/confirmation",
+    name: "confirmation",
+    component: () => import("@/ticketing/orders/ConfirmationPage.vue"),
+    meta: { ...forAccount, uninterrupted: true },
   },
   {
     path: "events/:id/sales",
@@ -51,7 +59,7 @@ export const pages: RouteRecordRaw[] = [
     path: "verify/:id",
     name: "verify",
     component: () => import("@/ticketing/check-in/CheckInPage.vue"),
-    meta: forOrganization,
+    meta: { for: "organization", uninterrupted: true },
   },
   { path: "users/:id", name: "user", component: () => import("@/users/profile/ProfilePage.vue") },
   {
@@ -67,15 +75,51 @@ export const pages: RouteRecordRaw[] = [
     meta: forAccount,
   },
   {
-    path: "invitations",
-    name: "invitations",
-    component: () => import("@/events/invitations/InvitationsPage.vue"),
+    path: "organizer",
+    name: "dashboard",
+    component: () => import("@/workspace/dashboard/DashboardPage.vue"),
     meta: forOrganization,
   },
   {
-    path: "insights",
-    name: "insights",
-    component: () => import("@/interactions/insights/InsightsPage.vue"),
+    path: "organizer/events",
+    name: "organizerEvents",
+    component: () => import("@/workspace/events/EventsPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "organizer/orders",
+    name: "organizerOrders",
+    component: () => import("@/workspace/orders/OrganizerOrdersPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "organizer/orders/:id",
+    name: "organizerOrder",
+    component: () => import("@/workspace/orders/OrganizerOrderPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "organizer/attendees",
+    name: "organizerAttendees",
+    component: () => import("@/workspace/attendees/AttendeesPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "organizer/messages",
+    name: "organizerMessages",
+    component: () => import("@/workspace/messages/MessagesPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "organizer/reviews",
+    name: "organizerReviews",
+    component: () => import("@/workspace/reviews/ReviewsPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "organizer/settings",
+    name: "organizerSettings",
+    component: () => import("@/workspace/OrganizerSettingsPage.vue"),
     meta: forOrganization,
   },
   {
@@ -91,7 +135,7 @@ export const pages: RouteRecordRaw[] = [
     meta: forAccount,
   },
   {
-    path: "settings",
+    path: "settings/:id?",
     name: "settings",
     component: () => import("@/users/settings/SettingsPage.vue"),
     meta: forAccount,

@@ -33,11 +33,11 @@ export async function signUp(
   const page = await (await browser.newContext()).newPage();
   const name = `${role.toLowerCase()}-${runId}`;
   await page.goto("/en/sign-up");
-  await page.getByRole("radio", { name: role }).check();
+  await page.getByRole("radio", { name: role === "Member" ? role : "Organizer" }).check();
   await page.getByLabel("Username").fill(name);
-  await page.getByLabel("E-mail").fill(`${name}@example.com`);
+  await page.getByLabel("Email").fill(`${name}@example.com`);
   await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
-  await page.getByRole("button", { name: "Create an account" }).click();
+  await page.getByRole("button", { name: "Create account" }).click();
   await expect(page.getByRole("heading", { name: `Welcome, ${name}` })).toBeVisible();
   return page;
 }

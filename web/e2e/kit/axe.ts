@@ -6,6 +6,10 @@ const TAGS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-prac
 
 /** Returns each violated axe rule with the first offending element. */
 export async function violations(page: Page): Promise<string[]> {
-  const { violations: results } = await new AxeBuilder({ page }).withTags(TAGS).analyze();
+  const { violations: results } = await new AxeBuilder({ page })
+    // Lighthouse runs this rule, but axe disables it by default.
+    .options({ rules: { "label-content-name-mismatch": { enabled: true } } })
+    .withTags(TAGS)
+    .analyze();
   return results.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`);
 }

@@ -44,7 +44,9 @@ export function horizontalOverflow(): number {
 export function userFacingTexts(): string[] {
   const results: string[] = [document.title];
   for (const element of document.body.querySelectorAll<HTMLElement>("*")) {
-    if (!element.checkVisibility() || element.closest("script, style, code")) continue;
+    // Descriptions and addresses are user content that the page splits or joins.
+    const isExempt = element.closest("script, style, code, .markdown, [translate=no]");
+    if (!element.checkVisibility() || isExempt) continue;
     for (const name of ["aria-label", "placeholder", "title", "alt"]) {
       results.push(element.getAttribute(name) ?? "");
     }

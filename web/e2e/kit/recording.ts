@@ -13,13 +13,13 @@ import { signIn, type Role } from "./accounts";
 interface Recording {
   now: string;
   /** The resolved path of each page, keyed by role and path template. */
-  addresses: Record<string, string>;
+  paths: Record<string, string>;
   /** The recorded responses, keyed by role, HTTP method and URL. */
-  answers: Record<string, { status: number; body: string }>;
+  responses: Record<string, { status: number; body: string }>;
 }
 
 const IS_RECORDING = Boolean(process.env.RECORD);
-const FILE = join(import.meta.dirname, "../screens/answers.json");
+const FILE = join(import.meta.dirname, "../screens/responses.json");
 // A solid colour replaces every image. Only the layout matters, and the screenshots stay small.
 const PLACEHOLDER_IMAGE = `<svg xmlns="http://www.w3.org/2000/svg" width="400" height="500"><path fill="#7a6a9a" d="M0 0h400v500H0z"/></svg>`;
 
@@ -27,14 +27,14 @@ let recording: Recording | undefined;
 
 function loadRecording(): Recording {
   recording ??= IS_RECORDING
-    ? { now: new Date().toISOString(), addresses: {}, answers: {} }
+    ? { now: new Date().toISOString(), paths: {}, responses: {} }
     : (JSON.parse(readFileSync(FILE, "utf8")) as Recording);
   return recording;
 }
 
 /** Serves API requests from the recording. Returns an array that collects unrecorded requests. */
 async function replayResponses(page: Page, role: Role): Promise<string[]> {
-  const { answers: responses } = loadRecording();
+  const { responses } = loadRecording();
   const unrecorded: string[] = [];
   await page.route(/\/api\//, async (route) => {
     const request = route.request();
@@ -70,7 +70,7 @@ async function stripEmbeddedResponses(page: Page): Promise<void> {
 
 /** Opens a page with recorded responses and a frozen clock. Returns the unrecorded requests. */
 export async function openRecordedPage(page: Page, role: Role, path: string): Promise<string[]> {
-  const { now, addresses: paths } = loadRecording();
+  const { now, paths } = loadRecording();
   const key = `${role} ${path}`;
   if (IS_RECORDING) paths[key] = await resolvePath(page, path, await signIn(page, role));
   else if (role !== "visitor") {
@@ -87,8 +87,8 @@ export async function openRecordedPage(page: Page, role: Role, path: string): Pr
 /** Writes the recording to disk, sorted by request for stable diffs. */
 export function saveRecording(): void {
   if (!recording || !IS_RECORDING) return;
-  const responses = Object.fromEntries(Object.entries(recording.answers).sort());
-  const text = JSON.stringify({ ...recording, answers: responses }, null, 2);
+  const responses = Object.fromEntries(Object.entries(recording.responses).sort());
+  const text = JSON.stringify({ ...recording, responses }, null, 2);
   // Redact the demo's access tokens. They are harmless but would look like leaked secrets.
   writeFileSync(FILE, `${text.replace(/(\\"accessToken\\":\\").*?\\"/g, '$1none\\"')}\n`);
 }

@@ -19,7 +19,7 @@ const lastMessage = computed(() =>
 const preview = computed(() => {
   if (!lastMessage.value) return "";
   const { content, senderId } = lastMessage.value;
-  return senderId === userId.value ? t("chat.byYou", { words: content }) : content;
+  return senderId === userId.value ? t("chat.ownPreview", { words: content }) : content;
 });
 const to = computed(() =>
   conversation.id
@@ -36,7 +36,7 @@ const to = computed(() =>
   >
     <UserAvatar :url="partner.avatar" />
     <span class="what">
-      <strong class="excerpt">{{ partner.name || t("chat.somebodyGone") }}</strong>
+      <strong class="excerpt">{{ partner.name || t("chat.deletedAccount") }}</strong>
       <span v-if="partner.username" class="quiet small excerpt"
         ><bdi>{{ `@${partner.username}` }}</bdi></span
       >

@@ -8,6 +8,7 @@ import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { isOrganization } from "@/users/session";
 
 const { openId } = defineProps<{ openId: string }>();
 
@@ -17,6 +18,10 @@ const list = useConversations(() => name.value);
 const conversations = computed(() => list.data.value?.pages.flatMap((page) => page.items) ?? []);
 const existing = computed(() => conversations.value.filter((conversation) => conversation.id));
 const suggestions = computed(() => conversations.value.filter((conversation) => !conversation.id));
+const emptyText = computed(() => {
+  if (name.value) return t("chat.noResults", { name: name.value });
+  return t(isOrganization.value ? "chat.emptyOrganizer" : "chat.empty");
+});
 </script>
 
 <template>
@@ -35,7 +40,7 @@ const suggestions = computed(() => conversations.value.filter((conversation) => 
         </li>
       </ul>
       <template v-if="suggestions.length">
-        <h2>{{ t("chat.begin") }}</h2>
+        <h2>{{ t("chat.newConversation") }}</h2>
         <ul class="links">
           <li
             v-for="conversation in suggestions"
@@ -45,11 +50,8 @@ const suggestions = computed(() => conversations.value.filter((conversation) => 
           </li>
         </ul>
       </template>
-      <EmptyNotice
-        v-if="!conversations.length"
-        :text="t(name ? 'chat.nobody' : 'chat.empty', { name })"
-      >
-        <RouterLink v-if="!name" :to="{ name: 'explore' }" class="button">
+      <EmptyNotice v-if="!conversations.length" :text="emptyText">
+        <RouterLink v-if="!name && !isOrganization" :to="{ name: 'explore' }" class="button">
           {{ t("nav.explore") }}
         </RouterLink>
       </EmptyNotice>

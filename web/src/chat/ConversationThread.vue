@@ -38,18 +38,18 @@ const { data: isBlocking } = useRelationship("blocks", () => partner.id);
 const { data: profile } = useUser(() => (partner.name && !conversationId ? partner.id : ""));
 
 const closedReason = computed(() => {
-  if (!partner.name) return t("chat.gone");
+  if (!partner.name) return t("chat.deletedAccountNotice");
   // An organization can still reply to a buyer it has blocked, so let the service decide.
   const mayReply = isOrganization.value && !outbox.isClosed.value;
   if (isBlocking.value && !mayReply) return t("chat.blocked", { name: partner.name });
-  if (profile.value?.role === "member" && !isOrganization.value) return t("chat.membersOnly");
+  if (profile.value?.role === "member" && !isOrganization.value) return t("chat.organizersOnly");
   if (outbox.isClosed.value) return t("chat.closed", { name: partner.name });
   return "";
 });
 
 usePushes(({ event, data: { metadata } }) => {
   if (event !== "message" || metadata?.senderId !== partner.id) return;
-  announce(t("chat.said", { name: partner.name, words: String(metadata.message) }));
+  announce(t("chat.announcement", { name: partner.name, words: String(metadata.message) }));
 });
 
 function send(content: string, eventId?: string, picture?: File): void {
@@ -70,7 +70,7 @@ watch(received, (current) => {
 </script>
 
 <template>
-  <section class="thread" :aria-label="partner.name || t('chat.somebodyGone')">
+  <section class="thread" :aria-label="partner.name || t('chat.deletedAccount')">
     <ThreadHeader :partner="partner" />
     <MessageLog
       v-if="!conversationId || messages.data.value || outbox.outgoing.value.length"

@@ -31,7 +31,7 @@ onMounted(() => hasKeyboard || heading.value?.focus({ preventScroll: true }));
         <RouterLink v-if="partner.name" :to="{ name: 'user', params: { id: partner.id } }">
           {{ partner.name }}
         </RouterLink>
-        <template v-else>{{ t("chat.somebodyGone") }}</template>
+        <template v-else>{{ t("chat.deletedAccount") }}</template>
       </h2>
       <p v-if="partner.name" class="small quiet">
         <template v-if="partner.username"

@@ -84,7 +84,7 @@ async function deliver(message: OutgoingMessage): Promise<void> {
         throw error;
       // The text was delivered. Marking the message as failed would make the user send it twice.
       updateMessage(message.key, { picture: undefined });
-      showToast(t("chat.noPicture"), "bad");
+      showToast(t("chat.invalidImage"), "bad");
     });
   }
   updateMessage(message.key, { id });

@@ -15,11 +15,10 @@ const { count = 8 } = defineProps<{ count?: number }>();
 <style scoped>
 .poster {
   aspect-ratio: 4 / 5;
-  border-radius: var(--radius-large);
 }
 
 .line {
-  block-size: 4.5rem;
+  block-size: 8rem;
 }
 
 @media (width < 33rem) {

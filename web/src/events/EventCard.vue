@@ -1,8 +1,11 @@
 <script setup lang="ts">
-/** An event card with the poster, date, title and venue. */
+/** An event card with the flyer, date, title, venue, organizer, genre and price. */
 import { computed } from "vue";
 import EventPoster from "@/events/EventPoster.vue";
-import { formatVenue, type Event } from "@/events/queries";
+import { priceLabel } from "@/events/priceLabel";
+import { formatVenue, useGenres, type Event } from "@/events/queries";
+import { eventRoute } from "@/events/routes";
+import { tagName } from "@/events/tags";
 import LikeButton from "@/interactions/LikeButton.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
@@ -22,33 +25,43 @@ const {
   sizes?: string;
 }>();
 const title = computed(() => event.title || t("event.untitled"));
+const price = computed(() => priceLabel(event));
+const genres = useGenres();
+/** The first music genre, or the first tag of an event without one, such as a dinner. */
+const genre = computed(() => {
+  if (!genres.value) return undefined;
+  return event.tags?.find((tag) => genres.value?.includes(tag)) ?? event.tags?.[0];
+});
 </script>
 
 <template>
   <article>
     <EventPoster :url="event.poster ?? ''" :sizes="sizes" :first="first" />
-    <p v-if="event.date" class="stub">{{ formatDay(event) }}</p>
-    <div class="row apart text">
-      <div>
-        <h3>
-          <RouterLink
-            :id="`${list}-${event.eventId}`"
-            :to="{ name: 'event', params: { id: event.eventId } }"
-          >
-            {{ title }}
-          </RouterLink>
-        </h3>
-        <p class="quiet small">
-          {{ [formatTimeRange(event), formatVenue(event)].filter(Boolean).join(" · ") }}
+    <div class="details small">
+      <h3>
+        <RouterLink :id="`${list}-${event.eventId}`" :to="eventRoute(event)">
+          {{ title }}
+        </RouterLink>
+      </h3>
+      <p v-if="event.date" class="date strong">
+        <span v-if="event.ongoing" class="ongoing">{{ t("event.ongoing") }}</span>
+        <span v-else>{{ formatDay(event) }}</span> · <span>{{ formatTimeRange(event) }}</span>
+      </p>
+      <p class="excerpt">{{ formatVenue(event) }}</p>
+      <p v-if="event.organizer" class="quiet excerpt">
+        {{ t("card.organizer", { name: event.organizer.name }) }}
+      </p>
+      <div class="summary">
+        <p class="row small">
+          <strong v-if="event.status === 'CANCELLED'" class="unavailable">
+            {{ t("event.cancelled") }}
+          </strong>
+          <strong v-else-if="price" :class="{ unavailable: event.soldOut }">{{ price }}</strong>
+          <span v-if="genre" class="genre quiet excerpt">{{ tagName(genre) }}</span>
         </p>
-        <p v-if="event.status === 'CANCELLED'" class="small bad">{{ t("event.cancelled") }}</p>
-        <p v-else-if="event.ongoing" class="small now">{{ t("event.ongoing") }}</p>
-        <p v-else-if="event.isFree && event.status === 'PUBLISHED'" class="small">
-          {{ t("event.free") }}
-        </p>
-        <slot />
+        <LikeButton v-if="event.status !== 'DRAFT'" :event-id="event.eventId" :title="title" />
       </div>
-      <LikeButton v-if="event.status !== 'DRAFT'" :event-id="event.eventId" :title="title" />
+      <slot />
     </div>
   </article>
 </template>
@@ -58,38 +71,16 @@ article {
   position: relative;
   display: grid;
   grid-template-columns: minmax(0, 1fr);
-  gap: var(--gap-small);
-  content-visibility: auto;
-  contain-intrinsic-size: auto 26rem;
-}
-
-.stub {
-  position: absolute;
-  inset-block-start: 0.75rem;
-  inset-inline-start: 0;
-  padding-block: 0.3rem;
-  padding-inline: 0.7rem 0.9rem;
-  background: var(--lamp);
-  color: var(--on-lamp);
-  font: 700 var(--step--1) / 1.3 var(--display);
-  mask: radial-gradient(circle 0.35rem at var(--torn, 100%) 50%, transparent 98%, black) 0 0;
-}
-
-.stub:dir(rtl) {
-  --torn: 0%;
-}
-
-.text {
-  flex-wrap: nowrap;
   align-items: start;
-}
-
-.text > div {
-  min-inline-size: 0;
+  gap: 0.75rem;
+  content-visibility: auto;
+  contain-intrinsic-size: auto 27rem;
 }
 
 h3 {
-  font-size: var(--step-1);
+  margin-block-end: 0.3rem;
+  font-size: 1.125rem;
+  line-height: 1.2;
 }
 
 h3 a {
@@ -108,8 +99,47 @@ h3 a:hover {
   text-decoration: underline;
 }
 
-.text button {
+.date {
+  color: var(--accent);
+}
+
+.date span {
+  display: inline-block;
+}
+
+.ongoing {
+  color: var(--good);
+}
+
+.summary {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) auto;
+  align-items: center;
+}
+
+.summary p {
+  flex-wrap: nowrap;
+}
+
+.summary strong {
+  flex: none;
+}
+
+.summary .button {
+  border: 0;
   z-index: 1;
+  outline-offset: -3px;
+}
+
+.genre {
+  padding-inline: 0.55rem;
+  border: 1px solid var(--line);
+  border-radius: 999px;
+  font-size: 0.8125rem;
+}
+
+.unavailable {
+  color: var(--bad);
 }
 
 /* Use a horizontal card layout on phones, so that several cards fit on the screen. */
@@ -118,23 +148,5 @@ h3 a:hover {
     grid-template-columns: 35% minmax(0, 1fr);
     contain-intrinsic-size: auto 10rem;
   }
-
-  .grid .stub {
-    max-inline-size: 35%;
-  }
-
-  .text {
-    gap: var(--gap-small);
-  }
-}
-
-.bad {
-  color: var(--bad);
-  font-weight: 650;
-}
-
-.now {
-  color: var(--good);
-  font-weight: 650;
 }
 </style>

@@ -1,5 +1,9 @@
 <script setup lang="ts">
-/** A responsive event poster. The alt text is empty because the title is shown next to it. */
+/**
+ * A flyer thumbnail in a 4:5 frame. The flyer is never cropped: a blurred copy fills the frame.
+ *
+ * The alt text is empty because the event's title is shown next to the thumbnail.
+ */
 import { imageUrl, imageSrcset } from "@/kit/pictures";
 
 const {
@@ -10,27 +14,41 @@ const {
 </script>
 
 <template>
-  <img
-    :src="imageUrl(url, 640)"
-    :srcset="imageSrcset(url)"
-    :sizes="sizes"
-    alt=""
-    width="4"
-    height="5"
-    :loading="first ? 'eager' : 'lazy'"
-    :fetchpriority="first ? 'high' : 'auto'"
-  />
+  <div class="thumbnail">
+    <img
+      v-for="layer in ['backdrop', 'foreground']"
+      :key="layer"
+      :class="layer"
+      :loading="first ? 'eager' : 'lazy'"
+      :fetchpriority="first ? 'high' : 'auto'"
+      :sizes="sizes"
+      :srcset="imageSrcset(url)"
+      :src="imageUrl(url, 640)"
+      alt=""
+    />
+  </div>
 </template>
 
 <style scoped>
-img {
+.thumbnail {
   position: relative;
-  inline-size: 100%;
-  block-size: auto;
   aspect-ratio: 4 / 5;
-  border-radius: var(--radius-large);
+  overflow: hidden;
+  border-radius: var(--radius);
   background: var(--sunken);
+}
+
+img {
+  position: absolute;
+  inline-size: 100%;
+  block-size: 100%;
+  object-fit: contain;
+}
+
+.backdrop {
   object-fit: cover;
+  filter: blur(1.25rem) brightness(0.7);
+  scale: 1.4;
 }
 
 /* Covers the broken-image icon. Browsers render `::after` only on images that failed to load. */

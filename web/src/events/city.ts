@@ -1,14 +1,17 @@
-/** The user's preferred city, stored in localStorage. */
+/** The city that the visitor is browsing, stored in localStorage. */
 import { ref, watch } from "vue";
-import { onSignOut } from "@/users/session";
 
 const STORAGE_KEY = "city";
 
-/** The name of the preferred city, or an empty string if none is selected. */
+/** The name of the selected city, or an empty string for all cities. */
 export const city = ref(localStorage.getItem(STORAGE_KEY) ?? "");
 
 watch(city, (name) => {
   if (name) localStorage.setItem(STORAGE_KEY, name);
   else localStorage.removeItem(STORAGE_KEY);
 });
-onSignOut(() => (city.value = ""));
+
+/** Returns the route of the Explore page, filtered by the selected city. */
+export function exploreRoute(query: Record<string, string> = {}) {
+  return { name: "explore", query: { ...query, cities: city.value || undefined } };
+}

@@ -60,6 +60,12 @@ export function useTags() {
   });
 }
 
+/** Returns the tags that are music genres, or `undefined` while they load. */
+export function useGenres() {
+  const { data } = useTags();
+  return computed(() => data.value?.find(({ category }) => category === "MusicStyle")?.tags);
+}
+
 /** Returns the names of the cities that have events. */
 export function useCities() {
   const { data } = useQuery({

@@ -74,8 +74,9 @@ export function formatDay(event: EventTimes, style: "short" | "long" = "short"):
 /**
  * Formats an event's start and end in the venue's time zone, such as `22:00 – 05:00 CET`.
  *
- * Both times show their zone if daylight saving changes between them. A start after midnight
- * includes the weekday. The end includes its date if the event lasts 24 hours or more.
+ * The zone is shown only if its clock differs from the viewer's. Both times then show their zone if
+ * daylight saving changes between them. A start after midnight includes the weekday. The end
+ * includes its date if the event lasts 18 hours or more.
  */
 export function formatTimeRange(event: EventTimes): string {
   if (!event.date) return "";
@@ -86,13 +87,13 @@ export function formatTimeRange(event: EventTimes): string {
   const date = Number(getFormatter({ day: "numeric", timeZone }, "en").format(start));
   const isAfterMidnight = event.nightOf && date !== Number(event.nightOf.slice(-2));
   const from = clock(start, isAfterMidnight ? { weekday: "short" } : {});
-  const zone = zoneName(start, timeZone);
-  if (!event.endDate) return `${from} ${zone}`;
+  const zone = zoneSuffix(start, timeZone);
+  if (!event.endDate) return `${from}${zone}`;
   const end = parseUtc(event.endDate);
-  const isLong = end.getTime() - start.getTime() >= 1_440 * MINUTE;
+  const isLong = end.getTime() - start.getTime() >= 18 * 60 * MINUTE;
   const until = clock(end, isLong ? { weekday: "short", day: "numeric", month: "short" } : {});
-  const endZone = zoneName(end, timeZone);
-  return `${from}${endZone === zone ? "" : ` ${zone}`} – ${until} ${endZone}`;
+  const endZone = zoneSuffix(end, timeZone);
+  return `${from}${endZone === zone ? "" : zone} – ${until}${endZone}`;
 }
 
 /** Formats the time of day in the user's time zone, such as `21:30`. */
@@ -100,13 +101,10 @@ export function formatTime(text: string): string {
   return getFormatter({ timeStyle: "short" }).format(parseUtc(text));
 }
 
-/**
- * Formats a timestamp in the user's time zone, naming the zone to distinguish it from the venue's.
- */
+/** Formats a timestamp in the user's time zone. */
 export function formatDateTime(text: string, withDay = true): string {
-  const time = parseUtc(text);
   const formatter = getFormatter({ dateStyle: withDay ? "medium" : undefined, timeStyle: "short" });
-  return `${formatter.format(time)} ${zoneName(time)}`;
+  return formatter.format(parseUtc(text));
 }
 
 /** Formats a relative time such as `5 minutes ago`, or the date if it is over a week from now. */
@@ -133,7 +131,14 @@ export function deviceTimeZone(): string {
   return Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
 
-function zoneName(time: Date, timeZone?: string): string {
-  const parts = getFormatter({ timeZone, timeZoneName: "short" }).formatToParts(time);
+/** Returns a space and the zone's name, or nothing if the viewer has the same UTC offset. */
+function zoneSuffix(time: Date, timeZone: string): string {
+  const offset = zoneName(time, { timeZone, timeZoneName: "longOffset" });
+  if (offset === zoneName(time, { timeZoneName: "longOffset" })) return "";
+  return ` ${zoneName(time, { timeZone, timeZoneName: "short" })}`;
+}
+
+function zoneName(time: Date, options: Intl.DateTimeFormatOptions): string {
+  const parts = getFormatter(options).formatToParts(time);
   return parts.find((part) => part.type === "timeZoneName")?.value ?? "";
 }

@@ -24,6 +24,7 @@ const ALWAYS_EMAILED: string[] = [
   "order-refunded",
   "payment-failed",
   "refund-failed",
+  "organizer-message",
 ];
 const KINDS: Kind[] = [
   "reminder",
@@ -33,6 +34,7 @@ const KINDS: Kind[] = [
   "order-refunded",
   "payment-failed",
   "refund-failed",
+  "organizer-message",
   "payment-disputed",
   "new_event",
   "friend-goes",
@@ -74,7 +76,7 @@ function toggle(kind: Kind | "message", channel: Channel): void {
   <table>
     <thead>
       <tr>
-        <th scope="col">{{ t("notifications.what") }}</th>
+        <th scope="col">{{ t("notifications.typeHeading") }}</th>
         <th v-for="channel in CHANNELS" :key="channel" scope="col" class="way">
           {{ t(`notifications.by.${channel}`) }}
         </th>

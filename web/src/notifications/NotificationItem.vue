@@ -14,6 +14,7 @@ const { notification } = defineProps<{ notification: Notification }>();
 
 const ICONS: Partial<Record<Kind, Icon>> = {
   "event-cancelled": "cross",
+  "organizer-message": "chat",
   "order-confirmed": "ticket",
   "order-refunded": "ticket",
   "payment-failed": "ticket",
@@ -30,8 +31,8 @@ const isLoading = computed(
 );
 const avatar = computed(() => content.value.avatar || person.data.value?.profile.avatar);
 const text = computed(() => {
-  const name = person.data.value?.profile.name ?? t("notifications.somebody");
-  const title = event.data.value?.title ?? t("notifications.anEvent");
+  const name = person.data.value?.profile.name ?? t("notifications.unknownUser");
+  const title = event.data.value?.title ?? t("notifications.unknownEvent");
   return t(content.value.key, messageValues(content.value, notification.others ?? 0, name, title));
 });
 </script>
@@ -47,6 +48,10 @@ const text = computed(() => {
     <span>
       <span v-if="!notification.read" class="unseen">{{ t("notifications.new") }}</span>
       <span :class="['words', { waiting: isLoading }]">{{ text }}</span>
+      <span v-if="notification.type === 'organizer-message'" class="message" dir="auto">
+        <strong>{{ notification.metadata.subject }}</strong>
+        <span>{{ notification.metadata.text }}</span>
+      </span>
       <time
         class="quiet small"
         :datetime="notification.createdAt"
@@ -86,6 +91,15 @@ a:hover {
 .words,
 time {
   display: block;
+}
+
+.message {
+  display: grid;
+  margin-block: 0.5rem;
+  padding-inline-start: 0.75rem;
+  border-inline-start: 2px solid var(--line);
+  overflow-wrap: anywhere;
+  white-space: pre-line;
 }
 
 /* Reserve the text's space until the user and event names have loaded. */

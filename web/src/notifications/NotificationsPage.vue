@@ -1,20 +1,17 @@
 <script setup lang="ts">
-/** The signed-in user's notifications, with a dialog for the preferences. */
-import { computed, onUnmounted, ref, watch } from "vue";
+/** The signed-in user's notifications. */
+import { computed, onUnmounted, watch } from "vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
-import ModalDialog from "@/kit/components/ModalDialog.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import NotificationItem from "@/notifications/NotificationItem.vue";
-import NotificationPreferences from "@/notifications/NotificationPreferences.vue";
 import { useNotifications, useMarkRead } from "@/notifications/queries";
 
 // Notifications are marked as read once the user has had time to glance at the list.
 const MARK_READ_DELAY_MS = 2_000;
-const isPreferencesOpen = ref(false);
 const list = useNotifications();
 const { read, invalidateList } = useMarkRead();
 const items = computed(() => list.data.value?.pages.flatMap((page) => page.items) ?? []);
@@ -50,14 +47,13 @@ onUnmounted(() => invalidateList(false));
         <button v-if="hasNew" type="button" class="button" @click="readAll">
           <AppIcon name="check" />{{ t("notifications.readAll") }}
         </button>
-        <button
-          type="button"
+        <RouterLink
+          :to="{ name: 'settings', params: { id: 'notifications' } }"
           class="button"
           :aria-label="t('notifications.preferences')"
-          @click="isPreferencesOpen = true"
         >
           <AppIcon name="settings" />
-        </button>
+        </RouterLink>
       </p>
     </header>
     <QueryResult :query="list">
@@ -73,9 +69,6 @@ onUnmounted(() => invalidateList(false));
       </EmptyNotice>
     </QueryResult>
     <LoadMoreButton :list="list" />
-    <ModalDialog v-model="isPreferencesOpen" :title="t('notifications.preferences')">
-      <NotificationPreferences />
-    </ModalDialog>
   </div>
 </template>
 

@@ -19,7 +19,7 @@ const { mutate: toggle, isLoading } = useMutation({
   <div class="stack small">
     <p v-if="state === 'denied'" class="notice">{{ t("notifications.deviceDenied") }}</p>
     <p v-else-if="state === 'impossible'" class="notice">
-      {{ t("notifications.deviceImpossible") }}
+      {{ t("notifications.deviceUnsupported") }}
     </p>
     <template v-else>
       <p>{{ t(state === "on" ? "notifications.deviceOn" : "notifications.deviceOff") }}</p>
@@ -30,7 +30,7 @@ const { mutate: toggle, isLoading } = useMutation({
           :aria-disabled="isLoading"
           @click="isLoading || toggle()"
         >
-          {{ t(state === "on" ? "notifications.pushNoMore" : "notifications.pushHere") }}
+          {{ t(state === "on" ? "notifications.disablePush" : "notifications.enablePush") }}
         </button>
       </p>
     </template>

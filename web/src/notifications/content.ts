@@ -32,6 +32,7 @@ const DESTINATIONS: Record<Kind, Destination> = {
   "tickets-sold": "sales",
   "tickets-refunded": "sales",
   "refund-failed": "order",
+  "organizer-message": "event",
   "collaboration-invited": "invitations",
 };
 /** Prefixes of the metadata fields that describe the acting user, as in `followerId`. */
@@ -67,7 +68,7 @@ export function notificationContent({
     sales: { name: "sales", params: { id: eventId } },
     tickets: { name: "tickets" },
     order: { name: "order", params: { id: text("orderId") } },
-    invitations: { name: "invitations" },
+    invitations: { name: "organizerEvents", query: { tab: "invitations" } },
   };
   return {
     key: outcome ? `notifications.dispute-${outcome}` : `notifications.${type}`,

@@ -12,7 +12,7 @@ const summary = computed(() => {
   const highest = maxValue(values);
   return highest === null
     ? t("tonight.noValues")
-    : t("tonight.most", { count: Math.round(highest) });
+    : t("tonight.peak", { count: Math.round(highest) });
 });
 </script>
 

@@ -20,7 +20,7 @@ function changeLanguage(event: Event): void {
 
 <template>
   <footer>
-    <nav :aria-label="t('footer.more')" class="row">
+    <nav :aria-label="t('footer.label')" class="row">
       <RouterLink
         v-for="topic in ['help', 'about', 'privacy', 'terms'] as const"
         :key="topic"

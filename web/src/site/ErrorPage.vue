@@ -9,8 +9,8 @@ const emit = defineEmits<{ retry: [] }>();
 
 <template>
   <div class="page narrow">
-    <PageTitle :title="t('failed.title')" />
-    <EmptyNotice :text="t('failed.text')">
+    <PageTitle :title="t('errorPage.title')" />
+    <EmptyNotice :text="t('errorPage.text')">
       <button type="button" class="button main" @click="emit('retry')">{{ t("retry") }}</button>
     </EmptyNotice>
   </div>

@@ -7,8 +7,8 @@ import { t } from "@/kit/language";
 
 <template>
   <div class="page narrow">
-    <PageTitle :title="t('missing.title')" />
-    <EmptyNotice :text="t('missing.text')">
+    <PageTitle :title="t('notFound.title')" />
+    <EmptyNotice :text="t('notFound.text')">
       <RouterLink :to="{ name: 'explore' }" class="button main">{{ t("nav.explore") }}</RouterLink>
     </EmptyNotice>
   </div>

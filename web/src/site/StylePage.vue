@@ -38,7 +38,7 @@ const isOpen = ref(false);
       </ul>
     </section>
     <section class="stack" aria-labelledby="words">
-      <h2 id="words">{{ t("style.type") }}</h2>
+      <h2 id="words">{{ t("style.typography") }}</h2>
       <p
         v-for="step in [4, 3, 2, 1, 0]"
         :key="step"
@@ -49,7 +49,7 @@ const isOpen = ref(false);
       </p>
     </section>
     <section class="stack" aria-labelledby="parts">
-      <h2 id="parts">{{ t("style.parts") }}</h2>
+      <h2 id="parts">{{ t("style.components") }}</h2>
       <p class="row">
         <button type="button" class="button main" @click="isOpen = true">
           {{ t("style.dialog") }}

@@ -6,10 +6,19 @@ import PageTitle from "@/kit/components/PageTitle.vue";
 import { t, type Key } from "@/kit/language";
 
 const SECTIONS = {
-  help: ["buy", "door", "refund", "organize", "contact"],
-  about: ["what", "who", "open"],
-  privacy: ["kept", "seen", "rights", "cookies"],
-  terms: ["contract", "tickets", "conduct"],
+  help: ["buy", "find", "door", "refund", "changes", "organize", "contact"],
+  about: ["what", "organizers", "who", "open"],
+  privacy: [
+    "data",
+    "visibility",
+    "emails",
+    "cookies",
+    "analytics",
+    "providers",
+    "retention",
+    "rights",
+  ],
+  terms: ["contract", "tickets", "refunds", "organizers", "conduct"],
 } as const;
 type Topic = keyof typeof SECTIONS;
 
@@ -27,3 +36,9 @@ const text = (section: string, part: string) => t(`${topic.value}.${section}.${p
     </section>
   </article>
 </template>
+
+<style scoped>
+h2 {
+  font-size: var(--step-1);
+}
+</style>

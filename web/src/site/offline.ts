@@ -37,13 +37,20 @@ async function refreshOfflineTickets({ data }: Push): Promise<void> {
   else await refreshCachedTickets(String(data.metadata?.eventId));
 }
 
-/** Announces a new app version and loads it on the next navigation, so that no input is lost. */
+/**
+ * Announces a new app version and loads it on the next navigation, so that no input is lost.
+ *
+ * During checkout and check-in, both wait until the user leaves those pages.
+ */
 function useAppUpdates(workers: ServiceWorkerContainer): void {
+  const router = useRouter();
   let isControlled = workers.controller !== null;
   let isOutdated = false;
 
   workers.addEventListener("controllerchange", () => {
-    if (isControlled) showToast(t("site.newVersion"));
+    if (isControlled && !router.currentRoute.value.meta.uninterrupted) {
+      showToast(t("site.newVersion"));
+    }
     isOutdated = isControlled;
     isControlled = true;
   });
@@ -52,8 +59,9 @@ function useAppUpdates(workers: ServiceWorkerContainer): void {
     const worker = await workers.getRegistration();
     await worker?.update().catch(() => undefined);
   });
-  useRouter().beforeEach((to, from) => {
-    if (!isOutdated || pathWithoutLanguage(to) === pathWithoutLanguage(from)) return;
+  router.beforeEach((to, from) => {
+    if (!isOutdated || to.meta.uninterrupted) return;
+    if (pathWithoutLanguage(to) === pathWithoutLanguage(from)) return;
     // In a back navigation, the location has already changed to the target.
     if (location.href === new URL(to.fullPath, location.origin).href) location.reload();
     else location.assign(to.fullPath);

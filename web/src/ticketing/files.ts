@@ -8,6 +8,6 @@ export async function downloadDocument(document: Promise<Blob>, name: string): P
   try {
     saveFile(await document, name);
   } catch {
-    showToast(t("ticketing.noFile"), "bad");
+    showToast(t("ticketing.downloadFailed"), "bad");
   }
 }

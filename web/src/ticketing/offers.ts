@@ -59,9 +59,9 @@ function changeTimes({ saleStart, saleEnd, phases }: TicketType): number[] {
 /** Returns why a ticket type cannot be bought now, or an empty string if it is on sale. */
 export function unavailableReason(type: TicketType, now = clock.value()): string {
   if (type.saleStart && now < parseUtc(type.saleStart).getTime()) {
-    return t("ticketing.notYet", { moment: formatDateTime(type.saleStart) });
+    return t("ticketing.onSaleFrom", { moment: formatDateTime(type.saleStart) });
   }
-  if (type.saleEnd && now >= parseUtc(type.saleEnd).getTime()) return t("ticketing.saleOver");
+  if (type.saleEnd && now >= parseUtc(type.saleEnd).getTime()) return t("ticketing.salesEnded");
   if (type.availableQuantity) return "";
   const paid = type.soldQuantity - type.heldQuantity;
   return t(

@@ -40,7 +40,7 @@ const results = computed(() => list.data.value?.pages.flatMap((page) => page.dat
         </RouterLink>
       </li>
     </ul>
-    <EmptyNotice v-else :text="t('explore.nobody')" />
+    <EmptyNotice v-else :text="t('explore.noPeople')" />
   </QueryResult>
   <LoadMoreButton :list="list" />
 </template>

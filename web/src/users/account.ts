@@ -50,8 +50,7 @@ export function useAccountChange() {
         profile: revertChange(current.profile, previous.profile, profile),
       });
     },
-    onSettled: () =>
-      cache.invalidateQueries({ key: ["users"] }).catch(() => undefined),
+    onSettled: () => cache.invalidateQueries({ key: ["users"] }).catch(() => undefined),
   });
 }
 

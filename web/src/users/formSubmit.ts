@@ -59,23 +59,25 @@ function validateFields(form: HTMLFormElement): FormErrors {
 }
 
 function validationMessage({ validity }: HTMLInputElement): string {
-  if (validity.valueMissing) return t("users.missing");
-  return t(validity.typeMismatch ? "users.notAnEmail" : "users.unfit");
+  if (validity.valueMissing) return t("users.required");
+  return t(validity.typeMismatch ? "users.invalidEmail" : "users.invalidValue");
 }
 
 /** Converts an API error to messages for the user. */
 export function toFormErrors({ status, message, field, retryAfter }: ApiError): FormErrors {
   if (status === 429) {
     const minutes = retryAfter < 90 ? 0 : Math.ceil(retryAfter / 60);
-    return { "": t("users.wait", { minutes, seconds: retryAfter }) };
+    return { "": t("users.tooManyAttempts", { minutes, seconds: retryAfter }) };
   }
   const name = field.split(".").at(-1) ?? "";
   // The API's validation messages exist only in English.
   const showServerMessage = message && language.value === "en";
   if (status === 400)
-    return { [name]: showServerMessage ? message.replace(`${field}: `, "") : t("users.unfit") };
-  if (status === 0) return { "": t("problem.unsent") };
-  return { "": t(status === 503 ? "problem.busy" : "problem.other") };
+    return {
+      [name]: showServerMessage ? message.replace(`${field}: `, "") : t("users.invalidValue"),
+    };
+  if (status === 0) return { "": t("problem.offlineRetry") };
+  return { "": t(status === 503 ? "problem.busy" : "problem.generic") };
 }
 
 /** Turns errors for fields that the form does not have into a form-level error. */

@@ -13,7 +13,7 @@ import type { components, paths } from "@/api/types/users";
 import { clearUserItems, setUserItem, getUserItem } from "@/kit/userStorage";
 
 export type Session = components["schemas"]["SessionView"];
-export type Registration = components["schemas"]["RegistrationRequest"];
+export type Registration = components["schemas"]["BrowserRegistrationRequest"];
 export type Credentials = components["schemas"]["LoginRequest"];
 
 const REFRESH_MARGIN_MS = 30_000;
@@ -43,13 +43,15 @@ export const session = readonly(current) as Readonly<typeof current>;
 export const userId = computed(() => current.value?.id ?? "");
 export const isOrganization = computed(() => current.value?.role === "organization");
 
-/** Whether the user has the `platform` role. This affects only the UI: services check the token. */
-export const isPlatformAdmin = computed(() => {
-  const [, claims] = (current.value?.accessToken ?? "").split(".");
-  if (!claims) return false;
-  const text = atob(claims.replaceAll("-", "+").replaceAll("_", "/"));
-  return Boolean(JSON.parse(text).realm_access?.roles?.includes("platform"));
+/** The access token's claims. They affect only the UI: services verify the token themselves. */
+const claims = computed<{ realm_access?: { roles?: string[] }; email_verified?: boolean }>(() => {
+  const [, payload] = (current.value?.accessToken ?? "").split(".");
+  return payload ? JSON.parse(atob(payload.replaceAll("-", "+").replaceAll("_", "/"))) : {};
 });
+export const isPlatformAdmin = computed(() =>
+  Boolean(claims.value.realm_access?.roles?.includes("platform")),
+);
+export const hasVerifiedEmail = computed(() => Boolean(claims.value.email_verified));
 
 /** Registers a listener for the end of the session, by expiry or by a sign-out in any tab. */
 export function onSignOut(listener: () => unknown): void {

@@ -13,10 +13,10 @@ export function useVerificationEmail() {
       const params = { path: { user_id: userId.value } };
       return body(users.POST("/{user_id}/verification", { params }));
     },
-    onSuccess: () => showToast(t("users.mailSent")),
+    onSuccess: () => showToast(t("users.verificationSent")),
     onError: (error) =>
       showToast(
-        (error instanceof ApiError && toFormErrors(error)[""]) || t("problem.other"),
+        (error instanceof ApiError && toFormErrors(error)[""]) || t("problem.generic"),
         "bad",
       ),
   });

@@ -28,7 +28,7 @@ export function useOrganizedEvents({ withCoHosted = false } = {}) {
     key: () => ["ticketing", "organized events", userId.value],
     query: () => {
       const params = { path: { user_id: userId.value } };
-      return body(ticketing.GET("/organizers/{user_id}/events", { params }));
+      return body(ticketing.GET("/organizations/{user_id}/events", { params }));
     },
     staleTime: 0,
   });

@@ -13,17 +13,22 @@ function render(type: Kind, metadata: Notification["metadata"], others = 0): str
 }
 
 it.each<[Kind, Notification["metadata"], number, string]>([
-  ["like", { ...EVENT, userId: "ada", userName: "Ada" }, 0, "Ada likes Night"],
-  ["like", { ...EVENT, userId: "ada", userName: "Ada" }, 3, "Ada and 3 more like Night"],
-  ["follow", { followerId: "ada", followerName: "Ada" }, 1, "Ada and 1 more follow you"],
+  ["like", { ...EVENT, userId: "ada", userName: "Ada" }, 0, "Ada liked Night"],
+  ["like", { ...EVENT, userId: "ada", userName: "Ada" }, 3, "Ada and 3 others liked Night"],
+  [
+    "follow",
+    { followerId: "ada", followerName: "Ada" },
+    1,
+    "Ada and 1 other started following you",
+  ],
   ["review", { eventId: "event", userId: "ada", userName: "Ada" }, 0, "Ada reviewed (event)"],
   ["new_event", { ...EVENT, creatorId: "club", creatorName: "Club" }, 0, "Club announced Night"],
-  ["reminder", EVENT, 0, "Night begins soon"],
+  ["reminder", EVENT, 0, "Night starts soon"],
   [
     "payment-disputed",
     { ...EVENT, outcome: "won" },
     0,
-    "The dispute of a payment for Night is decided: the payment stands",
+    "Dispute closed for Night: the payment was upheld",
   ],
   ["order-confirmed", { eventId: "event" }, 0, "Your tickets for (event) are ready"],
 ])(
@@ -53,7 +58,7 @@ it("links each notification type to the related page", () => {
 it("uses a fallback text and link for an unknown notification type", () => {
   const type = "unheard" as Kind;
   expect(words[notificationContent({ type, metadata: {} }).key]).toBe(
-    "Reload the page to read this",
+    "Reload the page to see this notification",
   );
   expect(notificationContent({ type, metadata: {} }).to).toEqual({ name: "notifications" });
 });

@@ -13,6 +13,8 @@ vi.mock("@/api/client", () => ({
 import { ApiError } from "@/api/errors";
 import {
   buy,
+  clearPurchase,
+  isUnordered,
   saveSelection,
   heldItems,
   loadPurchase,
@@ -34,6 +36,15 @@ beforeEach(() => {
 });
 
 describe("a purchase", () => {
+  it("cannot be resumed automatically after another tab has ordered the tickets", async () => {
+    saveSelection("night", oneTicket);
+    expect(isUnordered("night", oneTicket)).toBe(true);
+    await buy("night", oneTicket, () => undefined);
+    expect(isUnordered("night", oneTicket)).toBe(false);
+    clearPurchase("night");
+    expect(isUnordered("night", oneTicket)).toBe(false);
+  });
+
   it("keeps its idempotency key until the selection changes", () => {
     const { key } = saveSelection("night", oneTicket);
     expect(saveSelection("night", structuredClone(oneTicket)).key).toBe(key);

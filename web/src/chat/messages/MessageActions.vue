@@ -13,18 +13,18 @@ const { mutate } = useMessageChange();
 
 function withdraw(): void {
   mutate({ message, content: "" });
-  announce(t("chat.withdrawn"));
+  announce(t("chat.messageDeleted"));
   emit("withdrawn");
 }
 </script>
 
 <template>
   <details v-if="isEditable">
-    <summary :aria-label="t('chat.change')"><AppIcon name="edit" /></summary>
+    <summary :aria-label="t('chat.editMessage')"><AppIcon name="edit" /></summary>
     <p class="row small">
       <button type="button" class="button" @click="emit('edit')">{{ t("edit") }}</button>
       <button type="button" class="button danger" @click="withdraw">
-        {{ t("chat.withdraw") }}
+        {{ t("chat.deleteMessage") }}
       </button>
     </p>
   </details>

@@ -73,7 +73,7 @@ function onEnter(event: KeyboardEvent): void {
         class="chip"
         @click="((attachedEventId = ''), focus())"
       >
-        {{ t("chat.notAbout") }}
+        {{ t("chat.removeEvent") }}
       </button>
       <button v-if="picture" type="button" class="chip" @click="((picture = undefined), focus())">
         {{ t("filter.remove", { name: picture.name }) }}<AppIcon name="cross" />
@@ -96,7 +96,7 @@ function onEnter(event: KeyboardEvent): void {
         v-model="text"
         rows="1"
         maxlength="10000"
-        :aria-label="t('chat.write', { name: partner.name })"
+        :aria-label="t('chat.messageField', { name: partner.name })"
         :placeholder="t('chat.placeholder')"
         aria-describedby="keys"
         @input="emit('typing')"
@@ -105,7 +105,7 @@ function onEnter(event: KeyboardEvent): void {
       />
       <button type="submit" class="button main">{{ t("chat.send") }}</button>
     </div>
-    <p v-if="hasKeyboard" id="keys" class="small quiet">{{ t("chat.keys") }}</p>
+    <p v-if="hasKeyboard" id="keys" class="small quiet">{{ t("chat.keyboardHint") }}</p>
   </form>
 </template>
 

@@ -33,7 +33,7 @@ function save(): void {
       rows="3"
       maxlength="10000"
       required
-      :aria-label="t('chat.change')"
+      :aria-label="t('chat.editMessage')"
     />
     <p class="row small">
       <button type="submit" class="button main">{{ t("chat.save") }}</button>

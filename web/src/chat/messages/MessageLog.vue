@@ -105,7 +105,9 @@ onUnmounted(() => observer?.disconnect());
     >
       <div class="days">
         <div ref="top"><LoadMoreButton :list="{ ...older, loadNextPage }" /></div>
-        <p v-if="!days.length" class="quiet first">{{ t("chat.first", { name: partner.name }) }}</p>
+        <p v-if="!days.length" class="quiet first">
+          {{ t("chat.conversationStart", { name: partner.name }) }}
+        </p>
         <section v-for="group in days" :key="group.day" :aria-label="formatChatDay(group.day)">
           <h3>
             <span>{{ formatChatDay(group.day) }}</span>

@@ -18,7 +18,7 @@ async function share(): Promise<void> {
   const shareData = { title: event.title ?? "", url: location.origin + location.pathname };
   if (navigator.share) return navigator.share(shareData).catch(() => undefined);
   await navigator.clipboard.writeText(shareData.url);
-  showToast(t("event.copied"));
+  showToast(t("event.linkCopied"));
 }
 </script>
 
@@ -45,7 +45,7 @@ async function share(): Promise<void> {
       :to="{ name: 'sales', params: { id: event.eventId } }"
       class="button"
     >
-      <AppIcon name="chart" />{{ t(isCreator ? "event.sales" : "ticketing.guests") }}
+      <AppIcon name="chart" />{{ t(isCreator ? "event.sales" : "ticketing.attendees") }}
     </RouterLink>
     <LeaveEvent v-if="mayEdit && !isCreator" :event-id="event.eventId" />
   </div>

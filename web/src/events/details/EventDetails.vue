@@ -28,10 +28,10 @@ usePageView(() => event);
 
 const title = computed(() => event.title || t("event.untitled"));
 const notice = computed(() => {
-  if (event.status === "CANCELLED") return t("event.cancelledLong");
-  if (event.status === "DRAFT") return t("event.draftLong");
+  if (event.status === "CANCELLED") return t("event.cancelledNotice");
+  if (event.status === "DRAFT") return t("event.draftNotice");
   if (event.status === "COMPLETED")
-    return t(event.ongoing ? "event.ongoingLong" : "event.overLong");
+    return t(event.ongoing ? "event.ongoingNotice" : "event.endedNotice");
   return "";
 });
 const hasReviews = computed(

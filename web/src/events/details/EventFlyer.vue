@@ -33,7 +33,6 @@ img {
   inline-size: 100%;
   block-size: min(100vw, 46svh);
   object-fit: contain;
-  filter: drop-shadow(0 0.75rem 1.25rem rgb(0 0 0 / 35%));
 }
 
 @media (width >= 48rem) {

@@ -33,7 +33,7 @@ const organizerIds = computed(() => [event.creatorId, ...event.collaboratorIds])
           :to="{ name: 'chat', query: { with: event.creatorId, event: event.eventId } }"
           class="button"
         >
-          <AppIcon name="chat" />{{ t("event.ask") }}
+          <AppIcon name="chat" />{{ t("event.contactOrganizer") }}
         </RouterLink>
       </p>
     </div>

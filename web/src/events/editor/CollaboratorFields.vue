@@ -75,7 +75,7 @@ function remove(id: string): void {
       </li>
     </ul>
     <p v-else-if="name.trim() && status === 'success'" class="quiet small" role="status">
-      {{ t("explore.nobody") }}
+      {{ t("explore.noPeople") }}
     </p>
   </fieldset>
 </template>

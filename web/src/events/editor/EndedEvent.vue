@@ -10,7 +10,7 @@ const { start } = defineProps<{ start: EditorData }>();
 <template>
   <div class="stack">
     <p class="notice">
-      {{ t(start.event.status === "CANCELLED" ? "event.cancelledLong" : "editor.over") }}
+      {{ t(start.event.status === "CANCELLED" ? "event.cancelledNotice" : "editor.notEditable") }}
     </p>
     <EditorActions
       :id="start.event.eventId ?? ''"

@@ -83,7 +83,7 @@ function publish(): void {
         {{ t("editor.withdrawnHint", { name: ticket.name, sold: sold(ticket.id) }) }}
       </p>
       <p v-if="!impact.isMoved && !impact.withdrawn.length" class="quiet small">
-        {{ t("editor.quietHint") }}
+        {{ t("editor.noNotificationHint") }}
       </p>
     </template>
     <p v-else-if="!unmet.length" class="quiet small">{{ t("editor.unchanged") }}</p>

@@ -20,7 +20,7 @@ const link = computed(() => location.origin + router.resolve(eventRoute({ eventI
 
 async function copy(): Promise<void> {
   await navigator.clipboard.writeText(link.value);
-  showToast(t("event.copied"));
+  showToast(t("event.linkCopied"));
 }
 </script>
 

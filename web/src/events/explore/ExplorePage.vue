@@ -6,8 +6,10 @@ import CardSkeletons from "@/events/CardSkeletons.vue";
 import EventGrid from "@/events/EventGrid.vue";
 import { filterLabel } from "@/events/explore/filterLabels";
 import FilterPanel from "@/events/explore/FilterPanel.vue";
+import FilterSheet from "@/events/explore/FilterSheet.vue";
 import NoResults from "@/events/explore/NoResults.vue";
 import { MapView } from "@/events/map/lazy";
+import { mapAvailable } from "@/events/map/source";
 import { spotsOf } from "@/events/map/spots";
 import { useSearch, type Facets } from "@/events/queries";
 import { useFilters } from "@/events/search";
@@ -24,7 +26,7 @@ import UserSearchResults from "@/users/UserSearchResults.vue";
 const ZOOM = 11;
 
 const router = useRouter();
-const { query, filters, activeFilters, toggleFilter } = useFilters();
+const { query, filters, activeFilters } = useFilters();
 const summary = useTemplateRef("summary");
 const searchText = ref(String(query.value.query ?? ""));
 const showsPeople = computed(() => query.value.of === "people");
@@ -37,10 +39,11 @@ const events = useIncrementalList(() => loadedEvents.value);
 const firstPage = computed(() => results.data.value?.pages[0]);
 // Keep the previous facets while results load, so that the focused filter is not removed.
 const facets = computed<Facets>((previous) => firstPage.value?.facets ?? previous ?? {});
-const total = computed(() => t("explore.count", { count: firstPage.value?.total ?? 0 }));
+const count = computed<number>((previous) => firstPage.value?.total ?? previous ?? 0);
+const total = computed(() => t("explore.count", { count: count.value }));
 
-const isWideScreen = useMediaQuery("(width >= 80rem)");
-const showsMap = computed(() => isWideScreen.value || query.value.view === "map");
+const hasSidebar = useMediaQuery("(width >= 60rem)");
+const showsMap = computed(() => mapAvailable.value && query.value.view === "map");
 const spots = computed(() => spotsOf(loadedEvents.value));
 const picked = ref("");
 
@@ -74,39 +77,42 @@ watch(
         v-model="searchText"
         type="search"
         :aria-label="t('search')"
-        :placeholder="t(showsPeople ? 'explore.name' : 'home.placeholder')"
+        :placeholder="t(showsPeople ? 'explore.namePlaceholder' : 'home.placeholder')"
       />
       <button type="submit" class="button main" :aria-label="t('search')">
         <AppIcon name="search" />
       </button>
     </form>
-    <nav class="row small" :aria-label="t('explore.what')">
-      <RouterLink
-        :to="{ query: { ...query, of: undefined } }"
-        class="chip"
-        :aria-current="!showsPeople"
-      >
-        {{ t("explore.events") }}
-      </RouterLink>
-      <RouterLink
-        :to="{ query: { ...query, of: 'people' } }"
-        class="chip"
-        :aria-current="showsPeople"
-      >
-        {{ t("explore.people") }}
-      </RouterLink>
-      <RouterLink
-        v-if="!isWideScreen && !showsPeople"
-        :to="{ query: { ...query, view: showsMap ? undefined : 'map' } }"
-        class="chip"
-        :aria-current="showsMap"
-      >
-        <AppIcon name="pin" />{{ t("map") }}
-      </RouterLink>
-    </nav>
+    <div class="row apart">
+      <nav class="row small" :aria-label="t('explore.resultType')">
+        <RouterLink
+          :to="{ query: { ...query, of: undefined } }"
+          class="chip"
+          :aria-current="!showsPeople"
+        >
+          {{ t("explore.events") }}
+        </RouterLink>
+        <RouterLink
+          :to="{ query: { ...query, of: 'people' } }"
+          class="chip"
+          :aria-current="showsPeople"
+        >
+          {{ t("explore.people") }}
+        </RouterLink>
+        <RouterLink
+          v-if="mapAvailable && !showsPeople"
+          :to="{ query: { ...query, view: showsMap ? undefined : 'map' } }"
+          class="chip"
+          :aria-current="showsMap"
+        >
+          <AppIcon name="pin" />{{ t("map") }}
+        </RouterLink>
+      </nav>
+      <FilterSheet v-if="!hasSidebar && !showsPeople" :facets="facets" :total="count" />
+    </div>
     <UserSearchResults v-if="showsPeople" :name="searchText" />
     <div v-else class="results" :class="{ mapped: showsMap }">
-      <FilterPanel :facets="facets" :query="query" :toggle-filter="toggleFilter" />
+      <FilterPanel v-if="hasSidebar" :facets="facets" />
       <div class="stack">
         <p ref="summary" tabindex="-1" class="row small">
           <strong v-if="firstPage">{{ total }}</strong>
@@ -199,21 +205,27 @@ watch(
     display: grid;
     grid-template-columns: 16rem minmax(0, 1fr);
     gap: var(--gap-large);
+    margin-block-start: var(--gap);
+  }
+
+  .results > .map {
+    grid-column: 1 / -1;
   }
 }
 
 @media (width >= 80rem) {
-  .page {
+  .page:has(.mapped) {
     inline-size: min(110rem, 100%);
   }
 
-  .results {
+  .mapped {
     grid-template-columns: 14rem minmax(0, 3fr) minmax(0, 2fr);
   }
 
   .results > .map {
     inset-block-start: calc(var(--header) + 1.5rem);
     order: 0;
+    grid-column: auto;
     block-size: min(100dvh - var(--header) - 3rem, 36rem);
   }
 

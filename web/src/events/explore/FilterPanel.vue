@@ -1,96 +1,115 @@
-<script lang="ts">
-import { ref } from "vue";
-
-// The panel starts collapsed on phones. The state is module-level so that it survives navigation.
-const isOpen = ref(matchMedia("(width >= 60rem)").matches);
-</script>
-
 <script setup lang="ts">
 /** The search filters, with the number of matching events for each value. */
-import type { LocationQuery } from "vue-router";
-import { filterLabel, priceRangeLabel } from "@/events/explore/filterLabels";
-import type { Facets } from "@/events/queries";
+import { computed } from "vue";
+import { useRouter } from "vue-router";
+import { filterLabel, isDate, priceRangeLabel } from "@/events/explore/filterLabels";
+import { useGenres, type Facets } from "@/events/queries";
+import { useFilters } from "@/events/search";
+import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 
-const { facets, query, toggleFilter } = defineProps<{
-  facets: Facets;
-  query: LocationQuery;
-  toggleFilter: (name: "tags" | "cities", value: string) => LocationQuery;
-}>();
+const { facets } = defineProps<{ facets: Facets }>();
 
 const TIME_FILTERS = ["now", "tonight", "weekend"] as const;
-const MAX_SHOWN = 12;
+
+const router = useRouter();
+const { query, activeFilters, toggleFilter } = useFilters();
+const genres = useGenres();
+
+const groups = computed(() => {
+  const tags = genres.value ? withSelected("tags") : [];
+  const isGenre = ({ value }: { value: string }) => genres.value?.includes(value);
+  const all = [
+    { title: t("filter.cities"), name: "cities", values: withSelected("cities") },
+    { title: t("filter.genres"), name: "tags", values: tags.filter(isGenre) },
+    { title: t("filter.tags"), name: "tags", values: tags.filter((tag) => !isGenre(tag)) },
+  ] as const;
+  return all.filter(({ values }) => values.length);
+});
+const priceBands = computed(
+  () => facets.price?.filter(({ count, value }) => count || isActive("price", value)) ?? [],
+);
+const date = computed({
+  get: () => (isDate(String(query.value.when)) ? String(query.value.when) : ""),
+  set(when) {
+    // Ignore years such as 0020, which the input reports while the user is still typing.
+    if (when && !isDate(when)) return;
+    void router.replace({ query: { ...query.value, when: when || undefined } });
+  },
+});
+
+/** Returns a facet's values, including selected ones without results so they can be deselected. */
+function withSelected(name: string): { value: string; count: number }[] {
+  const values = facets[name] ?? [];
+  const missing = activeFilters.value.filter(
+    (filter) => filter.name === name && !values.some(({ value }) => value === filter.value),
+  );
+  return [...values, ...missing.map(({ value }) => ({ value, count: 0 }))];
+}
 
 function isActive(name: string, value: string): boolean {
-  return String(query[name] ?? "")
-    .split(";")
-    .includes(value);
+  return activeFilters.value.some((filter) => filter.name === name && filter.value === value);
 }
 
 /** Returns a route that sets a filter, or clears the filter if it already has that value. */
 function toggleLink(name: string, value: string) {
-  return { query: { ...query, [name]: query[name] === value ? undefined : value } };
+  return { query: { ...query.value, [name]: isActive(name, value) ? undefined : value } };
 }
 </script>
 
 <template>
-  <details class="stack" :open="isOpen" @toggle="isOpen = $event.newState === 'open'">
-    <summary class="strong">{{ t("filters") }}</summary>
-    <template v-if="isOpen">
-      <section class="stack small">
-        <h2>{{ t("filter.when") }}</h2>
-        <p class="row small">
-          <RouterLink
-            v-for="when in TIME_FILTERS"
-            :key="when"
-            :to="toggleLink('when', when)"
-            class="chip"
-            :aria-current="query.when === when"
-          >
-            {{ t(`when.${when}`) }}
-          </RouterLink>
-        </p>
-      </section>
-      <section v-for="name in ['cities', 'tags'] as const" :key="name" class="stack small">
-        <h2>{{ t(`filter.${name}`) }}</h2>
-        <p class="row small">
-          <RouterLink
-            v-for="facet in (facets[name] ?? []).slice(0, MAX_SHOWN)"
-            :key="facet.value"
-            :to="{ query: toggleFilter(name, facet.value) }"
-            class="chip"
-            :aria-current="isActive(name, facet.value)"
-          >
-            {{ filterLabel(name, facet.value) }} <span class="number">{{ facet.count }}</span>
-          </RouterLink>
-        </p>
-      </section>
-      <section v-if="facets.price" class="stack small">
-        <h2>{{ t("filter.price") }}</h2>
-        <p class="row small">
-          <RouterLink
-            v-for="facet in facets.price.filter((band) => band.count)"
-            :key="facet.value"
-            :to="toggleLink('price', facet.value)"
-            class="chip"
-            :aria-current="query.price === facet.value"
-          >
-            {{ priceRangeLabel(facet.value) }} <span class="number">{{ facet.count }}</span>
-          </RouterLink>
-        </p>
-      </section>
-    </template>
-  </details>
+  <div class="stack filters">
+    <section class="stack small">
+      <h2>{{ t("filter.when") }}</h2>
+      <p class="row small">
+        <RouterLink
+          v-for="when in TIME_FILTERS"
+          :key="when"
+          :to="toggleLink('when', when)"
+          class="chip"
+          :aria-current="isActive('when', when)"
+        >
+          {{ t(`when.${when}`) }}
+        </RouterLink>
+      </p>
+      <FormField v-slot="{ bind }" :label="t('filter.date')">
+        <input v-bind="bind" v-model="date" type="date" max="2999-12-31" />
+      </FormField>
+    </section>
+    <section v-for="{ title, name, values } in groups" :key="title" class="stack small">
+      <h2>{{ title }}</h2>
+      <p class="row small">
+        <RouterLink
+          v-for="facet in values"
+          :key="facet.value"
+          :to="{ query: toggleFilter(name, facet.value) }"
+          class="chip"
+          :aria-current="isActive(name, facet.value)"
+        >
+          {{ filterLabel(name, facet.value) }} <span class="number">{{ facet.count }}</span>
+        </RouterLink>
+      </p>
+    </section>
+    <section v-if="priceBands.length" class="stack small">
+      <h2>{{ t("filter.price") }}</h2>
+      <p class="row small">
+        <RouterLink
+          v-for="facet in priceBands"
+          :key="facet.value"
+          :to="toggleLink('price', facet.value)"
+          class="chip"
+          :aria-current="isActive('price', facet.value)"
+        >
+          {{ priceRangeLabel(facet.value) }} <span class="number">{{ facet.count }}</span>
+        </RouterLink>
+      </p>
+    </section>
+  </div>
 </template>
 
 <style scoped>
-summary {
-  padding-block: 0.5rem;
-  cursor: pointer;
-}
-
-section {
-  margin-block-end: var(--gap);
+.filters.stack {
+  gap: 1.5rem;
 }
 
 h2 {

@@ -21,10 +21,19 @@ const suggestedQuery = computed(() => {
 </script>
 
 <template>
-  <EmptyNotice :text="t('explore.nothing')">
-    <RouterLink v-if="suggestion" :to="{ query: suggestedQuery }" class="button main">
-      {{ suggestion.query ? t("explore.meant", { words: suggestion.query }) : t("explore.relax") }}
+  <EmptyNotice :text="t('explore.noEvents')">
+    <RouterLink v-if="suggestion?.query" :to="{ query: suggestedQuery }" class="button main">
+      {{ t("explore.didYouMean", { words: suggestion.query }) }}
     </RouterLink>
-    <RouterLink v-else :to="{ query: {} }" class="button">{{ t("explore.clear") }}</RouterLink>
+    <RouterLink
+      v-else-if="suggestion?.cities === ''"
+      :to="{ query: suggestedQuery }"
+      class="button main"
+    >
+      {{ t("explore.allCities") }}
+    </RouterLink>
+    <RouterLink v-else :to="{ query: {} }" class="button main">{{
+      t("explore.clearFilters")
+    }}</RouterLink>
   </EmptyNotice>
 </template>

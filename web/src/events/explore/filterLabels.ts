@@ -3,7 +3,7 @@ import type { FilterName } from "@/events/search";
 import { tagName } from "@/events/tags";
 import { t, tOr } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
-import { parseUtc, formatDateTime } from "@/kit/time";
+import { parseUtc, formatDateTime, formatDay } from "@/kit/time";
 import { FILTER_CURRENCY } from "@/events/search";
 
 /** Returns the label of a filter value, such as `Tonight` or `€10 – €20`. */
@@ -12,7 +12,7 @@ export function filterLabel(name: FilterName, value: string): string {
   const isTimestamp = !Number.isNaN(parseUtc(value).getTime());
   switch (name) {
     case "when":
-      return tOr(`when.${value}`, value);
+      return isDate(value) ? formatDay({ nightOf: value }) : tOr(`when.${value}`, value);
     case "other":
       return tOr(`list.${value}`, value);
     case "near":
@@ -28,6 +28,11 @@ export function filterLabel(name: FilterName, value: string): string {
     default:
       return value;
   }
+}
+
+/** Returns whether a value of the `when` filter is a date such as `2027-03-12`. */
+export function isDate(value: string): boolean {
+  return /^2\d{3}-\d\d-\d\d$/.test(value) && !Number.isNaN(Date.parse(value));
 }
 
 /** Formats a `min,max` price range for display. */

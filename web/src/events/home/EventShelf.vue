@@ -1,56 +1,54 @@
 <script setup lang="ts">
-/** A scrollable row of events with a link to the full list. Hidden if there are no events. */
-import { computed, useTemplateRef } from "vue";
+/** A row of events with a link to the full list. Hidden if there are no events. */
+import { useTemplateRef } from "vue";
+import { exploreRoute } from "@/events/city";
 import EventCard from "@/events/EventCard.vue";
-import { useSearch, type Filters } from "@/events/queries";
-import QueryResult from "@/kit/components/QueryResult.vue";
+import { reasonLabel } from "@/events/home/reasons";
+import type { ShelfEvent } from "@/events/home/shelves";
 import { useIncrementalList } from "@/kit/incrementalList";
 import { t } from "@/kit/language";
+import { pagePosition } from "@/kit/pagePosition";
 import { useHasBeenVisible } from "@/kit/viewport";
 
 const {
   title,
-  filters,
+  events = undefined,
   all = undefined,
   first = false,
 } = defineProps<{
   title: string;
-  filters: Filters;
+  /** The events, or `undefined` while they load. */
+  events?: ShelfEvent[];
+  /** The Explore filters of the full list. */
   all?: Record<string, string>;
+  /** Whether the row is at the top of the page. Other rows render when they scroll into view. */
   first?: boolean;
 }>();
 
 // The image sizes must match the column widths in this component's styles.
 const SIZES = "(width < 26rem) 62vw, 16rem";
+const isReturn = pagePosition.isReturn();
 const hasBeenVisible = useHasBeenVisible(useTemplateRef("shelf"));
-const results = useSearch(
-  () => ({ ...filters, limit: 12 }),
-  () => first || hasBeenVisible.value,
+const cards = useIncrementalList(() =>
+  first || isReturn || hasBeenVisible.value ? (events ?? []) : [],
 );
-const { data, status, asyncStatus } = results;
-const list = computed(() => Object.values(filters).join());
-const events = useIncrementalList(() => data.value?.pages[0]?.items ?? []);
 </script>
 
 <template>
-  <section
-    v-if="status !== 'success' || events.length"
-    ref="shelf"
-    class="stack"
-    :aria-label="title"
-  >
+  <section v-if="events?.length !== 0" ref="shelf" class="stack" :aria-label="title">
     <header class="row apart">
       <h2>{{ title }}</h2>
-      <RouterLink v-if="all" :to="{ name: 'explore', query: all }">
-        {{ t("all") }}<span class="unseen"> – {{ title }}</span>
+      <RouterLink v-if="all" :to="exploreRoute(all)">
+        {{ t("home.seeAll") }}<span class="unseen"> – {{ title }}</span>
       </RouterLink>
     </header>
-    <QueryResult v-if="status === 'error' && !events.length" :query="results" />
-    <ul v-else class="shelf" :aria-busy="asyncStatus === 'loading'">
-      <li v-for="(event, index) in events" :key="event.eventId">
-        <EventCard :event="event" :first="first && index === 0" :list="list" :sizes="SIZES" />
+    <ul class="shelf" :class="{ loading: !cards.length }" :aria-busy="!events">
+      <li v-for="(event, index) in cards" :key="event.eventId">
+        <EventCard :event="event" :first="first && index === 0" :sizes="SIZES">
+          <p v-if="event.reasons?.[0]" class="quiet excerpt">{{ reasonLabel(event.reasons[0]) }}</p>
+        </EventCard>
       </li>
-      <template v-if="status === 'pending'">
+      <template v-if="!cards.length">
         <li v-for="number in 5" :key="number" class="skeleton" aria-hidden="true" />
       </template>
     </ul>
@@ -63,11 +61,15 @@ const events = useIncrementalList(() => data.value?.pages[0]?.items ?? []);
   grid-auto-flow: column;
   grid-auto-columns: min(62vw, 16rem);
   gap: var(--gap);
-  padding: 4px 4px 1rem;
+  padding: 4px;
   margin-inline: -4px;
   overflow-x: auto;
   scroll-padding-inline: 4px;
   scroll-snap-type: x proximity;
+}
+
+.loading {
+  overflow-x: hidden;
 }
 
 li {
@@ -75,6 +77,14 @@ li {
 }
 
 .skeleton {
-  block-size: 26rem;
+  block-size: 27rem;
+}
+
+/* Wrap on desktops, where scrolling sideways is awkward. */
+@media (width >= 72rem) {
+  .shelf {
+    grid-auto-flow: row;
+    grid-template-columns: repeat(5, minmax(0, 1fr));
+  }
 }
 </style>

@@ -1,26 +1,28 @@
 <script setup lang="ts">
-/** The home page, with search and rows of upcoming, nearby, recommended and popular events. */
-import { ref } from "vue";
+/** The home page, with the city selector, search, and rows of events in the selected city. */
+import { computed, ref } from "vue";
 import { useRouter } from "vue-router";
-import { city } from "@/events/city";
-import DraftShelf from "@/events/home/DraftShelf.vue";
+import { city, exploreRoute } from "@/events/city";
+import CitySelect from "@/events/CitySelect.vue";
 import EventShelf from "@/events/home/EventShelf.vue";
-import FeedShelf from "@/events/home/FeedShelf.vue";
 import { currentPosition } from "@/events/home/geolocation";
-import { quoteListValue } from "@/events/search";
+import { useShelves } from "@/events/home/shelves";
 import AppIcon from "@/kit/components/AppIcon.vue";
-import DeferredContent from "@/kit/components/DeferredContent.vue";
+import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import CheckInLinks from "@/ticketing/check-in/CheckInLinks.vue";
-import { isOrganization, userId } from "@/users/session";
 
 const router = useRouter();
 const searchText = ref("");
-const near = ref("");
+const { shelves, failedSearch } = useShelves();
+const isEmpty = computed(() =>
+  Object.values(shelves.value).every((events) => events?.length === 0),
+);
 
-async function locate(): Promise<void> {
-  near.value = near.value ? "" : await currentPosition();
+async function exploreNearby(): Promise<void> {
+  const near = await currentPosition();
+  if (near) await router.push({ name: "explore", query: { near } });
 }
 </script>
 
@@ -28,10 +30,11 @@ async function locate(): Promise<void> {
   <div class="page stack large">
     <header class="stack">
       <PageTitle :title="t('home.title')" />
-      <form
-        role="search"
-        @submit.prevent="router.push({ name: 'explore', query: { query: searchText } })"
-      >
+      <form role="search" @submit.prevent="router.push(exploreRoute({ query: searchText }))">
+        <div class="city">
+          <AppIcon name="pin" />
+          <CitySelect :aria-label="t('city.title')" />
+        </div>
         <input
           v-model="searchText"
           type="search"
@@ -39,77 +42,91 @@ async function locate(): Promise<void> {
           :placeholder="t('home.placeholder')"
         />
         <button type="submit" class="button main" :aria-label="t('search')">
-          <AppIcon name="search" /><span class="word">{{ t("search") }}</span>
+          <AppIcon name="search" />
         </button>
       </form>
       <p class="row small">
         <RouterLink
           v-for="when in ['now', 'tonight', 'weekend'] as const"
           :key="when"
-          :to="{ name: 'explore', query: { when } }"
+          :to="exploreRoute({ when })"
           class="chip"
         >
           {{ t(`when.${when}`) }}
         </RouterLink>
-        <button type="button" class="chip" :aria-pressed="near !== ''" @click="locate">
-          <AppIcon name="pin" />{{ t("near") }}
-        </button>
+        <button type="button" class="chip" @click="exploreNearby">{{ t("near") }}</button>
       </p>
     </header>
-    <template v-if="isOrganization">
-      <CheckInLinks />
-      <DraftShelf />
-    </template>
-    <EventShelf v-if="near" :title="t('near')" :filters="{ near }" :all="{ near }" />
+    <QueryResult v-if="failedSearch" :query="failedSearch" />
+    <EmptyNotice v-else-if="isEmpty" :text="city ? t('home.emptyCity', { city }) : t('home.empty')">
+      <button v-if="city" type="button" class="button" @click="city = ''">
+        {{ t("city.none") }}
+      </button>
+    </EmptyNotice>
+    <EventShelf :title="t('feed.title')" :events="shelves.forYou" first />
     <EventShelf
-      v-if="city"
-      :title="t('home.city', { city })"
-      :filters="{ cities: [quoteListValue(city)], other: 'upcoming' }"
-      :all="{ cities: city, other: 'upcoming' }"
-    />
-    <EventShelf
-      :title="t('when.tonight')"
-      :filters="{ when: 'tonight' }"
+      :title="city ? t('home.tonightIn', { city }) : t('when.tonight')"
+      :events="shelves.tonight"
       :all="{ when: 'tonight' }"
       first
     />
+    <EventShelf :title="t('home.popular')" :events="shelves.popular" :all="{ other: 'popular' }" />
     <EventShelf
       :title="t('home.upcoming')"
-      :filters="{ other: 'upcoming' }"
+      :events="shelves.upcoming"
       :all="{ other: 'upcoming' }"
     />
-    <DeferredContent>
-      <FeedShelf v-if="userId" />
-      <EventShelf
-        :title="t('home.popular')"
-        :filters="{ other: 'popular' }"
-        :all="{ other: 'popular' }"
-      />
-      <EventShelf
-        :title="t('home.newest')"
-        :filters="{ other: 'recently_added' }"
-        :all="{ other: 'recently_added' }"
-      />
-    </DeferredContent>
+    <EventShelf
+      :title="t('home.newest')"
+      :events="shelves.newest"
+      :all="{ other: 'recently_added' }"
+    />
   </div>
 </template>
 
 <style scoped>
 header :deep(h1) {
   font-size: var(--step-4);
-  max-inline-size: 16ch;
 }
 
 form {
-  display: flex;
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) auto;
   gap: var(--gap-small);
-  max-inline-size: 38rem;
+  max-inline-size: 48rem;
 }
 
-/* Show only the button's icon on phones, to leave space for the search field. */
-@media (width < 26rem) {
-  .word {
-    display: none;
+/* Keep the four shortcuts on one line on most phones. */
+.chip {
+  padding-inline: 0.6rem;
+}
+
+.city {
+  position: relative;
+  grid-column: 1 / -1;
+}
+
+.city svg {
+  position: absolute;
+  inset-block: 0;
+  inset-inline-start: 0.6rem;
+  margin-block: auto;
+  color: var(--accent);
+  pointer-events: none;
+}
+
+.city select {
+  padding-inline-start: 2.25rem;
+  font-weight: 650;
+}
+
+@media (width >= 40rem) {
+  form {
+    grid-template-columns: 13rem minmax(0, 1fr) auto;
+  }
+
+  .city {
+    grid-column: auto;
   }
 }
 </style>

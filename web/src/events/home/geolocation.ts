@@ -13,7 +13,7 @@ export async function currentPosition(): Promise<string> {
     // Round to about one kilometre, so that the user's address is not revealed.
     return `${coords.latitude.toFixed(2)},${coords.longitude.toFixed(2)}`;
   } catch {
-    showToast(t("near.unknown"), "bad");
+    showToast(t("near.locationUnavailable"), "bad");
     return "";
   }
 }

@@ -51,7 +51,7 @@ watch(styleUrl, (url) => surface.value?.setStyle(url));
         <button
           type="button"
           class="button"
-          :aria-label="t('map.closer')"
+          :aria-label="t('map.zoomIn')"
           @click="surface?.zoomIn()"
         >
           <AppIcon name="plus" />
@@ -59,7 +59,7 @@ watch(styleUrl, (url) => surface.value?.setStyle(url));
         <button
           type="button"
           class="button"
-          :aria-label="t('map.farther')"
+          :aria-label="t('map.zoomOut')"
           @click="surface?.zoomOut()"
         >
           <AppIcon name="minus" />

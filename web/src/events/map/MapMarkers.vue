@@ -52,7 +52,7 @@ watch(() => spots, updateClusters, { immediate: true });
 
 <template>
   <!-- Marker positions must not be mirrored in right-to-left languages. -->
-  <ul dir="ltr" :aria-label="t('map.places')">
+  <ul dir="ltr" :aria-label="t('map.venues')">
     <li v-for="marker in markers" :key="marker.spots[0]?.id" :style="{ translate: marker.at }">
       <component
         :is="readOnly ? 'span' : 'button'"

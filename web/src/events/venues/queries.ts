@@ -44,7 +44,7 @@ export function useDeleteVenue() {
     mutation: (venueId: string) =>
       body(events.DELETE("/venues/{venue_id}", { params: { path: { venue_id: venueId } } })),
     onSuccess: () => showToast(t("venues.deleted")),
-    onError: () => showToast(t("problem.other"), "bad"),
+    onError: () => showToast(t("problem.generic"), "bad"),
     onSettled: () => cache.invalidateQueries({ key: ["venues"] }).catch(() => undefined),
   });
 }

@@ -20,7 +20,7 @@ async function setBlocked(shouldBlock: boolean): Promise<void> {
   const name = user.value?.profile.name ?? "";
   const result = await mutateAsync({ otherId: userId, isActive: shouldBlock }).catch(() => null);
   if (result)
-    showToast(t(shouldBlock ? "interactions.blockDone" : "interactions.blockEnded", { name }));
+    showToast(t(shouldBlock ? "interactions.blocked" : "interactions.unblocked", { name }));
 }
 </script>
 
@@ -31,16 +31,16 @@ async function setBlocked(shouldBlock: boolean): Promise<void> {
       class="button"
       @click="isBlocking ? setBlocked(false) : (isConfirming = true)"
     >
-      {{ t(isBlocking ? "interactions.blockEnd" : "interactions.blockStart") }}
+      {{ t(isBlocking ? "interactions.unblock" : "interactions.block") }}
     </button>
     <ModalDialog
       v-model="isConfirming"
-      :title="t('interactions.blockAsk', { name: user?.profile.name ?? '' })"
+      :title="t('interactions.blockTitle', { name: user?.profile.name ?? '' })"
     >
-      <p>{{ t("interactions.blockMeaning") }}</p>
+      <p>{{ t("interactions.blockWarning") }}</p>
       <p class="row">
         <button type="button" class="button danger" @click="setBlocked(true)">
-          {{ t("interactions.blockStart") }}
+          {{ t("interactions.block") }}
         </button>
         <button type="button" class="button" @click="isConfirming = false">
           {{ t("interactions.blockCancel") }}

@@ -21,7 +21,7 @@ function toggle(): void {
   if (!ownId.value) return void router.push({ name: "signIn", query: { next: route.fullPath } });
   const isActive = !isFollowing.value;
   mutate({ otherId: userId, isActive });
-  announce(t(isActive ? "interactions.followOn" : "interactions.followEnded"));
+  announce(t(isActive ? "interactions.following" : "interactions.unfollowed"));
 }
 </script>
 
@@ -33,7 +33,7 @@ function toggle(): void {
     @click="toggle"
   >
     <AppIcon :name="isFollowing ? 'check' : 'plus'" />{{
-      t(isFollowing ? "interactions.followOn" : "interactions.followStart")
+      t(isFollowing ? "interactions.following" : "interactions.follow")
     }}
   </button>
 </template>

@@ -16,8 +16,8 @@ const preview = computed(() => attendees.users.value.slice(0, PREVIEW_COUNT));
 </script>
 
 <template>
-  <section class="stack" :aria-label="t('interactions.guestsTitle')">
-    <h2>{{ t("interactions.guestsTitle") }}</h2>
+  <section class="stack" :aria-label="t('interactions.attendeesTitle')">
+    <h2>{{ t("interactions.attendeesTitle") }}</h2>
     <ul v-if="preview.length" class="row">
       <li v-for="user in preview" :key="user.userId">
         <RouterLink
@@ -29,7 +29,7 @@ const preview = computed(() => attendees.users.value.slice(0, PREVIEW_COUNT));
           <span>
             <strong>{{ user.name }}</strong>
             <span v-if="user.followed" class="quiet small line">{{
-              t("interactions.followOn")
+              t("interactions.following")
             }}</span>
           </span>
         </RouterLink>
@@ -37,13 +37,13 @@ const preview = computed(() => attendees.users.value.slice(0, PREVIEW_COUNT));
     </ul>
     <div class="row small number">
       <UserListButton
-        :title="t('interactions.guestsCount', { count: attendees.total.value })"
+        :title="t('interactions.attendeeCount', { count: attendees.total.value })"
         :source="attendees"
       >
         <AppIcon name="person" />
       </UserListButton>
       <UserListButton
-        :title="t('interactions.guestsLikes', { count: likers.total.value })"
+        :title="t('interactions.likeCount', { count: likers.total.value })"
         :source="likers"
       >
         <AppIcon name="heart" />

@@ -25,7 +25,7 @@ const isOpen = ref(false);
           <RouterLink :to="{ name: 'user', params: { id: user.userId } }" class="row">
             <UserAvatar :url="user.avatar" />
             <strong>{{ user.name }}</strong>
-            <span v-if="user.followed" class="chip">{{ t("interactions.followOn") }}</span>
+            <span v-if="user.followed" class="chip">{{ t("interactions.following") }}</span>
           </RouterLink>
         </li>
       </ul>

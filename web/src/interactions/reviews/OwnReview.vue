@@ -53,8 +53,8 @@ async function remove(): Promise<void> {
         </button>
       </p>
     </ReviewCard>
-    <ModalDialog v-model="isRemoving" :title="t('interactions.reviewRemoveAsk')">
-      <p>{{ t("interactions.reviewRemoveMeaning") }}</p>
+    <ModalDialog v-model="isRemoving" :title="t('interactions.reviewRemoveTitle')">
+      <p>{{ t("interactions.reviewRemoveWarning") }}</p>
       <p class="row">
         <button type="button" class="button danger" @click="remove">
           {{ t("interactions.reviewRemove") }}

@@ -39,8 +39,8 @@ const unreviewed = computed(() => {
 </script>
 
 <template>
-  <section v-if="unreviewed.length" class="stack" :aria-label="t('interactions.missingTitle')">
-    <h2>{{ t("interactions.missingTitle") }}</h2>
+  <section v-if="unreviewed.length" class="stack" :aria-label="t('interactions.unreviewedTitle')">
+    <h2>{{ t("interactions.unreviewedTitle") }}</h2>
     <ul class="stack small">
       <li v-for="participation in unreviewed" :key="participation.eventId">
         <UnreviewedEvent :event-id="participation.eventId" />

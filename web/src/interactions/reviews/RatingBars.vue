@@ -21,7 +21,7 @@ const { statistics } = defineProps<{ statistics: Statistics }>();
         v-for="{ rating, count, share } in ratingShares(statistics.ratingDistribution)"
         :key="rating"
       >
-        <span class="unseen">{{ t("interactions.reviewGiven", { rating, count }) }}</span>
+        <span class="unseen">{{ t("interactions.ratingCount", { rating, count }) }}</span>
         <span aria-hidden="true">{{ rating }} ★</span>
         <span class="bar"><span :style="{ inlineSize: `${share * 100}%` }" /></span>
         <span aria-hidden="true">{{ count }}</span>

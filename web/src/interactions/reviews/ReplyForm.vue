@@ -25,11 +25,11 @@ const { mutateAsync, isLoading } = useReviewChange(() => {
 
 async function submit(): Promise<void> {
   if (isLoading.value) return;
-  error.value = text.value.trim() ? "" : t("interactions.answerMissing");
+  error.value = text.value.trim() ? "" : t("interactions.replyRequired");
   if (error.value) return field.value?.focus();
   try {
     await mutateAsync();
-    showToast(t("interactions.answerSaved"));
+    showToast(t("interactions.replySaved"));
     emit("done");
   } catch {
     showToast(t("problem.notSaved"), "bad");
@@ -43,15 +43,15 @@ onMounted(() => field.value?.focus());
   <form class="stack small" novalidate @submit.prevent="submit">
     <FormField
       v-slot="{ bind }"
-      :label="t('interactions.answerField')"
-      :hint="t('interactions.answerHint')"
+      :label="t('interactions.replyField')"
+      :hint="t('interactions.replyHint')"
       :error="error"
     >
       <textarea v-bind="bind" ref="field" v-model="text" maxlength="2000" />
     </FormField>
     <p class="row">
       <button type="submit" class="button main" :aria-disabled="isLoading">
-        {{ t("interactions.answerPublish") }}
+        {{ t("interactions.replyPublish") }}
       </button>
       <button type="button" class="button" @click="emit('done')">
         {{ t("interactions.reviewCancel") }}

@@ -8,8 +8,13 @@ import { t } from "@/kit/language";
 import { formatRelativeTime } from "@/kit/time";
 import UserName from "@/users/UserName.vue";
 
+/** The API sends this ID instead of the secret ID of an unlisted event. */
+const HIDDEN_EVENT_ID = "00000000-0000-0000-0000-000000000000";
+
 const { review, namesEvent = false } = defineProps<{ review: Review; namesEvent?: boolean }>();
-const { data: event } = useEvent(() => (namesEvent ? review.eventId : ""));
+const { data: event } = useEvent(() =>
+  namesEvent && review.eventId !== HIDDEN_EVENT_ID ? review.eventId : "",
+);
 </script>
 
 <template>
@@ -19,7 +24,7 @@ const { data: event } = useEvent(() => (namesEvent ? review.eventId : ""));
       <span class="quiet small">
         {{ formatRelativeTime(review.createdAt) }}
         <template v-if="review.updatedAt !== review.createdAt">
-          · {{ t("interactions.reviewChanged") }}
+          · {{ t("interactions.reviewEdited") }}
         </template>
       </span>
     </header>

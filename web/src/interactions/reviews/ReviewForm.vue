@@ -56,7 +56,7 @@ async function submit(): Promise<void> {
       return emit("done");
     } catch (error) {
       if (error instanceof ApiError && error.field in { title: 1, comment: 1 }) {
-        errors.value = { [error.field]: t("interactions.reviewRefused") };
+        errors.value = { [error.field]: t("interactions.reviewInvalid") };
       } else showToast(t("problem.notSaved"), "bad");
     }
   }

@@ -64,7 +64,7 @@ watch(statistics, (current) => {
       </ul>
       <EmptyNotice
         v-else-if="!reviews.length"
-        :text="t(ratingFilter ? 'interactions.reviewNoneOfThese' : 'interactions.reviewNone')"
+        :text="t(ratingFilter ? 'interactions.reviewNoMatches' : 'interactions.reviewNone')"
       >
         <button v-if="ratingFilter" type="button" class="button" @click="ratingFilter = null">
           {{ t("interactions.reviewShowAll") }}

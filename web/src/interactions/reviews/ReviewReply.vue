@@ -41,13 +41,13 @@ const { mutate: withdraw } = useReviewChange(async () => {
       <p v-if="mayReply" class="row small">
         <button type="button" class="button" @click="isWriting = true">{{ t("edit") }}</button>
         <button type="button" class="button" @click="withdraw()">
-          {{ t("interactions.answerWithdraw") }}
+          {{ t("interactions.replyDelete") }}
         </button>
       </p>
     </div>
     <p v-else>
       <button type="button" class="button" @click="isWriting = true">
-        {{ t("interactions.answerWrite") }}
+        {{ t("interactions.reply") }}
       </button>
     </p>
   </div>

@@ -17,9 +17,9 @@ const { data: event } = useEvent(() => eventId);
     <RouterLink
       :to="{ name: 'event', params: { id: eventId }, hash: '#reviews' }"
       class="button"
-      :aria-label="t('interactions.missingWriteFor', { title: event?.title ?? '' })"
+      :aria-label="t('interactions.writeReviewFor', { title: event?.title ?? '' })"
     >
-      {{ t("interactions.missingWrite") }}
+      {{ t("interactions.writeReview") }}
     </RouterLink>
   </div>
 </template>

@@ -55,7 +55,7 @@ async function load(): Promise<void> {
     await list.loadNextPage({ throwOnError: true });
   } catch (error) {
     const isOffline = error instanceof ApiError && error.status === 0;
-    return showToast(t(isOffline ? "problem.unsent" : "problem.other"), "bad");
+    return showToast(t(isOffline ? "problem.offlineRetry" : "problem.generic"), "bad");
   }
   await nextTick();
   if (![focused, document.body].includes(document.activeElement)) return;

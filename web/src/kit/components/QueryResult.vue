@@ -15,10 +15,10 @@ defineSlots<{ default(props: { data: T }): unknown; waiting?(): unknown }>();
 
 const MESSAGE_BY_STATUS: Record<number, Key> = {
   0: "problem.offline",
-  400: "problem.address",
-  401: "problem.signedOut",
+  400: "problem.invalidUrl",
+  401: "problem.sessionExpired",
   403: "problem.forbidden",
-  404: "problem.gone",
+  404: "problem.notFound",
   429: "problem.busy",
   503: "problem.busy",
 };
@@ -28,7 +28,7 @@ const status = computed(() => {
   return error instanceof ApiError ? error.status : 0;
 });
 const errorMessage = computed(
-  () => query.state.value.error && t(MESSAGE_BY_STATUS[status.value] ?? "problem.other"),
+  () => query.state.value.error && t(MESSAGE_BY_STATUS[status.value] ?? "problem.generic"),
 );
 </script>
 

@@ -43,6 +43,13 @@ watch(toasts, async ({ length: count }) => {
   color: inherit;
 }
 
+/* On phones, the bottom of the screen holds the main action of most pages. */
+@media (width < 48rem) {
+  .messages {
+    inset-block: var(--header) auto;
+  }
+}
+
 li {
   display: flex;
   align-items: center;

@@ -11,27 +11,36 @@ const items = defineModel<Item[]>({ required: true });
 
 function label({ ticketTypeId }: Item, index: number): string {
   const type = types.find((candidate) => candidate.id === ticketTypeId);
-  return t("ticketing.guest", { number: index + 1, type: typeName(type?.type ?? "") });
+  return t("ticketing.attendeeLabel", { number: index + 1, type: typeName(type?.type ?? "") });
 }
 </script>
 
 <template>
-  <fieldset class="stack">
-    <legend>{{ t("ticketing.names") }}</legend>
-    <p v-if="items.length > 1" class="quiet small">{{ t("ticketing.namesHint") }}</p>
-    <FormField
-      v-for="(item, index) in items"
-      v-slot="{ bind }"
-      :key="index"
-      :label="label(item, index)"
-    >
-      <input
-        v-model.trim="item.attendeeName"
-        v-bind="bind"
-        maxlength="200"
-        :autocomplete="index ? 'off' : 'name'"
-        :placeholder="buyerName()"
-      />
-    </FormField>
-  </fieldset>
+  <details>
+    <summary>{{ t("checkout.attendeeNames") }}</summary>
+    <div class="stack">
+      <p class="quiet small">{{ t("ticketing.namesHint") }}</p>
+      <FormField
+        v-for="(item, index) in items"
+        v-slot="{ bind }"
+        :key="index"
+        :label="label(item, index)"
+      >
+        <input
+          v-model.trim="item.attendeeName"
+          v-bind="bind"
+          maxlength="200"
+          :autocomplete="index ? 'off' : 'name'"
+          :placeholder="buyerName()"
+        />
+      </FormField>
+    </div>
+  </details>
 </template>
+
+<style scoped>
+summary {
+  padding-block: var(--gap-small);
+  cursor: pointer;
+}
+</style>

@@ -27,19 +27,25 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
     <h2>{{ t("ticketing.title") }}</h2>
     <QueryResult v-slot="{ data }" :query="types">
       <p v-if="!data.length">
-        {{ event.isFree ? t("ticketing.freeEntry") : t("ticketing.noneSold") }}
+        {{ event.isFree ? t("ticketing.freeEntry") : t("ticketing.notSoldOnline") }}
       </p>
       <ul v-else class="offers">
         <TicketOffer v-for="type in data" :key="type.id" :type="type" />
       </ul>
-      <p v-if="isOrganizer && data.length" class="quiet small">{{ t("ticketing.own") }}</p>
+      <p v-if="isOrganizer && data.length" class="quiet small">{{ t("ticketing.ownEvent") }}</p>
       <BuyButton v-else-if="onSale.length" :event-id="event.eventId" :types="onSale" />
       <p v-else-if="hasHold">
         <RouterLink :to="{ name: 'checkout', params: { id: event.eventId } }" class="button main">
-          {{ t("ticketing.goOn") }}
+          {{ t("ticketing.completePayment") }}
         </RouterLink>
       </p>
       <OtherHolds v-if="!onSale.length" :event-id="event.eventId" :types="data" />
     </QueryResult>
   </section>
 </template>
+
+<style scoped>
+.offers li:last-child {
+  border: 0;
+}
+</style>

@@ -1,24 +1,21 @@
 <script setup lang="ts">
-/** The checkout form: ticket quantities, attendee names and the total. */
+/** The checkout form: ticket quantities, attendee names, the total and the buyer's account. */
 import { useMutation } from "@pinia/colada";
 import { computed, nextTick, ref, useTemplateRef, watch, watchEffect } from "vue";
 import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import AttendeeNames from "@/ticketing/buying/AttendeeNames.vue";
+import CheckoutAccount from "@/ticketing/buying/CheckoutAccount.vue";
 import { checkoutErrorMessage } from "@/ticketing/buying/errors";
-import {
-  buy,
-  saveSelection,
-  heldItems,
-  buyerName,
-  loadPurchase,
-  type Item,
-} from "@/ticketing/buying/purchase";
+import { buy, heldItems, isUnordered, type Item } from "@/ticketing/buying/purchase";
 import QuantityField from "@/ticketing/buying/QuantityField.vue";
+import { useSelection } from "@/ticketing/buying/selection";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
+import { useResumeWhenVerified } from "@/ticketing/buying/verification";
 import { MAX_TICKETS, maxQuantity, typeName } from "@/ticketing/offers";
 import type { TicketType } from "@/ticketing/types";
+import { session, signOut, userId } from "@/users/session";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 
@@ -33,7 +30,8 @@ const offered = computed(() =>
   }),
 );
 const form = useTemplateRef("form");
-const items = ref<Item[]>(loadPurchase(eventId)?.items ?? defaultItems());
+const payButton = useTemplateRef("payButton");
+const items = useSelection(eventId, defaultItems());
 const isSubmitted = ref(false);
 const isWaiting = ref(false);
 const total = computed(() => {
@@ -41,7 +39,11 @@ const total = computed(() => {
   return items.value.reduce((sum, item) => sum + (prices.get(item.ticketTypeId) ?? 0), 0);
 });
 
-const { mutate, error, isLoading } = useMutation({
+const submitLabel = computed(() =>
+  t(items.value.length && !total.value ? "ticketing.getFree" : "ticketing.pay"),
+);
+
+const { mutate, error, isLoading, reset } = useMutation({
   mutation: () =>
     buy(eventId, items.value, () => (isWaiting.value = true), {
       expectedTotal: total.value,
@@ -54,7 +56,11 @@ const { mutate, error, isLoading } = useMutation({
   onSettled: () => (isWaiting.value = false),
 });
 
-watch(items, () => saveSelection(eventId, items.value), { deep: true });
+useResumeWhenVerified(
+  () => needsVerification(error.value),
+  () => isUnordered(eventId, items.value) && pay(),
+);
+watch(userId, (id) => id || reset());
 // Drop items of deleted ticket types, which no longer have a field for removing them.
 watchEffect(() => {
   const stillOffered = items.value.filter((item) =>
@@ -66,9 +72,7 @@ watchEffect(() => {
 /** Preselects one ticket if exactly one ticket type is on sale. */
 function defaultItems(): Item[] {
   const onSale = types.filter(maxQuantity);
-  return onSale.length === 1 && onSale[0]
-    ? [{ ticketTypeId: onSale[0].id, attendeeName: buyerName() }]
-    : [];
+  return onSale.length === 1 && onSale[0] ? [{ ticketTypeId: onSale[0].id, attendeeName: "" }] : [];
 }
 
 function count({ id }: TicketType): number {
@@ -86,15 +90,23 @@ function setCount(changed: TicketType, quantity: number): void {
     }));
     return [...itemsOfType, ...added].slice(0, quantity);
   });
-  if (items.value.length === 1 && items.value[0]) items.value[0].attendeeName ||= buyerName();
 }
 
 function quantityError(type: TicketType): string {
-  if (count(type) > maxQuantity(type)) return t("ticketing.fewer", { count: maxQuantity(type) });
+  if (count(type) > maxQuantity(type))
+    return t("ticketing.onlyAvailable", { count: maxQuantity(type) });
   const isFirst = type.id === offered.value.find(maxQuantity)?.id;
   if (isFirst && items.value.length > MAX_TICKETS)
-    return t("ticketing.most", { count: MAX_TICKETS });
+    return t("ticketing.maxPerOrder", { count: MAX_TICKETS });
   return isSubmitted.value && isFirst && !items.value.length ? t("ticketing.chooseOne") : "";
+}
+
+async function continueAfterSignIn(): Promise<void> {
+  await nextTick();
+  // The button is missing if the visitor left the page during the sign-in.
+  if (!payButton.value) return;
+  payButton.value.focus();
+  await pay();
 }
 
 async function pay(): Promise<void> {
@@ -102,12 +114,13 @@ async function pay(): Promise<void> {
   await nextTick();
   const invalidField = form.value?.querySelector<HTMLElement>("[aria-invalid]");
   if (invalidField) invalidField.focus();
-  else if (items.value.length && !isLoading.value) mutate();
+  else if (userId.value && items.value.length && !isLoading.value) mutate();
 }
 </script>
 
 <template>
-  <form ref="form" class="stack" novalidate @submit.prevent="pay">
+  <form ref="form" class="panel stack" novalidate @submit.prevent="pay">
+    <h2 class="unseen">{{ t("ticketing.title") }}</h2>
     <ul class="offers">
       <TicketOffer v-for="type in offered" :key="type.id" :type="type">
         <QuantityField
@@ -121,21 +134,48 @@ async function pay(): Promise<void> {
       </TicketOffer>
     </ul>
     <AttendeeNames v-if="items.length" v-model="items" :types="types" />
-    <p class="row apart total" aria-live="polite">
-      <span>{{ t("ticketing.total", { count: items.length }) }}</span>
-      <strong class="number">{{ formatMoney(total, types[0]?.currency ?? "USD") }}</strong>
-    </p>
-    <p v-if="total" class="quiet small">{{ t("ticketing.refunds") }}</p>
-    <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
-    <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />
-    <p v-else-if="error" class="notice bad" role="alert">{{ checkoutErrorMessage(error) }}</p>
-    <button class="button main" :aria-disabled="isLoading">
-      {{ items.length && !total ? t("ticketing.take") : t("ticketing.pay") }}
-    </button>
+    <div aria-live="polite" aria-atomic="true">
+      <p class="row apart strong total">
+        <span>{{ t("checkout.total") }}</span>
+        <span class="number">{{ formatMoney(total, types[0]?.currency ?? "USD") }}</span>
+      </p>
+      <p class="quiet small">{{ t("ticketing.total", { count: items.length }) }}</p>
+    </div>
+    <template v-if="session">
+      <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
+      <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />
+      <p v-else-if="error" class="notice bad" role="alert">{{ checkoutErrorMessage(error) }}</p>
+      <button ref="payButton" class="button main" :aria-disabled="isLoading">
+        {{ submitLabel }}
+      </button>
+      <p class="row apart small">
+        <span class="quiet recipient">{{
+          t("checkout.recipient", { email: session.account.email ?? "" })
+        }}</span>
+        <button type="button" class="button plain" @click="signOut">
+          {{ t("checkout.switchAccount") }}
+        </button>
+      </p>
+    </template>
   </form>
+  <CheckoutAccount
+    v-if="!session"
+    :submit-label="submitLabel"
+    :after-sign-in="continueAfterSignIn"
+  />
+  <p v-if="total" class="quiet small">{{ t("ticketing.refunds") }}</p>
 </template>
 
 <style scoped>
+.offers > :first-child {
+  padding-block-start: 0;
+}
+
+.recipient {
+  flex: 1 1 10rem;
+  overflow-wrap: anywhere;
+}
+
 .total {
   font-size: var(--step-1);
 }

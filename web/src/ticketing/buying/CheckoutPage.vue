@@ -1,48 +1,41 @@
 <script setup lang="ts">
 /** The checkout page of an event. */
-import { computed } from "vue";
+import { ref } from "vue";
 import { useRoute } from "vue-router";
-import { formatVenue, useEvent } from "@/events/queries";
+import { useEvent } from "@/events/queries";
+import { eventRoute } from "@/events/routes";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { formatDay, formatTimeRange } from "@/kit/time";
 import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 import UnpaidOrder from "@/ticketing/buying/UnpaidOrder.vue";
 import { useOffers } from "@/ticketing/offers";
+import PurchaseLayout from "@/ticketing/tickets/PurchaseLayout.vue";
+import { restoreSession, userId } from "@/users/session";
 
 const id = String(useRoute().params.id);
 const eventQuery = useEvent(() => id);
 const types = useOffers(() => id);
-const eventRoute = computed(() => ({ name: "event", params: { id } }));
+// The stored selection belongs to a user, so the form must know who is signed in.
+const isSessionKnown = ref(false);
+void restoreSession().then(() => (isSessionKnown.value = true));
 </script>
 
 <template>
-  <div class="page narrow">
+  <div class="page">
     <QueryResult v-slot="{ data: event }" :query="eventQuery" page>
-      <div class="stack">
-        <header class="stack small">
-          <PageTitle :title="t('ticketing.for', { title: event.title ?? '' })" />
-          <p class="quiet">
-            {{
-              [formatDay(event), formatTimeRange(event), formatVenue(event)]
-                .filter(Boolean)
-                .join(" · ")
-            }}
-          </p>
-          <p>
-            <RouterLink :to="eventRoute">{{ t("ticketing.toEvent") }}</RouterLink>
-          </p>
-        </header>
+      <PurchaseLayout :event="event">
+        <template #header><PageTitle :title="t('checkout.title')" /></template>
         <EmptyNotice v-if="event.status !== 'PUBLISHED'" :text="t('ticketing.notOnSale')">
           <RouterLink :to="{ name: 'explore' }" class="button main">
             {{ t("ticketing.explore") }}
           </RouterLink>
         </EmptyNotice>
+        <div v-else-if="!isSessionKnown" aria-busy="true" />
         <template v-else>
-          <UnpaidOrder :event-id="id" />
+          <UnpaidOrder v-if="userId" :event-id="id" />
           <QueryResult v-slot="{ data }" :query="types">
             <OtherHolds :event-id="id" :types="data" />
             <CheckoutForm
@@ -51,12 +44,14 @@ const eventRoute = computed(() => ({ name: "event", params: { id } }));
               :types="data"
               @changed="types.refetch()"
             />
-            <EmptyNotice v-else :text="t('ticketing.noneSold')">
-              <RouterLink :to="eventRoute" class="button">{{ t("ticketing.toEvent") }}</RouterLink>
+            <EmptyNotice v-else :text="t('ticketing.notSoldOnline')">
+              <RouterLink :to="eventRoute(event)" class="button">{{
+                t("ticketing.backToEvent")
+              }}</RouterLink>
             </EmptyNotice>
           </QueryResult>
         </template>
-      </div>
+      </PurchaseLayout>
     </QueryResult>
   </div>
 </template>

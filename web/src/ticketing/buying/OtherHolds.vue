@@ -30,7 +30,7 @@ const { mutate: release } = useReleaseHold();
   <div v-for="order in orders" :key="order.id" class="notice stack small">
     <p>{{ t("orders.otherHold", { count: order.ticketIds.length }) }}</p>
     <p class="row small">
-      <a :href="order.paymentUrl ?? ''" class="button main">{{ t("ticketing.goOn") }}</a>
+      <a :href="order.paymentUrl ?? ''" class="button main">{{ t("ticketing.completePayment") }}</a>
       <button type="button" class="button" @click="release(order.id)">
         {{ t("orders.release") }}
       </button>

@@ -25,7 +25,7 @@ function onChange(event: Event): void {
     <button
       type="button"
       class="button"
-      :aria-label="t('ticketing.less', { label })"
+      :aria-label="t('ticketing.decreaseQuantity', { label })"
       :aria-disabled="quantity === 0"
       @click="set(quantity - 1)"
     >
@@ -44,7 +44,7 @@ function onChange(event: Event): void {
     <button
       type="button"
       class="button"
-      :aria-label="t('ticketing.more', { label })"
+      :aria-label="t('ticketing.increaseQuantity', { label })"
       :aria-disabled="quantity >= max"
       @click="set(quantity + 1)"
     >

@@ -10,22 +10,23 @@ const { type } = defineProps<{ type: TicketType }>();
   <li class="row apart">
     <div class="text">
       <p class="name">{{ typeName(type.type) }}</p>
+      <p v-if="$slots.default" class="strong number">{{ priceLabel(type) }}</p>
       <p v-if="type.description" class="small prose">{{ type.description }}</p>
       <p v-for="note in offerNotes(type)" :key="note" class="quiet small">{{ note }}</p>
     </div>
-    <p class="strong number price">{{ priceLabel(type) }}</p>
+    <p v-if="!$slots.default" class="strong number price">{{ priceLabel(type) }}</p>
     <slot />
   </li>
 </template>
 
 <style scoped>
 li {
-  padding-block: var(--gap-small);
+  padding-block: 0.75rem;
   border-block-end: 1px solid var(--line);
 }
 
 .text {
-  flex: 1 1 9rem;
+  flex: 1 1 8rem;
 }
 
 .name {

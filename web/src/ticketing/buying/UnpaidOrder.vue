@@ -91,14 +91,16 @@ watch(
     :class="{ bad: isExpiring }"
   >
     <template v-if="status === 'COMPLETED'">
-      <p>{{ t("ticketing.boughtBefore") }}</p>
+      <p>{{ t("ticketing.alreadyBought") }}</p>
       <p>
-        <RouterLink :to="{ name: 'tickets' }" class="button">{{ t("ticketing.yours") }}</RouterLink>
+        <RouterLink :to="{ name: 'tickets' }" class="button">{{
+          t("ticketing.yourTickets")
+        }}</RouterLink>
       </p>
     </template>
-    <p v-else-if="data?.isProcessing">{{ t("ticketing.payment.slow") }}</p>
+    <p v-else-if="data?.isProcessing">{{ t("confirmation.processing.text") }}</p>
     <p v-else-if="status === 'CANCELLED' || isExpired">
-      {{ isExpired ? t("ticketing.holdOver") : t("ticketing.givenUp") }}
+      {{ isExpired ? t("ticketing.holdExpired") : t("ticketing.paymentCancelled") }}
     </p>
     <template v-else>
       <p>
@@ -106,8 +108,10 @@ watch(
         {{ isExpiring ? t("ticketing.holdEnds", { count: minutesLeft }) : t("ticketing.heldHint") }}
       </p>
       <p class="row small">
-        <a :href="hold.url" class="button main">{{ t("ticketing.goOn") }}</a>
-        <button type="button" class="button" @click="release()">{{ t("ticketing.giveUp") }}</button>
+        <a :href="hold.url" class="button main">{{ t("ticketing.completePayment") }}</a>
+        <button type="button" class="button" @click="release()">
+          {{ t("ticketing.cancelReservation") }}
+        </button>
       </p>
     </template>
   </div>

@@ -3,26 +3,26 @@ import { ApiError } from "@/api/errors";
 import { t, type Key } from "@/kit/language";
 
 const BY_CODE: Record<string, Key> = {
-  "sold-out": "ticketing.gone",
+  "sold-out": "ticketing.justSoldOut",
   "in-carts": "ticketing.inCarts",
   "own-hold": "ticketing.ownHold",
   "price-changed": "ticketing.priceChanged",
   "paid-meanwhile": "ticketing.paidMeanwhile",
-  "too-many-unpaid": "ticketing.unpaid",
-  "sale-not-begun": "ticketing.changed",
-  "sale-over": "ticketing.changed",
-  "payment-refused": "ticketing.refused",
+  "too-many-unpaid": "ticketing.tooManyUnpaid",
+  "sale-not-begun": "ticketing.availabilityChanged",
+  "sale-over": "ticketing.availabilityChanged",
+  "payment-refused": "ticketing.amountRejected",
 };
 const BY_STATUS: Record<number, Key> = {
   0: "ticketing.offline",
-  401: "problem.signedOut",
-  404: "ticketing.changed",
+  401: "problem.sessionExpired",
+  404: "ticketing.availabilityChanged",
   429: "problem.busy",
   503: "problem.busy",
 };
 
 export function checkoutErrorMessage(error: Error): string {
-  if (!(error instanceof ApiError)) return t("problem.other");
+  if (!(error instanceof ApiError)) return t("problem.generic");
   if (error.code === "cool-down")
     return t("ticketing.coolDown", { minutes: Math.ceil(error.retryAfter / 60) });
   if (error.code === "buyer-limit") {
@@ -31,5 +31,5 @@ export function checkoutErrorMessage(error: Error): string {
       t("ticketing.overLimit") + (limit ? ` ${t("ticketing.limit", { count: Number(limit) })}` : "")
     );
   }
-  return t(BY_CODE[error.code] ?? BY_STATUS[error.status] ?? "problem.other");
+  return t(BY_CODE[error.code] ?? BY_STATUS[error.status] ?? "problem.generic");
 }

@@ -53,6 +53,12 @@ export function saveSelection(eventId: string, items: Item[]): Purchase {
   return savePurchase(eventId, { ...stored, items, key: match?.key ?? crypto.randomUUID() });
 }
 
+/** Returns whether these tickets are still selected, and no tab has ordered them. */
+export function isUnordered(eventId: string, items: Item[]): boolean {
+  const stored = loadPurchase(eventId);
+  return areItemsEqual(stored?.items, items) && !stored?.hold;
+}
+
 /** Returns the tickets that are, or may be, on hold for the user. */
 export function heldItems(eventId: string): Item[] {
   const { hold, unconfirmed } = loadPurchase(eventId) ?? {};
@@ -138,7 +144,7 @@ async function createCheckoutSession(
       ...shownPrice,
       items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || buyerName() })),
       // Omit the language, so that a retry after switching language sends an identical body.
-      successUrl: `${location.origin}/tickets?paid=${eventId}`,
+      successUrl: `${location.origin}/orders/{ORDER_ID}/confirmation`,
       cancelUrl: `${location.origin}/events/${eventId}/tickets`,
     },
   });

@@ -89,18 +89,18 @@ onMounted(() => code.value && enqueueCheckIn(code.value));
 
 <template>
   <div class="page narrow stack">
-    <PageTitle :title="t('ticketing.door')" unseen />
+    <PageTitle :title="t('ticketing.checkInTitle')" unseen />
     <p v-if="event" class="strong">{{ event.title }} · {{ formatDay(event) }}</p>
     <CheckInResult :admission="data" :error="error" :is-checking="isLoading" />
     <p v-for="result in earlierResults" :key="result" class="notice strong">
-      {{ t("ticketing.justBefore", { verdict: result }) }}
+      {{ t("ticketing.previousScan", { verdict: result }) }}
     </p>
     <p v-if="mayRetry && code">
       <button type="button" class="button" @click="enqueueCheckIn(code)">{{ t("retry") }}</button>
     </p>
     <p v-if="canSwitchEvent">
       <button type="button" class="button" @click="switchEvent">
-        {{ t("ticketing.changeDoor", { title: data?.event.title ?? "" }) }}
+        {{ t("ticketing.switchEvent", { title: data?.event.title ?? "" }) }}
       </button>
     </p>
     <CodeScanner @read="enqueueCheckIn(parseTicketCode($event))" />

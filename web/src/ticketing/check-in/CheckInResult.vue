@@ -39,14 +39,14 @@ const title = computed(() => {
 });
 const reason = computed(() => {
   if (rejection.value) return t(`ticketing.refusal.${rejection.value}`);
-  if (error) return t("ticketing.notChecked");
-  if (kind.value === "again") return t("ticketing.againHint");
+  if (error) return t("ticketing.checkInFailed");
+  if (kind.value === "again") return t("ticketing.repeatScanHint");
   if (!admission?.refusal) return "";
   return t(`ticketing.refusal.${admission.refusal}`, { title: admission.event.title ?? "" });
 });
 const checkedInAt = computed(() =>
   admission?.refusal && admission.usedAt
-    ? t("ticketing.entry", {
+    ? t("ticketing.firstScan", {
         moment: formatDateTime(admission.usedAt),
         ago: formatRelativeTime(admission.usedAt),
       })

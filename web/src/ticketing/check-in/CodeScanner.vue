@@ -17,7 +17,7 @@ const text = ref("");
 const error = ref("");
 
 function submit(): void {
-  error.value = parseTicketCode(text.value) ? "" : t("ticketing.noCode");
+  error.value = parseTicketCode(text.value) ? "" : t("ticketing.invalidCode");
   // Emit invalid codes too, so that the previous attendee's result is cleared.
   emit("read", text.value);
   if (!error.value) text.value = "";
@@ -43,13 +43,13 @@ onScopeDispose(() => window.removeEventListener("keydown", redirectKeysToField, 
     <form novalidate @submit.prevent="submit">
       <FormField
         v-slot="{ bind }"
-        :label="t('ticketing.typeCode')"
-        :hint="t('ticketing.typeCodeHint')"
+        :label="t('ticketing.codeField')"
+        :hint="t('ticketing.codeFieldHint')"
         :error="error"
       >
         <div class="row small">
           <input ref="field" v-model="text" v-bind="bind" autocomplete="off" spellcheck="false" />
-          <button class="button">{{ t("ticketing.check") }}</button>
+          <button class="button">{{ t("ticketing.submitCode") }}</button>
         </div>
       </FormField>
     </form>

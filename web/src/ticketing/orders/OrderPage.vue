@@ -1,91 +1,61 @@
 <script setup lang="ts">
-/** One order, for its buyer or for the event's creator. */
-import { useQuery } from "@pinia/colada";
-import { useRoute } from "vue-router";
+/** One of the signed-in user's orders. */
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
-import { typeName } from "@/ticketing/offers";
 import { orderStatus, useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
-import { fetchOrder } from "@/ticketing/queries";
-import { ticketStatusLabel } from "@/ticketing/ticketStatus";
-import type { Order } from "@/ticketing/types";
-import { userId } from "@/users/session";
+import { useOwnOrder } from "@/ticketing/orders/ownOrder";
+import OrderSummary from "@/ticketing/tickets/OrderSummary.vue";
+import OrderTickets from "@/ticketing/tickets/OrderTickets.vue";
+import PurchaseLayout from "@/ticketing/tickets/PurchaseLayout.vue";
 
-const id = String(useRoute().params.id);
-const query = useQuery({
-  key: ["ticketing", "orders", id],
-  query: () => fetchOrder(id),
-  staleTime: 0,
-});
+const { id, query, event } = useOwnOrder();
 const { mutate: release } = useReleaseHold();
 const { mutate: retryRefund } = useRetryRefund();
-const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, currency);
 </script>
 
 <template>
-  <div class="page narrow stack">
-    <QueryResult v-slot="{ data }" :query="query" page>
-      <header class="stack small">
-        <PageTitle :title="t('orders.for', { title: data.eventTitle ?? '' })" />
-        <p>
-          <strong>{{ orderStatus(data) }}</strong> · {{ formatDateTime(data.createdAt) }}
-        </p>
-        <p v-if="data.buyerName">
-          {{ data.buyerName }} <bdi class="quiet">{{ `@${data.buyerUsername}` }}</bdi>
-        </p>
-        <p class="quiet small">{{ data.id }}</p>
-      </header>
-      <div v-if="data.owed" class="notice bad stack small">
-        <p>{{ t("orders.owed", { money: format(data.owed) }) }}</p>
-        <p>
-          <button type="button" class="button" @click="retryRefund(id)">
-            {{ t("orders.retryRefund") }}
+  <div class="page">
+    <QueryResult v-slot="{ data: order }" :query="query" page>
+      <PurchaseLayout :event="event">
+        <template #header>
+          <PageTitle :title="t('ticketing.order', { number: order.orderNumber })" />
+          <p class="row">
+            <strong class="chip">{{ orderStatus(order) }}</strong>
+            <span class="quiet">{{ formatDateTime(order.createdAt) }}</span>
+            <span v-if="!event">{{ order.eventTitle }}</span>
+          </p>
+        </template>
+        <div v-if="order.owed" class="notice bad stack small">
+          <p>
+            {{ t("orders.owed", { money: formatMoney(order.owed.amount, order.owed.currency) }) }}
+          </p>
+          <p>
+            <button type="button" class="button" @click="retryRefund(id)">
+              {{ t("orders.retryRefund") }}
+            </button>
+          </p>
+        </div>
+        <p v-if="order.isProcessing" class="notice">{{ t("confirmation.processing.text") }}</p>
+        <p v-else-if="order.heldUntil" class="row small">
+          <a v-if="order.paymentUrl" :href="order.paymentUrl" class="button main">
+            {{ t("ticketing.completePayment") }}
+          </a>
+          <button type="button" class="button" @click="release(id)">
+            {{ t("orders.release") }}
           </button>
         </p>
-      </div>
-      <div class="panel stack small">
-        <p v-for="ticket in data.tickets" :key="ticket.id" class="row apart">
-          <span>{{
-            [ticket.attendeeName, typeName(ticket.type), ticketStatusLabel(ticket)]
-              .filter(Boolean)
-              .join(" · ")
-          }}</span>
-          <span class="number">{{ format(ticket.price) }}</span>
+        <OrderTickets v-if="order.status.value === 'COMPLETED'" :order="order" :event="event" />
+        <OrderSummary :order="order" />
+        <p class="row small">
+          <RouterLink :to="{ name: 'tickets' }" class="button">{{
+            t("ticketing.yourTickets")
+          }}</RouterLink>
+          <RouterLink :to="{ name: 'orders' }" class="button">{{ t("orders.mine") }}</RouterLink>
         </p>
-        <p class="row apart strong">
-          <span>{{ t("ticketing.total", { count: data.tickets.length }) }}</span>
-          <span class="number">{{ format(data.total) }}</span>
-        </p>
-        <p v-if="data.refunded" class="row apart">
-          <span>{{ t("orders.status.refunded") }}</span>
-          <span class="number">{{ format(data.refunded) }}</span>
-        </p>
-      </div>
-      <p class="row small">
-        <a v-if="data.paymentUrl" :href="data.paymentUrl" class="button main">{{
-          t("ticketing.goOn")
-        }}</a>
-        <button
-          v-if="data.heldUntil && !data.isProcessing"
-          type="button"
-          class="button"
-          @click="release(id)"
-        >
-          {{ t("orders.release") }}
-        </button>
-        <RouterLink v-if="data.userId === userId" :to="{ name: 'tickets' }" class="button">{{
-          t("ticketing.yours")
-        }}</RouterLink>
-        <RouterLink v-else :to="{ name: 'sales', params: { id: data.eventId } }" class="button">{{
-          t("event.sales")
-        }}</RouterLink>
-        <RouterLink :to="{ name: 'event', params: { id: data.eventId } }" class="button">{{
-          t("ticketing.toEvent")
-        }}</RouterLink>
-      </p>
+      </PurchaseLayout>
     </QueryResult>
   </div>
 </template>

@@ -22,25 +22,6 @@ export function useOwnOrders() {
   });
 }
 
-/** The orders of an event that match a search text, newest first. */
-export function useEventOrders(eventId: string, text: () => string, onlyHolds: () => boolean) {
-  return useInfiniteQuery({
-    key: () => ["ticketing", "event orders", eventId, onlyHolds(), text()],
-    query: ({ pageParam: offset, entry, signal }) => {
-      const query = {
-        limit: PAGE_SIZE,
-        offset,
-        orderStatus: entry.key.at(-2) ? ("PENDING" as const) : undefined,
-        query: String(entry.key.at(-1)) || undefined,
-      };
-      const params = { path: { event_id: eventId }, query };
-      return body(ticketing.GET("/events/{event_id}/orders", { params, signal }));
-    },
-    initialPageParam: 0,
-    getNextPageParam: (page) => (page.hasMore ? page.offset + page.items.length : null),
-  });
-}
-
 /**
  * Returns a mutation that takes an ID, shows its outcome in a toast and refetches ticketing data.
  */

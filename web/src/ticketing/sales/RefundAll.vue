@@ -18,14 +18,14 @@ function refund(): void {
 
 <template>
   <div class="stack small">
-    <p v-if="status === 'success'">{{ t("ticketing.refundBegun") }}</p>
+    <p v-if="status === 'success'">{{ t("ticketing.refundAllStarted") }}</p>
     <p v-else>
       <button type="button" class="button" @click="isOpen = true">
         {{ t("ticketing.refundAll") }}
       </button>
     </p>
     <ModalDialog v-model="isOpen" :title="t('ticketing.refundAll')">
-      <p>{{ t("ticketing.refundSure") }}</p>
+      <p>{{ t("ticketing.refundAllWarning") }}</p>
       <p>
         <button type="button" class="button danger" @click="refund">
           {{ t("ticketing.refundAll") }}

@@ -67,7 +67,7 @@ export function useRefundAll(eventId: string) {
   onScopeDispose(() => clearInterval(timer));
   const refund = useMutation({
     mutation: () => body(ticketing.POST("/events/{event_id}/refund", { params })),
-    onSuccess: () => showToast(t("ticketing.refundBegun")),
+    onSuccess: () => showToast(t("ticketing.refundAllStarted")),
     onError: () => showToast(t("problem.notSaved"), "bad"),
   });
   return refund;
@@ -82,7 +82,7 @@ export function useRefund() {
       const options = { params, body: { ticketIds: [ticketId] } };
       return body(ticketing.POST("/orders/{order_id}/refund", options));
     },
-    onSuccess: () => showToast(t("ticketing.refundOneBegun")),
+    onSuccess: () => showToast(t("ticketing.refundOneStarted")),
     // Refetch after errors too, because the refund may have succeeded with its response lost.
     onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
     onError: () => showToast(t("problem.notSaved"), "bad"),

@@ -2,13 +2,14 @@
 /** An event and the user's tickets for it. */
 import { computed, ref } from "vue";
 import { ApiError } from "@/api/errors";
-import { formatVenue, useEvent } from "@/events/queries";
+import { useEvent } from "@/events/queries";
+import { eventRoute } from "@/events/routes";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { formatDay, formatTimeRange } from "@/kit/time";
 import { typeName } from "@/ticketing/offers";
 import { useTickets } from "@/ticketing/queries";
+import EventSummary from "@/ticketing/tickets/EventSummary.vue";
 import ReturnTicket from "@/ticketing/tickets/ReturnTicket.vue";
 import TicketActions from "@/ticketing/tickets/TicketActions.vue";
 import TicketDialog from "@/ticketing/tickets/TicketDialog.vue";
@@ -31,24 +32,25 @@ const openTicket = ref<Ticket>();
   <article class="panel stack">
     <h3 v-if="isDeleted">{{ t("ticketing.deletedEvent") }}</h3>
     <QueryResult v-else v-slot="{ data: event }" :query="eventQuery">
-      <header>
-        <p class="when">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
+      <EventSummary :event="event">
         <h3>
-          <RouterLink :id="`night-${eventId}`" :to="{ name: 'event', params: { id: eventId } }">
-            {{ event.title }}
-          </RouterLink>
+          <RouterLink :id="`night-${eventId}`" :to="eventRoute(event)">{{
+            event.title
+          }}</RouterLink>
         </h3>
-        <p class="quiet small">{{ formatVenue(event) }}</p>
-      </header>
+      </EventSummary>
     </QueryResult>
     <template v-if="eventQuery.data.value || isDeleted">
       <QueryResult :query="tickets">
-        <ul class="tickets stack small">
+        <ul class="tickets stack">
           <li v-for="ticket in paidTickets" :key="ticket.id" class="row apart">
             <span class="text">
               <span class="strong">{{ ticket.attendeeName }}</span>
               <span class="quiet small line">
                 {{ [typeName(ticket.type), ticketStatusLabel(ticket)].filter(Boolean).join(" · ") }}
+              </span>
+              <span class="quiet small line">
+                {{ t("ticketing.order", { number: ticket.orderNumber }) }}
               </span>
             </span>
             <button
@@ -80,18 +82,9 @@ const openTicket = ref<Ticket>();
 </template>
 
 <style scoped>
-.when {
-  color: var(--accent);
-  font-weight: 650;
-}
-
-h3 a {
-  color: inherit;
-  text-decoration: none;
-}
-
-.tickets .row {
-  flex-wrap: nowrap;
+.tickets {
+  padding-block-start: var(--gap);
+  border-block-start: 2px dashed var(--line);
 }
 
 .tickets .button {
@@ -99,6 +92,7 @@ h3 a {
 }
 
 .text {
+  flex: 1 1 8rem;
   min-inline-size: 0;
   overflow-wrap: anywhere;
 }

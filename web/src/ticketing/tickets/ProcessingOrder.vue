@@ -16,8 +16,8 @@ const event = useEvent(() => order.eventId);
       {{
         t(
           event.data.value?.status === "CANCELLED"
-            ? "ticketing.payment.void"
-            : "ticketing.payment.slow",
+            ? "confirmation.eventCancelled.text"
+            : "confirmation.processing.text",
         )
       }}
     </p>

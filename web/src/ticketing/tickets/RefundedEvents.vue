@@ -8,8 +8,8 @@ const { data: ids } = useRefundedEvents();
 </script>
 
 <template>
-  <section v-if="ids?.length" class="stack" :aria-label="t('ticketing.returned')">
-    <h2>{{ t("ticketing.returned") }}</h2>
+  <section v-if="ids?.length" class="stack" :aria-label="t('ticketing.refundedTickets')">
+    <h2>{{ t("ticketing.refundedTickets") }}</h2>
     <EventTickets v-for="id in ids" :key="id" :event-id="id" />
   </section>
 </template>

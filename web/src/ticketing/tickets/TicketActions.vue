@@ -37,7 +37,7 @@ async function downloadPdf(): Promise<void> {
       :to="{ name: 'chat', query: { with: event.creatorId, event: event.eventId } }"
       class="button"
     >
-      {{ t("ticketing.askRefund") }}
+      {{ t("ticketing.requestRefund") }}
     </RouterLink>
   </p>
 </template>

@@ -21,7 +21,7 @@ const squares = computed(() =>
 
 <style scoped>
 svg {
-  inline-size: min(100%, 100dvh - 18rem);
+  inline-size: min(100%, 100dvh - 20rem);
   min-inline-size: min(100%, 14rem);
   margin-inline: auto;
   background: white;

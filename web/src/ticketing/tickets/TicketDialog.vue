@@ -50,6 +50,7 @@ function next(): void {
         <p class="strong">{{ typeName(ticket.type) }}</p>
         <p v-if="event">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
         <p v-if="event">{{ formatVenue(event) }}</p>
+        <p>{{ t("ticketing.order", { number: ticket.orderNumber }) }}</p>
       </div>
       <p class="row small actions">
         <button v-if="validTickets.length > 1" type="button" class="button" @click="next">

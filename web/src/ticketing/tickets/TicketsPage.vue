@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The user's tickets, grouped by event, with ongoing and upcoming events first. */
 import { computed } from "vue";
-import { useRoute } from "vue-router";
 import PendingReviews from "@/interactions/reviews/PendingReviews.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
@@ -14,12 +13,9 @@ import EventTickets from "@/ticketing/tickets/EventTickets.vue";
 import { useCachedTickets } from "@/ticketing/tickets/offlineCache";
 import { useOngoingEvents } from "@/ticketing/tickets/ongoing";
 import PastEvents from "@/ticketing/tickets/PastEvents.vue";
-import PaymentStatus from "@/ticketing/tickets/PaymentStatus.vue";
 import ProcessingOrder from "@/ticketing/tickets/ProcessingOrder.vue";
 import RefundedEvents from "@/ticketing/tickets/RefundedEvents.vue";
 
-const route = useRoute();
-const paidEventId = computed(() => String(route.query.paid ?? ""));
 const cachedAt = useCachedTickets();
 const upcoming = useTicketedEvents("PUBLISHED");
 const ongoing = useOngoingEvents();
@@ -29,24 +25,21 @@ const { data: processingOrders } = useProcessingOrders();
 
 <template>
   <div class="page narrow stack large">
-    <PageTitle :title="t('ticketing.yours')" />
-    <PaymentStatus v-if="paidEventId" :key="paidEventId" :event-id="paidEventId" />
+    <header class="row apart">
+      <PageTitle :title="t('ticketing.yourTickets')" />
+      <RouterLink :to="{ name: 'orders' }" class="button small">{{ t("orders.mine") }}</RouterLink>
+    </header>
     <ProcessingOrder v-for="order in processingOrders" :key="order.id" :order="order" />
     <section v-if="ongoing.length" class="stack">
       <h2 class="unseen">{{ t("event.ongoing") }}</h2>
       <EventTickets v-for="id in ongoing" :key="id" :event-id="id" />
     </section>
     <p v-if="isShowingCache" class="notice" role="status">
-      {{ t("ticketing.asOf", { moment: formatDateTime(cachedAt) }) }}
+      {{ t("ticketing.offlineNotice", { moment: formatDateTime(cachedAt) }) }}
     </p>
     <QueryResult v-slot="{ data }" :query="upcoming">
       <EmptyNotice
-        v-if="
-          !data.pages[0]?.items.length &&
-          !ongoing.length &&
-          !paidEventId &&
-          !processingOrders?.length
-        "
+        v-if="!data.pages[0]?.items.length && !ongoing.length && !processingOrders?.length"
         :text="t('ticketing.none')"
       >
         <RouterLink :to="{ name: 'explore' }" class="button main">
@@ -54,7 +47,7 @@ const { data: processingOrders } = useProcessingOrders();
         </RouterLink>
       </EmptyNotice>
       <div v-else-if="data.pages[0]?.items.length" class="stack">
-        <h2 class="unseen">{{ t("ticketing.coming") }}</h2>
+        <h2 class="unseen">{{ t("ticketing.upcoming") }}</h2>
         <template v-for="page in data.pages" :key="page.offset">
           <EventTickets v-for="id in page.items" :key="id" :event-id="id" />
         </template>
@@ -66,9 +59,6 @@ const { data: processingOrders } = useProcessingOrders();
       <PastEvents status="CANCELLED" :title="t('ticketing.cancelled')" />
       <RefundedEvents />
       <PastEvents status="COMPLETED" :title="t('ticketing.past')" />
-      <p>
-        <RouterLink :to="{ name: 'orders' }" class="button">{{ t("orders.title") }}</RouterLink>
-      </p>
     </template>
   </div>
 </template>

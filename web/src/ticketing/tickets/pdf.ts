@@ -5,8 +5,9 @@ import { setUserItem, getUserItem } from "@/kit/userStorage";
 import { userId } from "@/users/session";
 
 const STORAGE_KEY = "printed";
-/** A PDF is about 100 kB, and localStorage holds about 5 MB per site. */
-const MAX_CACHED = 5;
+// localStorage holds as few as 2.5 million characters, and the offline tickets must fit too.
+const MAX_CACHED = 3;
+const MAX_CACHED_BYTES = 400_000;
 
 interface CachedPdf {
   eventId: string;
@@ -26,9 +27,11 @@ export async function fetchTicketsPdf(eventId: string): Promise<Blob> {
   try {
     const document = await body(ticketing.GET(path, { params, parseAs: "blob" }));
     const others = cachedPdfs.filter((pdf) => pdf.eventId !== eventId);
-    const newest = { eventId, content: await toBase64(document) };
+    const newest =
+      document.size > MAX_CACHED_BYTES ? [] : [{ eventId, content: await toBase64(document) }];
     // Store nothing if the user signed out during the request.
-    if (userId.value === owner) setUserItem(STORAGE_KEY, [newest, ...others].slice(0, MAX_CACHED));
+    if (userId.value === owner)
+      setUserItem(STORAGE_KEY, [...newest, ...others].slice(0, MAX_CACHED));
     return document;
   } catch (error) {
     const cached = cachedPdfs.find((pdf) => pdf.eventId === eventId);

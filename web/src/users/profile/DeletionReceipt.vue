@@ -34,12 +34,12 @@ function nonZeroCounts(removed: Record<string, number>): [string, number][] {
   <div class="page narrow stack">
     <PageTitle :title="t('users.deleted')" />
     <QueryResult v-slot="{ data }" :query="receipt">
-      <p>{{ t("users.receiptKept", { until: formatDateTime(data.expiresAt) }) }}</p>
+      <p>{{ t("users.receiptHint", { until: formatDateTime(data.expiresAt) }) }}</p>
       <p :class="['notice', { good: data.complete }]" role="status">
         {{
           data.complete
-            ? t("users.allDone")
-            : t("users.waitingFor", { parts: data.waitingFor.map(serviceLabel).join(", ") })
+            ? t("users.deletionComplete")
+            : t("users.deletionPending", { parts: data.waitingFor.map(serviceLabel).join(", ") })
         }}
       </p>
       <section v-for="report in data.services" :key="report.service" class="panel stack small">
@@ -50,7 +50,7 @@ function nonZeroCounts(removed: Record<string, number>): [string, number][] {
             {{ tOr(`users.removed.${kind.replaceAll(" ", "-")}`, kind) }}: {{ count }}
           </li>
         </ul>
-        <p v-else>{{ t("users.nothingThere") }}</p>
+        <p v-else>{{ t("users.nothingToDelete") }}</p>
         <template v-if="report.kept.length">
           <h3>{{ t("users.kept") }}</h3>
           <ul class="stack small">

@@ -25,7 +25,7 @@ const hidden = computed(() => list.data.value?.pages[0]?.hidden ?? 0);
       <template #waiting><CardSkeletons :count="4" /></template>
       <template #default>
         <EventGrid v-if="events.length" :events="events" />
-        <EmptyNotice v-else :text="t(hidden ? 'users.hidden' : 'users.noNights')">
+        <EmptyNotice v-else :text="t(hidden ? 'users.hidden' : 'users.noActivity')">
           <RouterLink v-if="id === userId" :to="{ name: 'explore' }" class="button main">
             {{ t("nav.explore") }}
           </RouterLink>

@@ -38,7 +38,7 @@ async function open(event: Event): Promise<void> {
   field.value = "";
   if (!file) return;
   picture.value = await createImageBitmap(file).catch(() => null);
-  if (!picture.value) showToast(t("users.notAPicture"), "bad");
+  if (!picture.value) showToast(t("users.invalidImage"), "bad");
 }
 </script>
 

@@ -78,7 +78,7 @@ function linesOf(text: string): string[] | null {
       <FormField
         v-slot="{ bind }"
         :label="t('users.birthDate')"
-        :hint="t('users.onlyYou')"
+        :hint="t('users.privateHint')"
         :error="errors.birthDate"
       >
         <input
@@ -94,7 +94,7 @@ function linesOf(text: string): string[] | null {
       <FormField
         v-slot="{ bind }"
         :label="t('users.gender')"
-        :hint="t('users.onlyYou')"
+        :hint="t('users.privateHint')"
         :error="errors.gender"
       >
         <select v-bind="bind" v-model="values.gender" name="gender" autocomplete="sex">

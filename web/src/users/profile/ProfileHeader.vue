@@ -57,7 +57,7 @@ function displayUrl(url: string): string {
             :to="{ name: 'chat', query: { with: user.id } }"
             class="button"
           >
-            <AppIcon name="chat" />{{ t("users.write") }}
+            <AppIcon name="chat" />{{ t("users.message") }}
           </RouterLink>
           <BlockButton :user-id="user.id" />
         </template>

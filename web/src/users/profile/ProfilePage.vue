@@ -27,7 +27,7 @@ const isRedirecting = useReadableUrl(user.data, userRoute, userKey);
       <div class="stack large">
         <ProfileHeader :user="data" />
         <template v-if="data.role === 'organization'">
-          <OrganizationEvents :id="data.id" status="PUBLISHED" :title="t('users.toCome')" />
+          <OrganizationEvents :id="data.id" status="PUBLISHED" :title="t('users.upcoming')" />
           <ReviewSummary :organization-id="data.id" />
           <OrganizationEvents :id="data.id" status="COMPLETED" :title="t('users.past')" />
         </template>

@@ -19,7 +19,7 @@ const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
     const isSame = confirmation.value.trim() === session.value?.account.username;
-    mismatch.value = isSame ? "" : t("users.notYourName");
+    mismatch.value = isSame ? "" : t("users.usernameMismatch");
     if (isSame) await remove(userId.value);
   },
 );
@@ -47,13 +47,13 @@ async function remove(id: string): Promise<void> {
     </p>
     <ModalDialog v-model="isConfirming" :title="t('users.delete')">
       <form ref="form" class="stack" novalidate @submit.prevent="submit">
-        <p>{{ t("users.goes") }}</p>
-        <p>{{ t("users.stays") }}</p>
-        <p v-if="isOrganization">{{ t("users.endsEvents") }}</p>
-        <p class="strong">{{ t("users.noWayBack") }}</p>
+        <p>{{ t("users.deletedData") }}</p>
+        <p>{{ t("users.retainedData") }}</p>
+        <p v-if="isOrganization">{{ t("users.deleteCancelsEvents") }}</p>
+        <p class="strong">{{ t("users.deleteWarning") }}</p>
         <FormField
           v-slot="{ bind }"
-          :label="t('users.typeName', { name: session?.account.username ?? '' })"
+          :label="t('users.confirmUsername', { name: session?.account.username ?? '' })"
           :error="mismatch || errors.typed"
         >
           <input
@@ -69,7 +69,7 @@ async function remove(id: string): Promise<void> {
         <p v-if="errors['']" class="notice bad" role="alert">{{ errors[""] }}</p>
         <p class="row">
           <button type="submit" class="button danger" :aria-disabled="isSubmitting">
-            {{ t("users.deleteForGood") }}
+            {{ t("users.deletePermanently") }}
           </button>
           <button type="button" class="button" @click="isConfirming = false">
             {{ t("users.keepAccount") }}

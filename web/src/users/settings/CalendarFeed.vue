@@ -18,7 +18,7 @@ const { mutate, isLoading } = useMutation({
   },
   onSuccess: (url) => {
     cache.setQueryData(calendarKey(), url);
-    showToast(t(url ? "users.calendarMade" : "users.calendarGone"));
+    showToast(t(url ? "users.calendarCreated" : "users.calendarRevoked"));
   },
   onError: () => showToast(t("problem.notSaved"), "bad"),
 });
@@ -40,7 +40,7 @@ async function copy(url: string): Promise<void> {
           {{ t("users.copy") }}
         </button>
         <button type="button" class="button" :aria-disabled="isLoading" @click="mutate(true)">
-          {{ t(data ? "users.calendarRenew" : "users.calendarMake") }}
+          {{ t(data ? "users.calendarRenew" : "users.calendarCreate") }}
         </button>
         <button v-if="data" type="button" class="button danger" @click="mutate(false)">
           {{ t("users.calendarRevoke") }}

@@ -29,9 +29,6 @@ function mute(kind: "organizations" | "tags", value: string, isMuted: boolean): 
 
 <template>
   <div class="stack">
-    <p>
-      <RouterLink :to="{ name: 'welcome' }">{{ t("users.changeInterests") }}</RouterLink>
-    </p>
     <QueryResult v-slot="{ data }" :query="query">
       <h3>{{ t("users.muted") }}</h3>
       <ul v-if="data.organizations.length" class="stack small">
@@ -59,6 +56,11 @@ function mute(kind: "organizations" | "tags", value: string, isMuted: boolean): 
         </ul>
       </details>
     </QueryResult>
+    <p>
+      <RouterLink :to="{ name: 'welcome' }" class="button">{{
+        t("users.changeInterests")
+      }}</RouterLink>
+    </p>
   </div>
 </template>
 

@@ -30,7 +30,7 @@ const { errors, isSubmitting, submit } = useFormSubmit(
     );
     [currentPassword, newPassword, otp].forEach((field) => (field.value = ""));
     needsOtp.value = false;
-    const calendarNotice = calendar.value ? ` ${t("users.calendarStays")}` : "";
+    const calendarNotice = calendar.value ? ` ${t("users.calendarStillActive")}` : "";
     showToast(t("users.passwordChanged") + calendarNotice);
   },
   mapError,
@@ -40,10 +40,12 @@ function mapError({ message, field }: ApiError, mayHaveSucceeded: boolean): Form
   if (field === "newPassword") return { newPassword: t("users.weakPassword") };
   if (/one-time code/.test(message)) {
     needsOtp.value = true;
-    return { otp: t("users.codeWanted") };
+    return { otp: t("users.codeRequired") };
   }
   if (field === "currentPassword") {
-    return { currentPassword: t(mayHaveSucceeded ? "users.maybeChanged" : "users.wrongCurrent") };
+    return {
+      currentPassword: t(mayHaveSucceeded ? "users.maybeChanged" : "users.wrongCurrentPassword"),
+    };
   }
 }
 </script>

@@ -19,7 +19,7 @@ const { mutate, isLoading } = useVerificationEmail();
     <p class="quiet">{{ session?.account.email }}</p>
     <p>
       <button type="button" class="button" :aria-disabled="isLoading" @click="mutate()">
-        {{ t("users.mailAgain") }}
+        {{ t("users.resendVerification") }}
       </button>
     </p>
   </div>

@@ -1,8 +1,11 @@
 <script setup lang="ts">
-/** The account settings page. */
+/** The account settings. Each section has its own URL. */
+import { computed } from "vue";
+import { useRoute } from "vue-router";
 import CityChoice from "@/events/CityChoice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
+import NotificationPreferences from "@/notifications/NotificationPreferences.vue";
 import PictureSettings from "@/users/profile/PictureSettings.vue";
 import ProfileForm from "@/users/profile/ProfileForm.vue";
 import { session } from "@/users/session";
@@ -18,12 +21,17 @@ import SecurityLinks from "@/users/settings/SecurityLinks.vue";
 
 const SECTIONS = {
   profile: [PictureSettings, ProfileForm],
-  look: [AppearanceSettings],
+  preferences: [AppearanceSettings, CityChoice, MutedSettings, CalendarFeed],
+  notifications: [NotificationPreferences],
   privacy: [PrivacySettings, BlockedUsers],
-  feed: [CityChoice, MutedSettings, CalendarFeed],
   security: [PasswordForm, SecurityLinks],
   data: [DataExport, AccountDeletion],
 } as const;
+
+const NAMES = Object.keys(SECTIONS) as (keyof typeof SECTIONS)[];
+
+const route = useRoute();
+const section = computed(() => NAMES.find((name) => name === route.params.id) ?? "profile");
 </script>
 
 <template>
@@ -32,30 +40,29 @@ const SECTIONS = {
       <PageTitle :title="t('nav.settings')" />
       <nav class="row small" :aria-label="t('users.sections')">
         <RouterLink
-          v-for="(_, name) in SECTIONS"
+          v-for="name in NAMES"
           :key="name"
-          :to="{ hash: `#${name}` }"
+          :to="{ name: 'settings', params: { id: name } }"
           class="chip"
+          :aria-current="name === section"
         >
           {{ t(`users.section.${name}`) }}
         </RouterLink>
-        <RouterLink :to="{ name: 'notifications' }" class="chip">{{
-          t("nav.notifications")
-        }}</RouterLink>
       </nav>
     </header>
-    <div class="stack large">
-      <section v-for="(panels, name) in SECTIONS" :id="name" :key="name" class="stack">
-        <h2>{{ t(`users.section.${name}`) }}</h2>
-        <component :is="panel" v-for="(panel, index) in panels" :key="index" class="panel" />
-      </section>
-    </div>
+    <section :id="section" class="stack">
+      <h2>{{ t(`users.section.${section}`) }}</h2>
+      <div v-for="(panel, index) in SECTIONS[section]" :key="index" class="panel">
+        <component :is="panel" />
+      </div>
+    </section>
   </div>
 </template>
 
 <style scoped>
 .settings {
   display: grid;
+  grid-template-columns: minmax(0, 1fr);
   gap: var(--gap-large);
   max-inline-size: 64rem;
 }
@@ -69,6 +76,22 @@ const SECTIONS = {
     position: sticky;
     inset-block-start: calc(var(--header) + 1.5rem);
     align-self: start;
+  }
+
+  nav.row.small {
+    display: grid;
+    gap: 0.25rem;
+  }
+
+  nav .chip {
+    min-block-size: 2.75rem;
+    border: 0;
+    border-radius: var(--radius);
+    font-size: var(--step-0);
+  }
+
+  nav .chip[aria-current="false"]:not(:hover) {
+    background: none;
   }
 
   /* Use a smaller heading so that a long translation fits the column. */

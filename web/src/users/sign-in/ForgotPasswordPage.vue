@@ -22,12 +22,12 @@ const { errors, isSubmitting, submit } = useFormSubmit(
 
 <template>
   <div class="page narrow stack">
-    <PageTitle :title="t('users.forgotten')" />
+    <PageTitle :title="t('users.forgotPassword')" />
     <form ref="form" class="panel stack" novalidate @submit.prevent="submit">
       <FormField
         v-slot="{ bind }"
         :label="t('users.email')"
-        :hint="t('users.forgottenHint')"
+        :hint="t('users.forgotPasswordHint')"
         :error="errors.email"
       >
         <input

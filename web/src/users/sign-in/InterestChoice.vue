@@ -23,7 +23,7 @@ function toggle(tag: string): void {
   if (interests.value.includes(tag))
     interests.value = interests.value.filter((interest) => interest !== tag);
   else if (!isFull.value) interests.value = [...interests.value, tag];
-  announce(t("users.chosen", { count: interests.value.length }));
+  announce(t("users.selectedCount", { count: interests.value.length }));
 }
 
 async function save(): Promise<void> {
@@ -64,7 +64,7 @@ async function save(): Promise<void> {
       <button type="button" class="button main" :aria-disabled="isLoading" @click="save">
         {{ t("users.save") }}
       </button>
-      <span class="quiet number">{{ t("users.chosen", { count: interests.length }) }}</span>
+      <span class="quiet number">{{ t("users.selectedCount", { count: interests.length }) }}</span>
     </p>
   </section>
 </template>

@@ -39,12 +39,12 @@ const { errors, isSubmitting, submit } = useFormSubmit(
 
 function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErrors | undefined {
   hasRequiredAction.value = code === "required-action";
-  if (hasRequiredAction.value) return { "": t("users.stepMissing") };
+  if (hasRequiredAction.value) return { "": t("users.setupIncomplete") };
   if (code === "already-registered") {
     return { email: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.emailTaken") };
   }
   if (field === "name" && name.value.includes("@")) return { name: t("users.nameIsEmail") };
-  if (field === "email") return { email: t("users.notAnEmail") };
+  if (field === "email") return { email: t("users.invalidEmail") };
   if (field === "password") return { password: t("users.weakPassword") };
 }
 </script>
@@ -83,7 +83,7 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
     <TermsNotice />
     <SubmitButton :label="submitLabel" :problem="errors['']" :is-submitting="isSubmitting" />
     <p v-if="hasRequiredAction">
-      <a :href="accountConsoleUrl()">{{ t("users.finishStep") }}</a>
+      <a :href="accountConsoleUrl()">{{ t("users.finishSetup") }}</a>
     </p>
   </form>
 </template>

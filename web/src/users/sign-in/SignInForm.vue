@@ -34,12 +34,13 @@ const { errors, isSubmitting, submit } = useFormSubmit(
 
 function mapError({ status, code }: ApiError): FormErrors | undefined {
   hasRequiredAction.value = code === "required-action";
-  if (hasRequiredAction.value) return { "": t("users.stepMissing") };
+  if (hasRequiredAction.value) return { "": t("users.setupIncomplete") };
   if (code === "otp-required") {
     needsOtp.value = true;
-    return { otp: t("users.codeWanted") };
+    return { otp: t("users.codeRequired") };
   }
-  if (status === 401) return { password: t(needsOtp.value ? "users.wrongCode" : "users.wrong") };
+  if (status === 401)
+    return { password: t(needsOtp.value ? "users.invalidCode" : "users.invalidCredentials") };
   if (status === 404) return { "": t("users.noProfile") };
 }
 </script>
@@ -68,7 +69,7 @@ function mapError({ status, code }: ApiError): FormErrors | undefined {
     <OtpField v-if="needsOtp" v-model="otp" :error="errors.otp" />
     <SubmitButton :label="submitLabel" :problem="errors['']" :is-submitting="isSubmitting" />
     <p v-if="hasRequiredAction">
-      <a :href="accountConsoleUrl()">{{ t("users.finishStep") }}</a>
+      <a :href="accountConsoleUrl()">{{ t("users.finishSetup") }}</a>
     </p>
     <p>
       <RouterLink
@@ -76,7 +77,7 @@ function mapError({ status, code }: ApiError): FormErrors | undefined {
           name: 'forgotten',
           query: { next: afterSignIn ? $route.fullPath : $route.query.next },
         }"
-        >{{ t("users.forgotten") }}</RouterLink
+        >{{ t("users.forgotPassword") }}</RouterLink
       >
     </p>
   </form>

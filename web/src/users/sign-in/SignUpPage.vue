@@ -39,11 +39,11 @@ const { errors, isSubmitting, submit } = useFormSubmit(
 
 function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErrors | undefined {
   hasRequiredAction.value = code === "required-action";
-  if (hasRequiredAction.value) return { "": t("users.stepMissing") };
+  if (hasRequiredAction.value) return { "": t("users.setupIncomplete") };
   if (code === "already-registered") {
-    return { username: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.taken") };
+    return { username: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.alreadyRegistered") };
   }
-  if (field === "email") return { email: t("users.notAnEmail") };
+  if (field === "email") return { email: t("users.invalidEmail") };
   if (field === "username") return { username: t("users.badUsername") };
   if (field === "password") return { password: t("users.weakPassword") };
 }
@@ -97,7 +97,7 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
         :is-submitting="isSubmitting"
       />
       <p v-if="hasRequiredAction">
-        <a :href="accountConsoleUrl()">{{ t("users.finishStep") }}</a>
+        <a :href="accountConsoleUrl()">{{ t("users.finishSetup") }}</a>
       </p>
     </form>
     <p class="row">

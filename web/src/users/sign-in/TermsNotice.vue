@@ -7,7 +7,7 @@ const TOPICS = ["terms", "privacy"] as const;
 
 <template>
   <p class="row small quiet">
-    {{ t("users.accepting") }}
+    {{ t("users.termsNotice") }}
     <RouterLink
       v-for="topic in TOPICS"
       :key="topic"

@@ -16,12 +16,14 @@ const destination = useDestination();
   <div v-if="session" class="page narrow stack large">
     <header class="stack">
       <PageTitle :title="t('users.welcome', { name: session.profile.name })" />
-      <p class="quiet">{{ t("users.confirmMail", { email: session.account.email ?? "" }) }}</p>
+      <p class="quiet">
+        {{ t("users.verifyEmailNotice", { email: session.account.email ?? "" }) }}
+      </p>
     </header>
     <CityChoice class="panel" />
     <InterestChoice @saved="router.push(destination)" />
     <p>
-      <RouterLink :to="destination">{{ t("users.later") }}</RouterLink>
+      <RouterLink :to="destination">{{ t("users.skip") }}</RouterLink>
     </p>
   </div>
 </template>

@@ -49,11 +49,11 @@ function download(): Promise<void> {
 </script>
 
 <template>
-  <section ref="section" class="stack" tabindex="-1" :aria-label="t('ticketing.guests')">
+  <section ref="section" class="stack" tabindex="-1" :aria-label="t('ticketing.attendees')">
     <QueryResult :query="attendees">
-      <p v-if="!total" class="quiet">{{ t("ticketing.noGuests") }}</p>
+      <p v-if="!total" class="quiet">{{ t("ticketing.noAttendees") }}</p>
       <template v-else>
-        <FormField v-slot="{ bind }" :label="t('ticketing.findGuest')">
+        <FormField v-slot="{ bind }" :label="t('ticketing.searchAttendees')">
           <input
             v-model="searchText"
             v-bind="bind"
@@ -65,7 +65,7 @@ function download(): Promise<void> {
         </FormField>
         <div class="row apart small">
           <p class="quiet" role="status">
-            {{ t("ticketing.guestCount", { found: matches.length, total }) }}
+            {{ t("ticketing.attendeeCount", { found: matches.length, total }) }}
           </p>
           <div class="row small">
             <button type="button" class="button" @click="download">{{ t("ticketing.csv") }}</button>
@@ -73,7 +73,7 @@ function download(): Promise<void> {
               :to="{ name: 'verify', params: { id: 'next' }, query: { event: eventId } }"
               class="button main"
             >
-              {{ t("ticketing.letIn") }}
+              {{ t("ticketing.scanTickets") }}
             </RouterLink>
           </div>
         </div>

@@ -30,7 +30,7 @@ function refund(): void {
     <template v-if="attendee">
       <p>
         {{
-          t("ticketing.refundOneSure", {
+          t("ticketing.refundOneWarning", {
             money: formatMoney(attendee.price.amount, attendee.price.currency),
           })
         }}

@@ -34,7 +34,7 @@ async function checkIn(): Promise<void> {
     else showToast(t("attendees.checkedInName", { name: name.value }));
     await cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined);
   } catch {
-    showToast(t("ticketing.notChecked"), "bad");
+    showToast(t("ticketing.checkInFailed"), "bad");
   }
   isChecking.value = false;
 }

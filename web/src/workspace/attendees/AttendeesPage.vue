@@ -7,7 +7,7 @@ import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 </script>
 
 <template>
-  <WorkspaceLayout :title="t('ticketing.guests')">
+  <WorkspaceLayout :title="t('ticketing.attendees')">
     <EventScope v-slot="{ event }" with-co-hosted>
       <AttendeeList :key="event.eventId" :event-id="event.eventId" :is-seller="event.isCreator" />
     </EventScope>

@@ -12,21 +12,21 @@ const { events: drafts } = useOwnEvents({ status: ["DRAFT"] });
   <section class="stack">
     <h2>{{ t("users.welcome", { name: session?.profile.name ?? "" }) }}</h2>
     <p v-if="!hasVerifiedEmail" class="quiet">
-      {{ t("users.confirmMail", { email: session?.account.email ?? "" }) }}
+      {{ t("users.verifyEmailNotice", { email: session?.account.email ?? "" }) }}
     </p>
     <ol class="steps">
       <li class="panel">
         <h3>{{ t("dashboard.profileStep") }}</h3>
         <p class="quiet">{{ t("dashboard.profileStepHint") }}</p>
         <RouterLink :to="{ name: 'organizerSettings' }" class="button">{{
-          t("users.fillProfile")
+          t("users.completeProfile")
         }}</RouterLink>
       </li>
       <li class="panel">
         <h3>{{ t("dashboard.eventStep") }}</h3>
-        <p class="quiet">{{ t("users.firstEventHow") }}</p>
+        <p class="quiet">{{ t("users.firstEventHint") }}</p>
         <RouterLink :to="{ name: 'newEvent' }" class="button main">{{
-          t("users.beginEvent")
+          t("users.createFirstEvent")
         }}</RouterLink>
       </li>
       <li class="panel">

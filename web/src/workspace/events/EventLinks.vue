@@ -18,7 +18,7 @@ const { mutate: duplicate, isLoading } = useDuplicate();
       v-if="event.status === 'PUBLISHED' || event.ongoing"
       :to="checkInRoute(event)"
       class="chip"
-      >{{ t("ticketing.letIn") }}</RouterLink
+      >{{ t("ticketing.scanTickets") }}</RouterLink
     >
     <RouterLink :to="eventRoute(event)" class="chip">{{ t("workspace.viewEvent") }}</RouterLink>
     <RouterLink

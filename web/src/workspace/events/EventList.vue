@@ -58,7 +58,7 @@ function statusText(event: Event): string {
       <EventFigures v-if="hasFigures(event)" v-bind="figuresOf(event.eventId)" />
       <p v-if="tonight" class="actions row small">
         <RouterLink :id="`check-in-${event.eventId}`" :to="checkInRoute(event)" class="button main">
-          {{ t("ticketing.letIn") }}<span class="unseen">{{ event.title }}</span>
+          {{ t("ticketing.scanTickets") }}<span class="unseen">{{ event.title }}</span>
         </RouterLink>
         <RouterLink
           :to="{ name: 'organizerAttendees', query: { event: event.eventId } }"

@@ -9,6 +9,7 @@ import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { formatDay } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
+import { getUserItem, removeUserItem, setUserItem } from "@/kit/userStorage";
 import type { OrganizedEvent } from "@/workspace/eventFilter";
 import MessageCard from "@/workspace/messages/MessageCard.vue";
 
@@ -20,11 +21,17 @@ const { event, recipientCount, restriction } = defineProps<{
 }>();
 const emit = defineEmits<{ refresh: [] }>();
 
-const draft = reactive({ subject: "", text: "" });
+const storageKey = `message:${event.eventId}`;
+const stored = getUserItem<{ subject: string; text: string; idempotencyKey: string }>(storageKey);
+const draft = reactive({ subject: stored?.subject ?? "", text: stored?.text ?? "" });
 const isReviewing = ref(false);
 // Reuse the key until the draft changes, so that a retry after a lost response sends only once.
-let idempotencyKey = "";
-watch(draft, () => (idempotencyKey = crypto.randomUUID()));
+let idempotencyKey = stored?.idempotencyKey ?? "";
+watch(draft, () => {
+  idempotencyKey = crypto.randomUUID();
+  if (draft.subject || draft.text) setUserItem(storageKey, { ...draft, idempotencyKey });
+  else removeUserItem(storageKey);
+});
 
 const {
   mutate: send,

@@ -21,7 +21,7 @@ const amount = computed(() => {
   const price = selected.reduce((sum, ticket) => sum + ticket.price.amount, 0);
   return Math.min(price, order.total.amount - (order.refunded?.amount ?? 0));
 });
-const { mutate } = useTicketingChange("ticketing.refundOneBegun", (orderId) =>
+const { mutate } = useTicketingChange("ticketing.refundOneStarted", (orderId) =>
   body(
     ticketing.POST("/orders/{order_id}/refund", {
       params: { path: { order_id: orderId } },

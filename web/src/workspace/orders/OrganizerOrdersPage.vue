@@ -85,7 +85,7 @@ useSalesUpdates();
         :text="t(isFiltered ? 'orders.noMatches' : 'orders.noSales')"
       >
         <RouterLink v-if="isFiltered" :to="{ name: 'organizerOrders' }" class="button">
-          {{ t("explore.clear") }}
+          {{ t("explore.clearFilters") }}
         </RouterLink>
       </EmptyNotice>
     </QueryResult>

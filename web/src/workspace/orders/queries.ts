@@ -36,7 +36,7 @@ async function fetchOrders(filters: OrderFilters, cursor: string, signal: AbortS
   for (;;) {
     const query = { ...filters, limit: PAGE_SIZE, cursor: cursor || undefined };
     const params = { path: { user_id: userId.value }, query };
-    const page = await body(ticketing.GET("/organizers/{user_id}/orders", { params, signal }));
+    const page = await body(ticketing.GET("/organizations/{user_id}/orders", { params, signal }));
     if (page.items.length || !page.nextCursor) return page;
     cursor = page.nextCursor;
   }
@@ -44,7 +44,7 @@ async function fetchOrders(filters: OrderFilters, cursor: string, signal: AbortS
 
 export function exportOrders(query: OrderFilters): Promise<void> {
   const params = { path: { user_id: userId.value }, query };
-  const request = ticketing.GET("/organizers/{user_id}/orders/csv", { params, parseAs: "blob" });
+  const request = ticketing.GET("/organizations/{user_id}/orders/csv", { params, parseAs: "blob" });
   return downloadDocument(body(request), "orders.csv");
 }
 
@@ -57,7 +57,7 @@ export function useResendTickets() {
     onSuccess: () => showToast(t("orders.resent")),
     onError: (error) => {
       const key = error instanceof ApiError ? RESEND_ERRORS[error.status] : undefined;
-      showToast(t(key ?? "problem.other"), "bad");
+      showToast(t(key ?? "problem.generic"), "bad");
     },
   });
 }

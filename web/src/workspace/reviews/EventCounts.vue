@@ -22,7 +22,7 @@ const events = computed(() => uniqueItems(list.data.value, ({ eventId }) => even
             {{ event.name || t("event.untitled") }}
           </RouterLink>
           <span class="row counts">
-            <span>{{ t("interactions.guestsLikes", { count: event.likes }) }}</span>
+            <span>{{ t("interactions.likeCount", { count: event.likes }) }}</span>
             <span>{{ t("interactions.reviewCount", { count: event.totalReviews }) }}</span>
             <StarRating v-if="event.totalReviews" :rating="event.averageRating" />
           </span>

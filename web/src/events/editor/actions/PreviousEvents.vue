@@ -19,9 +19,11 @@ const { mutate, isLoading } = useDuplicate();
 </script>
 
 <template>
-  <button type="button" class="button" @click="isOpen = true">{{ t("editor.earlier") }}</button>
-  <ModalDialog v-model="isOpen" :title="t('editor.earlier')">
-    <p class="quiet">{{ t("editor.earlierHint") }}</p>
+  <button type="button" class="button" @click="isOpen = true">
+    {{ t("editor.copyPrevious") }}
+  </button>
+  <ModalDialog v-model="isOpen" :title="t('editor.copyPrevious')">
+    <p class="quiet">{{ t("editor.copyPreviousHint") }}</p>
     <QueryResult :query="list">
       <ul v-if="events.length" class="stack small list">
         <li v-for="event in events" :key="event.eventId">
@@ -38,7 +40,7 @@ const { mutate, isLoading } = useDuplicate();
           </button>
         </li>
       </ul>
-      <EmptyNotice v-else :text="t('editor.noEarlier')" />
+      <EmptyNotice v-else :text="t('editor.noPreviousEvents')" />
     </QueryResult>
     <LoadMoreButton :list="list" />
   </ModalDialog>

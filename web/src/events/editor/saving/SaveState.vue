@@ -14,7 +14,7 @@ const text = computed(() => {
   // The payment provider's minimum price is available only from the error message.
   const [, minimum, currency] = /at least ([\d.]+) ([A-Z]{3})/.exec(failure?.message ?? "") ?? [];
   return currency
-    ? t("editor.tooCheap", { least: formatMoney(Number(minimum), currency) })
+    ? t("editor.belowMinimumPrice", { least: formatMoney(Number(minimum), currency) })
     : t(`editor.state.${state}`);
 });
 watch(isError, (hasError) => announce(hasError ? text.value : t("editor.state.saved")));

@@ -13,10 +13,10 @@ const adjustedTime = computed(() => toWallTime(toUtc(wall, timeZone), timeZone).
 
 <template>
   <p v-if="occurrence === 'never'" class="notice small">
-    {{ t("editor.hourNever", { typed: wall.time, shown: adjustedTime }) }}
+    {{ t("editor.skippedTime", { typed: wall.time, shown: adjustedTime }) }}
   </p>
   <fieldset v-else-if="occurrence === 'twice'" class="notice stack small">
-    <legend class="small">{{ t("editor.hourTwice", { typed: wall.time }) }}</legend>
+    <legend class="small">{{ t("editor.ambiguousTime", { typed: wall.time }) }}</legend>
     <label v-for="second in [false, true]" :key="String(second)" class="row small">
       <input v-model="isSecondOccurrence" type="radio" :value="second" />
       {{ t(second ? "editor.hourSecond" : "editor.hourFirst") }}

@@ -69,7 +69,7 @@ function setStart(field: "day" | "start", { target }: Event): void {
       </FormField>
       <FormField
         v-slot="{ bind }"
-        :label="t('editor.begin')"
+        :label="t('editor.startTime')"
         :hint="problem === 'half' && !when.start ? t('editor.problem.half') : ''"
       >
         <input
@@ -82,7 +82,7 @@ function setStart(field: "day" | "start", { target }: Event): void {
       </FormField>
       <FormField
         v-slot="{ bind }"
-        :label="t('editor.end')"
+        :label="t('editor.endTime')"
         :hint="endHint"
         :error="problem === 'end' ? t('editor.problem.end') : ''"
       >
@@ -102,7 +102,7 @@ function setStart(field: "day" | "start", { target }: Event): void {
       :time-zone="when.timeZone"
     />
     <details :open="when.endDay !== ''">
-      <summary>{{ t("editor.severalDays") }}</summary>
+      <summary>{{ t("editor.multiDay") }}</summary>
       <FormField v-slot="{ bind }" :label="t('editor.endDay')">
         <input v-bind="bind" v-model="when.endDay" type="date" :min="when.day" max="2999-12-31" />
       </FormField>

@@ -96,7 +96,7 @@ function errorOf(...problems: TicketProblem[]): string {
       </FormField>
     </div>
     <details :open="hasAdvancedOptions">
-      <summary>{{ t("editor.ticketMore") }}</summary>
+      <summary>{{ t("editor.advancedSettings") }}</summary>
       <div class="stack">
         <div class="fields wide">
           <FormField v-slot="{ bind }" :label="t('editor.saleStart')">

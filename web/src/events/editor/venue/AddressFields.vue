@@ -49,7 +49,7 @@ function fillAddress(location: Location): void {
   <AddressSearch v-if="hasGeocoder" @choose="fillAddress" />
   <FormField
     v-slot="{ bind }"
-    :label="t('editor.placeName')"
+    :label="t('editor.venueName')"
     :error="validatePlace(place) === 'place' ? t('editor.problem.place') : ''"
   >
     <input
@@ -62,7 +62,7 @@ function fillAddress(location: Location): void {
     />
   </FormField>
   <div class="fields">
-    <FormField v-slot="{ bind }" :label="t('editor.road')">
+    <FormField v-slot="{ bind }" :label="t('editor.street')">
       <input v-bind="bind" v-model="place.road" maxlength="500" autocomplete="off" />
     </FormField>
     <FormField v-slot="{ bind }" :label="t('editor.city')" :hint="cityHint">

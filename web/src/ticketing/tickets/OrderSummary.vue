@@ -1,0 +1,51 @@
+<script setup lang="ts">
+/** An order's tickets with their prices, its total and any refund. */
+import { t } from "@/kit/language";
+import { formatMoney } from "@/kit/money";
+import { typeName } from "@/ticketing/offers";
+import { ticketStatusLabel } from "@/ticketing/ticketStatus";
+import type { Order } from "@/ticketing/types";
+
+const { order } = defineProps<{ order: Order }>();
+
+const format = ({ amount, currency }: Order["total"]) =>
+  amount ? formatMoney(amount, currency) : t("ticketing.free");
+</script>
+
+<template>
+  <section class="panel stack">
+    <h2>{{ t("confirmation.summary") }}</h2>
+    <div v-for="ticket in order.tickets" :key="ticket.id" class="row apart">
+      <div>
+        <p>{{ typeName(ticket.type) }}</p>
+        <p class="quiet small">
+          {{ [ticket.attendeeName, ticketStatusLabel(ticket)].filter(Boolean).join(" · ") }}
+        </p>
+      </div>
+      <p class="number">{{ format(ticket.price) }}</p>
+    </div>
+    <p class="row apart strong total">
+      <span>{{ t("checkout.total") }}</span>
+      <span class="number">{{ format(order.total) }}</span>
+    </p>
+    <p v-if="order.refunded" class="row apart">
+      <span>{{ t("orders.status.refunded") }}</span>
+      <span class="number">{{ format(order.refunded) }}</span>
+    </p>
+  </section>
+</template>
+
+<style scoped>
+section {
+  overflow-wrap: anywhere;
+}
+
+h2 {
+  font-size: var(--step-1);
+}
+
+.total {
+  padding-block-start: var(--gap);
+  border-block-start: 1px solid var(--line);
+}
+</style>

@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { distribute } from "@/events/home/distribute";
+
+const events = (ids: string) => [...ids].map((eventId) => ({ eventId }));
+
+test("an event appears only in the first row that has room for it", () => {
+  const rows = distribute([
+    { events: events("abc"), limit: 2 },
+    { events: events("bcade"), limit: 2 },
+  ]);
+  expect(rows).toEqual([events("ab"), events("cd")]);
+});
+
+test("a row waits until the earlier rows have loaded", () => {
+  const rows = distribute([
+    { events: events("a"), limit: 2 },
+    { events: undefined, limit: 2 },
+    { events: events("b"), limit: 2 },
+  ]);
+  expect(rows).toEqual([events("a"), undefined, undefined]);
+});
