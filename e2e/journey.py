@@ -13,7 +13,7 @@ async def publish_event(public: GatewayClient, organizer: Object, title: str, po
         "status": "PUBLISHED",
         "title": title,
         "date": local_date(days=10),
-        "location": {"name": "Teatro Verdi", "city": "Cesena", "lat": 44.14, "lon": 12.24},
+        "location": {"name": "Teatro Brina", "city": "Cesena", "lat": 44.14, "lon": 12.24},
         "tags": ["Party"],
     }
     response = await public(

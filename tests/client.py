@@ -256,7 +256,7 @@ class Client:
             "status": "PUBLISHED",
             "title": "Mezzanotte in Piazza",
             "date": local_date(days=10),
-            "location": {"name": "Teatro Verdi", "city": "Cesena", "lat": 44.14, "lon": 12.24},
+            "location": {"name": "Teatro Brina", "city": "Cesena", "lat": 44.14, "lon": 12.24},
             "tags": ["Party", "Club"],
             **fields,
         }

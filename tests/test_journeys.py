@@ -72,7 +72,7 @@ async def test_unverified_buyer_is_emailed_tickets_and_refund(product: Client, s
     (confirmation,) = await eventually(lambda: emails_with("Your tickets are attached"), seconds=60)
     assert confirmation["attachments"] == ["tickets.pdf"]
     await product.events("DELETE", f"/{sale.event_id}", headers=sale.organizer.auth)
-    await eventually(lambda: emails_with("is cancelled"))
+    await eventually(lambda: emails_with("Event cancelled"))
     await eventually(lambda: emails_with("We are refunding $15.00"))
 
 

@@ -127,16 +127,18 @@ THEMES: Final = (
 )
 VENUE_KINDS: Final = {
     "it": _split("Teatro Circolo Discoteca Arena Bar Birreria Sala Villa Lido Cantina Officina"),
-    "de": _split("Kesselhaus Keller Halle Garten Kneipe Werk Salon"),
+    "de": _split("Lagerhaus Keller Halle Garten Kneipe Werk Salon"),
     "fr": _split("Cave Salle Théâtre Péniche Jardin Bistrot"),
     "es": _split("Sala Patio Teatro Terraza Bodega"),
 }
 OTHER_KINDS: Final = _split("Club Hall Theatre Garden Pub Warehouse Room Stage")
 VENUE_NAMES: Final = _split(
-    "Verdi Aurora Paradiso Centrale Nord Miramare Tropicana Eden Imperiale Vecchio Moderno Italia "
-    "Garibaldi Mazzini Stella Polare Fenice Astra Odeon Savoia Corallo Delfino Smeraldo Lanterna "
-    "Porto Mercato Ponte Torre Castello Rocca Pineta Spiaggia Bosco Collina Fiume Lago Ghetto "
-    "Kristall Mond Sonne Rouge Bleu Lumière Sol Luna Plaza Anchor Crown Lion Arms Bridge Mill"
+    "Brina Albarina Nuvolaria Centrina Nordavia Marelume Tropelia Edrina Imperlata Vetrusco "
+    "Modrano Italume Garbolino Mazzarello Stellume Polarina Fenoria Astrale Odalume Savrana "
+    "Corallume Delfaria Smerlino Lanterio Portalba Mercuzia Pontelume Torralva Castelume Roccalia "
+    "Pinetola Spiaggiola Boscolume Collivia Fiumella Lagolume Ghiretto Kristau Mondfalz Sonnwerg "
+    "Rougelin Bleuvane Lumièrine Solvedra Selenaria Plazuelo Anchorwick Crowmere Lionfold Armsley "
+    "Bridgemoth Millowen"
 )
 DESCRIPTION_SENTENCES: Final = (
     "Porte aperte dalle 21, ingresso fino a esaurimento posti.",

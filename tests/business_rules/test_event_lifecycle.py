@@ -163,6 +163,8 @@ async def test_draft_is_indistinguishable_from_unknown_event(club: Club) -> None
         "ticketing GET /events/{event}/sales",
         "ticketing GET /events/{event}/attendees",
         "ticketing GET /events/{event}/orders",
+        "ticketing GET /events/{event}/messages",
+        "ticketing GET /organizations/" + club.guest.id + "/orders?eventId={event}",
         "ticketing POST /events/{event}/refund",
     ):
         draft = await club.call(route, club.guest, userId=club.guest.id)

@@ -25,10 +25,13 @@ from faults.harness.use_cases import (
     buying_a_ticket,
     changing_a_poster,
     changing_an_avatar,
+    contacting_ticket_holders,
     deleting_an_account,
     publishing,
     registering,
     removing_an_avatar,
+    saving_a_venue,
+    viewing_an_event,
     writing_a_message,
 )
 
@@ -43,12 +46,15 @@ SCENARIOS: tuple[Scenario, ...] = (
     ("registration", registering, ("users", "events")),
     ("publication", publishing, ("events", "media")),
     ("another poster", changing_a_poster, ("events", "media")),
+    ("a saved venue", saving_a_venue, ("events",)),
     ("a first avatar", partial(changing_an_avatar, first=True), ("users", "media")),
     ("another avatar", changing_an_avatar, ("users", "media")),
     ("back to the default avatar", removing_an_avatar, ("users", "media")),
     ("deletion of an account", deleting_an_account, ("users", "events", "media")),
     ("a message", writing_a_message, ("chat",)),
     ("a purchase", buying_a_ticket, ("ticketing",)),
+    ("a page view", viewing_an_event, ("interactions",)),
+    ("emails to ticket holders", contacting_ticket_holders, ("ticketing",)),
 )
 
 

@@ -49,7 +49,7 @@ class VersionedEvent:
                 "title": self.title,
                 "description": str(version),
                 "date": local_date(days=10),
-                "location": {"name": "Teatro Verdi", "city": "Cesena"},
+                "location": {"name": "Teatro Brina", "city": "Cesena"},
                 "tags": ["Party"],
             }
             if self.id:

@@ -192,10 +192,11 @@ async def test_emailed_links_ignore_spoofed_host_headers(product: Client) -> Non
     for mail in await eventually(second):
         assert f"http://auth.{host}/" in mail["text"]
         assert "evil" not in mail["text"]
+    assert await _resets(product)
 
 
 async def _resets(product: Client) -> list[dict[str, str]]:
-    return [mail for mail in await _mails(product) if "Update Password" in mail["text"]]
+    return [mail for mail in await _mails(product) if "Reset your" in mail["subject"]]
 
 
 async def _mails(product: Client, to: str = "") -> list[dict[str, str]]:

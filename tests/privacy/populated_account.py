@@ -52,6 +52,9 @@ async def create_populated_account(product: Client) -> PopulatedAccount:
     await product.events("DELETE", f"/{cancelled}", headers=person.auth)
     calendar = await product.events("POST", "/calendar", headers=person.auth)
     assert calendar.status_code == 201, calendar.text
+    venue = {"location": {"name": "Sala Ponente", "city": "Rimini"}}
+    saved = await product.events("PUT", f"/venues/{uuid.uuid4()}", json=venue, headers=person.auth)
+    assert saved.status_code == 200, saved.text
     collaboration, followed = await _add_collaboration(product, person)
     chat_text = await _add_chat(product, person)
     return PopulatedAccount(

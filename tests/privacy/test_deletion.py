@@ -61,7 +61,7 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     assert reports["users"]["removed"] == {"profiles": 1, "sign-in accounts": 1}
     assert reports["media"]["removed"] == {"pictures": 1, "variants": 1}
     removed = {"drafts": 1, "collaborations": 1, "feed preferences": 4, "profile copies": 1}
-    assert reports["events"]["removed"] == removed | {"calendar addresses": 1}
+    assert reports["events"]["removed"] == removed | {"calendar addresses": 1, "saved venues": 1}
     assert reports["interactions"]["removed"]["follows"] == 3
     assert reports["chat"]["removed"]["messages"] == reports["chat"]["kept"][0]["count"] == 1
     assert reports["notifications"]["removed"]["notifications"] > 0

@@ -372,7 +372,7 @@ async def test_missing_picture_is_listed_as_missing_in_archive() -> None:
     archive.finish("u")
     zip_file = open_zip(b"".join([chunk async for chunk in archive.content()]))
     assert json.loads(zip_file.read("manifest.json"))["pictures"][0]["missing"] is True
-    assert "no longer there" in zip_file.read("README.txt").decode()
+    assert "no longer available" in zip_file.read("README.txt").decode()
 
 
 async def test_stalled_download_is_deleted_when_disk_space_is_needed(

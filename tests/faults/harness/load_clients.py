@@ -148,7 +148,7 @@ class LoadClients:
             "status": "PUBLISHED",
             "title": expected.title,
             "date": local_date(days=10),
-            "location": {"name": "Teatro Verdi", "city": "Cesena"},
+            "location": {"name": "Teatro Brina", "city": "Cesena"},
             "tags": ["Party"],
         }
         files: dict[str, Any] = {

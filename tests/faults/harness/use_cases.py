@@ -1,5 +1,6 @@
 """The use cases that the crash point tests interrupt, each with a retry and a state check."""
 
+import uuid
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
@@ -58,6 +59,32 @@ def registering(clients: LoadClients) -> Begin:
             retry,
             _no_findings,
         )
+
+    return begin
+
+
+def saving_a_venue(clients: LoadClients) -> Begin:
+    async def begin() -> Run:
+        organizer = await clients.organizer()
+        venue_id = str(uuid.uuid4())
+        venue = {"location": {"name": "Sala Ponente", "city": "Rimini"}}
+
+        async def send() -> object:
+            response = await clients.request(
+                "events", "PUT", f"/venues/{venue_id}", json=venue, headers=organizer.auth
+            )
+            return response.json() if response.status_code == 200 else response
+
+        async def retry() -> None:
+            await clients.retry(send)
+
+        async def findings() -> list[str]:
+            rows = clients.stack.database("events")["saved_venues"]
+            row = await rows.find_one({"_id": organizer.id}) or {"venues": []}
+            copies = sum(saved["id"] == venue_id for saved in row["venues"])
+            return [f"the venue was saved {copies} times"] if copies > 1 else []
+
+        return Run(lambda: _ignore_errors(send()), retry, findings)
 
     return begin
 
@@ -265,6 +292,91 @@ def buying_a_ticket(clients: LoadClients) -> Begin:
                 else [f"{orders} orders by the buyer, {held} in total, {row['held']} held"]
             )
 
+        return Run(lambda: _ignore_errors(send()), retry, findings)
+
+    return begin
+
+
+def contacting_ticket_holders(clients: LoadClients) -> Begin:
+    """Prepare a message to an event's only ticket holder, followed by a resend of the tickets."""
+
+    async def post(person: Person, path: str, body: object = None) -> object:
+        headers = {**person.auth, "Idempotency-Key": path}
+        response = await clients.request("ticketing", "POST", path, json=body, headers=headers)
+        if not response.is_success:
+            return response
+        return response.json() if response.content else True
+
+    async def begin() -> Run:
+        organizer = await clients.organizer()
+        buyer = await clients.register("member")
+        event_id = await clients.publish(organizer)
+        terms = {"type": "STANDARD", "price": 0, "quantity": 1}
+        ticket_type = await clients.retry(
+            lambda: post(organizer, f"/events/{event_id}/ticket-types", terms)
+        )
+        purchase = {
+            "userId": buyer.id,
+            "items": [{"ticketTypeId": ticket_type["id"], "attendeeName": "Ada"}],
+            "successUrl": "http://localhost/x",
+            "cancelUrl": "http://localhost/y",
+        }
+        checkout = await clients.retry(lambda: post(buyer, "/checkout-sessions", purchase))
+        order_id = checkout["orderId"]
+
+        async def send() -> object:
+            body = {"subject": "New entrance", "text": "Please use the garden gate."}
+            result = await post(organizer, f"/events/{event_id}/messages", body)
+            if isinstance(result, httpx.Response):
+                return result
+            return await post(organizer, f"/orders/{order_id}/resend")
+
+        async def retry() -> None:
+            await clients.retry(send)
+
+        async def findings() -> list[str]:
+            database = clients.stack.database("ticketing")
+            messages = await database["organizer_messages"].count_documents({"eventId": event_id})
+            order = await database["orders"].find_one({"_id": order_id}) or {}
+            resends = len(order.get("resentAt", ()))
+            query = {
+                "key": {"$in": [event_id, order_id]},
+                "routingKey": {"$regex": "organizer-message|resend-requested"},
+            }
+            published = await database["outbox"].count_documents(query)
+            if messages <= 1 and published == messages + resends:
+                return []
+            return [f"{messages} messages, {resends} resends, {published} outbox rows"]
+
+        return Run(lambda: _ignore_errors(send()), retry, findings)
+
+    return begin
+
+
+def viewing_an_event(clients: LoadClients) -> Begin:
+    """Prepare a page view of a new event. A crash may lose the view, but must not double it."""
+
+    async def begin() -> Run:
+        event_id = await clients.publish(await clients.organizer())
+        headers = {"X-Forwarded-For": "203.0.113.7"}
+
+        async def is_replicated() -> object:
+            response = await clients.request("interactions", "GET", f"/events/{event_id}/likes")
+            return response.is_success or response
+
+        async def send() -> object:
+            path = f"/events/{event_id}/views"
+            response = await clients.request("interactions", "POST", path, headers=headers)
+            return response.is_success or response
+
+        async def retry() -> None:
+            await clients.retry(send)
+
+        async def findings() -> list[str]:
+            rows = clients.stack.database("interactions")["page_views"].find({"eventId": event_id})
+            return [f"{row['count']} views" async for row in rows if row["count"] > 1]
+
+        await clients.retry(is_replicated)
         return Run(lambda: _ignore_errors(send()), retry, findings)
 
     return begin
