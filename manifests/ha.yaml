@@ -16,6 +16,7 @@ spec:
   - {name: users, port: 9000}
   - name: events
     port: 9010
+    needs: [geocoder]
     autoscaling: {minReplicas: 2, maxReplicas: 6, targetCPUUtilizationPercentage: 70}
     podDisruptionBudget: {minAvailable: 1}
   - {name: media, port: 9020, needs: [objectStore, uploads]}
@@ -298,6 +299,12 @@ spec:
     - exchange: eventonight
       queue: notifications_queue
       routingKey: payments.order.confirmed
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.order.resend-requested
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: organizer-message.created
     - exchange: eventonight
       queue: notifications_queue
       routingKey: payments.order.refunded

@@ -13,7 +13,7 @@ spec:
     host: localhost:8080
   services:
   - {name: users, port: 9000, replicas: 1}
-  - {name: events, port: 9010, replicas: 1}
+  - {name: events, port: 9010, replicas: 1, needs: [geocoder]}
   - {name: media, port: 9020, replicas: 1, needs: [objectStore, uploads]}
   - {name: interactions, port: 9030, replicas: 1}
   - {name: chat, port: 9040, replicas: 1}
@@ -294,6 +294,12 @@ spec:
     - exchange: eventonight
       queue: notifications_queue
       routingKey: payments.order.confirmed
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.order.resend-requested
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: organizer-message.created
     - exchange: eventonight
       queue: notifications_queue
       routingKey: payments.order.refunded

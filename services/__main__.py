@@ -6,6 +6,7 @@ import json
 import os
 import sys
 from collections.abc import Awaitable, Callable
+from pathlib import Path
 
 import msgspec
 import uvloop
@@ -124,7 +125,7 @@ async def demo(args: argparse.Namespace) -> None:
             sys.stdout.write(json.dumps(account) + "\n")
         return
     try:
-        await run_seed.seed(args.gateway, args.wait, args.host, args.source)
+        await run_seed.seed(args.gateway, args.wait, args.host, args.source, args.journal)
     except SeedError as error:
         sys.stderr.write(f"{error}\n")
         raise SystemExit(2) from error
@@ -176,6 +177,9 @@ def _parser() -> argparse.ArgumentParser:
         "--host", default="", help="Host header, if not the gateway URL's host"
     )
     seed_parser.add_argument("--source", help="local IP address to connect from")
+    seed_parser.add_argument(
+        "--journal", type=Path, help="file of records that `make up` backdates"
+    )
     seed_parser.add_argument("--wait", type=float, default=60.0, help="seconds to wait for the API")
     seed_parser.add_argument("--accounts", action="store_true", help="only list the demo accounts")
     seed_parser.set_defaults(handler=demo)

@@ -31,9 +31,9 @@ def mail_list(mails: list[Mail]) -> str:
         for mail in mails
     )
     return page(
-        "Caught mail",
-        "<header><h1>Caught mail</h1>"
-        f"<p>Nothing leaves this machine. The newest {MAX_MAILS} are kept.</p></header>"
+        "Test inbox",
+        "<header><h1>Test inbox</h1>"
+        f"<p>Emails are captured, not delivered. Showing the latest {MAX_MAILS}.</p></header>"
         "<div class=scroll><table><thead><tr><th scope=col>Received<th scope=col>To"
         f"<th scope=col>Subject</tr></thead><tbody>{rows}</tbody></table></div>",
     )
@@ -45,7 +45,7 @@ def mail_page(mail: Mail) -> str:
     attachments = "".join(f"<p>Attachment: {escape(name)}</p>" for name in mail.attachments)
     return page(
         mail.subject,
-        f"<header><p><a href='/'>All mail</a></p><h1>{escape(mail.subject)}</h1>"
+        f"<header><p><a href='/'>Back to inbox</a></p><h1>{escape(mail.subject)}</h1>"
         f"<p>From {escape(mail.sender)} to {escape(mail.to)}, {mail.received}</p></header>"
         f"<pre>{text}</pre>{attachments}",
     )
@@ -91,8 +91,8 @@ def build(mailbox: Mailbox, extra_routes: Sequence[HTTPRouteHandler] = ()) -> Li
 
 def _no_such_page(_: Request[Any, Any, Any], error: NotFoundException) -> Response[str]:
     body = page(
-        "No such page",
-        "<header><h1>No such page</h1><p><a href='/'>Back to the first one</a></p></header>",
+        "Page not found",
+        "<header><h1>Page not found</h1><p><a href='/'>Back to home</a></p></header>",
     )
     return Response(body, media_type=MediaType.HTML, status_code=error.status_code)
 

@@ -358,14 +358,15 @@ spec:
                       minimum: 1
                       maximum: 65535
                     needs:
-                      description: 'Optional capabilities of the service. host: serves the web app on
-                        the public host. mail: gets the SMTP settings. objectStore: gets the S3 credentials.
-                        payments: gets the payment provider''s credentials. sockets: uses long-lived,
-                        sticky connections. uploads: gets higher gateway limits for images. wallet: gets
-                        the Apple Wallet signing key.'
+                      description: 'Optional capabilities of the service. geocoder: gets the geocoder''s
+                        URL. host: serves the web app on the public host. mail: gets the SMTP settings.
+                        objectStore: gets the S3 credentials. payments: gets the payment provider''s credentials.
+                        sockets: uses long-lived, sticky connections. uploads: gets higher gateway limits
+                        for images. wallet: gets the Apple Wallet signing key.'
                       type: array
                       items:
                         enum:
+                        - geocoder
                         - host
                         - mail
                         - objectStore
@@ -374,7 +375,7 @@ spec:
                         - uploads
                         - wallet
                         type: string
-                      maxItems: 7
+                      maxItems: 8
                       default: []
                       x-kubernetes-list-type: atomic
                     image:
@@ -1553,20 +1554,46 @@ spec:
                 description: Tile server for the web app's map.
                 type: object
                 properties:
-                  tiles:
-                    description: URL template for 256-pixel map tiles, e.g. https://tiles.example/{z}/{x}/{y}.png.
-                      Browsers load tiles directly from this host.
+                  style:
+                    description: URL of a MapLibre style. Browsers load the style and its tiles directly.
                     type: string
                     maxLength: 512
-                    pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?/[^\s#\"'<>\\^`{|}]*\{z\}[^\s#\"'<>\\^`{|}]*(\{x\}[^\s#\"'<>\\^`{|}]*\{y\}|\{y\}[^\s#\"'<>\\^`{|}]*\{x\})[^\s#\"'<>\\^`{|}]*$
-                  attribution:
-                    description: Attribution text shown on the map.
+                    pattern: ^https?://[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?/[^\s#$\"'<>\\^`{|}]+$
+                  darkStyle:
+                    description: Style for the dark theme. Defaults to style.
                     type: string
-                    maxLength: 255
-                    pattern: ^[^\x00-\x1f\x7f]*$
-                    default: ''
+                    maxLength: 512
+                    pattern: ^https?://[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?/[^\s#$\"'<>\\^`{|}]+$
+                  extraOrigins:
+                    description: Other origins from which the styles load tiles, fonts or icons.
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 267
+                      pattern: ^https?://[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?$
+                    maxItems: 10
+                    default: []
+                    x-kubernetes-list-type: atomic
                 required:
-                - tiles
+                - style
+              geocoder:
+                description: Address search for the event editor.
+                type: object
+                properties:
+                  url:
+                    description: Base URL of the geocoder, without /search or /api.
+                    type: string
+                    maxLength: 512
+                    pattern: ^https?://([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
+                  api:
+                    description: API that the geocoder provides.
+                    enum:
+                    - nominatim
+                    - photon
+                    default: nominatim
+                    type: string
+                required:
+                - url
               monitoring:
                 description: Prometheus and tracing settings.
                 type: object

@@ -32,6 +32,7 @@ notifications:
 ticketing:
 - events
 - keycloak
+- media
 - mongodb
 - rabbitmq
 users:

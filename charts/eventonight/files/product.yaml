@@ -4,6 +4,8 @@ services:
   port: 9000
 - name: events
   port: 9010
+  needs:
+  - geocoder
 - name: media
   port: 9020
   needs:
@@ -296,6 +298,12 @@ messaging:
   - exchange: eventonight
     queue: notifications_queue
     routingKey: payments.order.confirmed
+  - exchange: eventonight
+    queue: notifications_queue
+    routingKey: payments.order.resend-requested
+  - exchange: eventonight
+    queue: notifications_queue
+    routingKey: organizer-message.created
   - exchange: eventonight
     queue: notifications_queue
     routingKey: payments.order.refunded

@@ -14,7 +14,7 @@ from services.kit.runtime.clock import instant_text
 from services.kit.storage.ports import Blocks
 
 PAGE = 500
-RETENTION_REASON = "others wrote to them; these no longer name whom"
+RETENTION_REASON = "they contain other users' messages, and no longer identify you"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -54,7 +54,7 @@ class UserData:
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Yield the sections and items of a user's personal data export."""
-        yield Section(name="conversations", about="With whom you write, the last written first.")
+        yield Section(name="conversations", about="Your conversations, most recent first.")
         offset = 0
         while page := await self.conversations.page(user_id, Window(PAGE, offset)):
             offset += PAGE
@@ -67,7 +67,7 @@ class UserData:
                         **since,
                     }
                 )
-        yield Section(name="messages", about="What you wrote, oldest first.")
+        yield Section(name="messages", about="Messages you sent, oldest first.")
         async for message in self.messages.iter_sent_by(user_id):
             sent_at = {"createdAt": instant_text(message.created_at)}
             ids = {"messageId": message.id, "conversationId": message.conversation_id}
@@ -75,15 +75,15 @@ class UserData:
             yield Item({**ids, **body, **sent_at})
             if message.has_picture:
                 key = f"messages/{message.id}/{NAMES['messages']}.jpg"
-                yield File(key=key, about="a picture that you sent")
-        yield Section(name="blocks", about="Whom you block.")
+                yield File(key=key, about="a photo you sent")
+        yield Section(name="blocks", about="Accounts you blocked.")
         for block in await self.blocks.list_for_user(user_id):
             if block.blocker_id == user_id:
                 yield Item({"userId": block.blocked_id})
-        yield Section(name="contacts", about="Organizations that may write to you first, and why.")
+        yield Section(name="contacts", about="Organizers who can start a chat with you, and why.")
         for contact in await self.contacts.list_for_user(user_id):
             yield Item({"organizationId": contact.organization_id, "kind": contact.kind})
-        yield Section(name="profile copies", about="Your name and picture as others see them here.")
+        yield Section(name="profile copies", about="Your name and photo as shown in chats.")
         user = await self.users.get(user_id)
         if user is not None:
             yield Item(

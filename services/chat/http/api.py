@@ -38,7 +38,7 @@ PARAMETERS: Parameters = {
     | integer_parameter(1),
     "name": described(
         "Substring of the other participant's name, ignoring case and accents.",
-        "cocorico",
+        "lunarico",
         maxLength=255,
         default="",
     ),

@@ -11,9 +11,12 @@ T = TypeVar("T", bound=msgspec.Struct)
 Port = Annotated[int, msgspec.Meta(ge=1, le=65535)]
 Text = Annotated[str, msgspec.Meta(min_length=1, max_length=4096)]
 Url = Annotated[str, msgspec.Meta(pattern=r"^https?://[^/\s]+", max_length=2048)]
-# The tile host goes into the Content Security Policy, so it must have no spaces or semicolons.
-TileUrl = Annotated[
+# Map hosts go into the Content Security Policy, so they must have no spaces or semicolons.
+StyleUrl = Annotated[
     str, msgspec.Meta(pattern=r"^(https?://[A-Za-z0-9.:-]+/\S+)?$", max_length=2048)
+]
+Origins = Annotated[
+    str, msgspec.Meta(pattern=r"^(https?://[A-Za-z0-9.:-]+( |$))*$", max_length=4096)
 ]
 MongoUrl = Annotated[str, msgspec.Meta(pattern=r"^mongodb(\+srv)?://.+/\w+", max_length=2048)]
 Peers = Annotated[

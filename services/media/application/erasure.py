@@ -90,7 +90,7 @@ class Erasure:
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Yield the metadata and object key of each of a user's pictures, for the data export."""
-        yield Section(name="pictures", about="Pictures of yours; the files lie beside this one.")
+        yield Section(name="pictures", about="Your images. The files are included in this archive.")
         try:
             prefix = domain.parse_owner("users", user_id).prefix
         except InvalidError:
@@ -99,4 +99,4 @@ class Erasure:
             yield Item(
                 {"key": entry.key, "bytes": entry.size, "storedAt": instant_text(entry.modified)}
             )
-            yield File(key=entry.key, about="a picture of yours")
+            yield File(key=entry.key, about="an image you uploaded")

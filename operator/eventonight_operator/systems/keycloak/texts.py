@@ -33,48 +33,44 @@ class EmailTexts(NamedTuple):
 EXPIRY = "EXPIRY"
 EMAIL_TEXTS: Final = {
     "en": EmailTexts(
-        "Someone has created an {2} account with this address. Was it you? "
-        "Then follow this link, so that we know that the address is yours.",
-        "Somebody asked for this link with your address, to set a new password.",
-        "The link for your EvenToNight account",
-        "Go on",
-        "It works once, within EXPIRY. Was it not you? Then ignore this mail; nothing changes.",
+        "Welcome to {2}! Use the link below to verify your email address.",
+        "We received a request to reset your password. Use the link below to set a new password.",
+        "Reset your EvenToNight password",
+        "Continue",
+        "This link can be used once and expires in EXPIRY. If you did not request it, you can"
+        " safely ignore this email.",
     ),
     "it": EmailTexts(
-        "Qualcuno ha creato un account {2} con questo indirizzo. Sei stato tu? "
-        "Allora segui questo link, così sappiamo che l''indirizzo è tuo.",
-        "Qualcuno ha chiesto questo link con il tuo indirizzo, per impostare una nuova password.",
-        "Il link per il tuo account EvenToNight",
+        "Ti diamo il benvenuto su {2}! Usa il link qui sotto per verificare la tua email.",
+        "Hai chiesto di reimpostare la password? Usa il link qui sotto per sceglierne una nuova.",
+        "Reimposta la tua password di EvenToNight",
         "Continua",
-        "Funziona una volta sola, entro EXPIRY. Non sei stato tu? "
-        "Allora ignora questa mail; non cambia nulla.",
+        "Il link può essere usato una sola volta e scade tra EXPIRY. Se non l''hai richiesto "
+        "tu, ignora questa email.",
     ),
     "de": EmailTexts(
-        "Jemand hat mit dieser Adresse ein {2}-Konto angelegt. Warst du das? "
-        "Dann folge diesem Link, damit wir wissen, dass die Adresse dir gehört.",
-        "Jemand hat mit deiner Adresse diesen Link angefordert, um ein neues Passwort zu setzen.",
-        "Der Link für dein EvenToNight-Konto",
+        "Willkommen bei {2}! Bitte bestätige deine E-Mail-Adresse über den folgenden Link.",
+        "Du möchtest dein Passwort zurücksetzen? Über diesen Link legst du ein neues fest.",
+        "Setze dein EvenToNight-Passwort zurück",
         "Weiter",
-        "Er gilt einmal, innerhalb von EXPIRY. Warst du das nicht? "
-        "Dann ignoriere diese Mail; es ändert sich nichts.",
+        "Der Link ist EXPIRY gültig und kann nur einmal verwendet werden. Wenn du ihn nicht "
+        "angefordert hast, kannst du diese E-Mail ignorieren.",
     ),
     "es": EmailTexts(
-        "Alguien ha creado una cuenta de {2} con esta dirección. ¿Has sido tú? "
-        "Entonces sigue este enlace, para que sepamos que la dirección es tuya.",
-        "Alguien ha pedido este enlace con tu dirección, para poner una contraseña nueva.",
-        "El enlace de tu cuenta de EvenToNight",
+        "¡Te damos la bienvenida a {2}! Usa este enlace para verificar tu correo.",
+        "¿Has pedido restablecer tu contraseña? Usa este enlace para crear una nueva.",
+        "Restablece tu contraseña de EvenToNight",
         "Continuar",
-        "Funciona una sola vez, en un plazo de EXPIRY. ¿No has sido tú? "
-        "Entonces ignora este correo; no cambia nada.",
+        "El enlace es de un solo uso y caduca en EXPIRY. Si no lo has solicitado, puedes "
+        "ignorar este correo.",
     ),
     "fr": EmailTexts(
-        "Quelqu''un a créé un compte {2} avec cette adresse. C''était toi ? "
-        "Alors suis ce lien, pour que nous sachions que l''adresse est à toi.",
-        "Quelqu''un a demandé ce lien avec ton adresse, pour choisir un nouveau mot de passe.",
-        "Le lien de ton compte EvenToNight",
+        "Bienvenue sur {2} ! Utilise le lien ci-dessous pour vérifier ton adresse e-mail.",
+        "Mot de passe oublié ? Utilise le lien ci-dessous pour en choisir un nouveau.",
+        "Réinitialise ton mot de passe EvenToNight",
         "Continuer",
-        "Il fonctionne une seule fois, dans un délai de EXPIRY. Ce n''était pas toi ? "
-        "Alors ignore ce message ; rien ne change.",
+        "Ce lien est à usage unique et expire dans EXPIRY. Si tu n''es pas à l''origine de "
+        "cette demande, ignore cet e-mail.",
     ),
 }
 LOCALES: Final = tuple(EMAIL_TEXTS)
@@ -97,11 +93,11 @@ DEAD_LINKS: Final = (
     "invalidCodeMessage",
 )
 DEAD_LINK: Final = {
-    "en": ("This link was used already or is no longer valid.", "Back to EvenToNight"),
-    "it": ("Questo link è già stato usato o non è più valido.", "Torna a EvenToNight"),
-    "de": ("Dieser Link wurde schon benutzt oder gilt nicht mehr.", "Zurück zu EvenToNight"),
-    "es": ("Este enlace ya se ha usado o ya no es válido.", "Volver a EvenToNight"),
-    "fr": ("Ce lien a déjà servi ou n\u2019est plus valable.", "Retour à EvenToNight"),
+    "en": ("This link has expired or has already been used.", "Back to EvenToNight"),
+    "it": ("Questo link è scaduto o è già stato usato.", "Torna a EvenToNight"),
+    "de": ("Dieser Link ist abgelaufen oder wurde bereits verwendet.", "Zurück zu EvenToNight"),
+    "es": ("Este enlace ha caducado o ya se ha utilizado.", "Volver a EvenToNight"),
+    "fr": ("Ce lien a expiré ou a déjà été utilisé.", "Retour à EvenToNight"),
 }
 # Keycloak translates these headings twice: into the browser's language, and then, using the result
 # as a key, into the page's language. They therefore map to one readable key in every language.
@@ -110,13 +106,13 @@ HEADINGS: Final = (
     "emailVerifiedMessageHeader",
     "emailVerifiedAlreadyMessageHeader",
 )
-HEADING: Final = "E-mail"
+HEADING: Final = "Email"
 HEADING_TEXTS: Final = {
-    "en": "Your e-mail address",
-    "it": "Il tuo indirizzo email",
-    "de": "Deine E-Mail-Adresse",
-    "es": "Tu dirección de correo",
-    "fr": "Ton adresse e-mail",
+    "en": "Email verification",
+    "it": "Verifica email",
+    "de": "E-Mail-Bestätigung",
+    "es": "Verificación del correo",
+    "fr": "Vérification de ton e-mail",
 }
 
 
