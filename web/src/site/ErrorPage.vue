@@ -8,7 +8,7 @@ const emit = defineEmits<{ retry: [] }>();
 </script>
 
 <template>
-  <div class="page narrow">
+  <div class="page narrow centered">
     <PageTitle :title="t('errorPage.title')" />
     <EmptyNotice :text="t('errorPage.text')">
       <button type="button" class="button main" @click="emit('retry')">{{ t("retry") }}</button>

@@ -6,7 +6,7 @@ import { t } from "@/kit/language";
 </script>
 
 <template>
-  <div class="page narrow">
+  <div class="page narrow centered">
     <PageTitle :title="t('forbidden.title')" />
     <EmptyNotice :text="t('forbidden.text')">
       <RouterLink :to="{ name: 'home' }" class="button main">{{ t("nav.home") }}</RouterLink>

@@ -6,7 +6,7 @@ import { t } from "@/kit/language";
 </script>
 
 <template>
-  <div class="page narrow">
+  <div class="page narrow centered">
     <PageTitle :title="t('notFound.title')" />
     <EmptyNotice :text="t('notFound.text')">
       <RouterLink :to="{ name: 'explore' }" class="button main">{{ t("nav.explore") }}</RouterLink>

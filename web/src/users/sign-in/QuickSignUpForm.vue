@@ -51,7 +51,12 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
 
 <template>
   <form ref="form" class="stack" novalidate @submit.prevent="submit">
-    <FormField v-slot="{ bind }" :label="t('users.fullName')" :error="errors.name">
+    <FormField
+      v-slot="{ bind }"
+      :label="t('users.fullName')"
+      :hint="t('checkout.nameHint')"
+      :error="errors.name"
+    >
       <input
         v-bind="bind"
         v-model="name"
