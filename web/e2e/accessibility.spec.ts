@@ -76,9 +76,10 @@ test("the sign-up form with an error", async ({ page }) => {
   await expectNoViolations(page);
 });
 
-test("the event editor with errors", async ({ page }) => {
+test("the event editor with an error", async ({ page }) => {
   await visit(page, "organization", "events/new");
-  await page.getByRole("button", { name: /^Publish/ }).press("Enter");
+  const file = { name: "flyer.png", mimeType: "image/png", buffer: Buffer.from("not an image") };
+  await page.locator("input[type=file]").setInputFiles(file);
   await expect(page.locator("[aria-invalid=true]").first()).toBeVisible();
   await expectNoViolations(page);
 });

@@ -91,7 +91,9 @@ test("a render error shows the error page, and retrying recovers", async ({ page
   const link = page.locator("article a").first();
   const title = await link.innerText();
   const path = await link.getAttribute("href");
-  await page.route(`**/api${path?.slice(3)}`, (route) => route.fulfill({ json: {} }), { times: 1 });
+  const url = `/api${path?.slice(3)}`;
+  const json = { ...(await (await page.request.get(url)).json()), timeZone: "Invalid/Zone" };
+  await page.route(`**${url}`, (route) => route.fulfill({ json }), { times: 1 });
   await link.click();
   await expect(page.getByRole("heading", { name: "Something went wrong" })).toBeFocused();
   await page.getByRole("button", { name: "Try again" }).click();
@@ -189,7 +191,7 @@ test("a duplicate like or unlike request is treated as a success", async ({ page
 test("the initial page shows a retry link when its script fails to load", async ({ page }) => {
   await page.route("**/SignInPage*", (route) => route.fulfill({ status: 404 }));
   await page.goto("/en/sign-in");
-  await expect(page.getByRole("link", { name: /Try again/ })).toBeVisible();
+  await expect(page.getByRole("link", { name: /try again/ })).toBeVisible();
 });
 
 test("going back from an attendee's profile focuses that attendee's link", async ({ page }) => {

@@ -29,6 +29,7 @@ beforeEach(() => {
   vi.stubGlobal("localStorage", {
     getItem: (name: string) => storage.get(name) ?? null,
     setItem: (name: string, value: string) => storage.set(name, value),
+    removeItem: (name: string) => storage.delete(name),
   });
   vi.stubGlobal("location", { origin: "https://example.com" });
   const expiresAt = Date.now() / 1_000 + 1_800;

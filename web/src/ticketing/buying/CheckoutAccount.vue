@@ -5,7 +5,10 @@ import { t } from "@/kit/language";
 import QuickSignUpForm from "@/users/sign-in/QuickSignUpForm.vue";
 import SignInForm from "@/users/sign-in/SignInForm.vue";
 
-const props = defineProps<{ submitLabel: string; afterSignIn: () => unknown }>();
+const { submitLabel, afterSignIn } = defineProps<{
+  submitLabel: string;
+  afterSignIn: () => unknown;
+}>();
 
 const hasAccount = ref(false);
 const email = ref("");
@@ -22,8 +25,18 @@ const email = ref("");
         {{ t("signIn") }}
       </button>
     </p>
-    <SignInForm v-if="hasAccount" v-model:username="email" v-bind="props" />
-    <QuickSignUpForm v-else v-model:email="email" v-bind="props" />
+    <SignInForm
+      v-if="hasAccount"
+      v-model:username="email"
+      :submit-label="submitLabel"
+      :after-sign-in="afterSignIn"
+    />
+    <QuickSignUpForm
+      v-else
+      v-model:email="email"
+      :submit-label="submitLabel"
+      :after-sign-in="afterSignIn"
+    />
   </section>
 </template>
 
