@@ -186,6 +186,7 @@ async def test_follow_up_erasure_pass_removes_concurrently_written_data(product:
     event = await database["events"].find_one({"_id": populated.published})
     assert event is not None
     late = {**event, "_id": str(uuid.uuid4()), "creatorId": populated.person.id, "status": "DRAFT"}
+    del late["slugCode"]
     await database["events"].insert_one(late)
     row = await database["intents"].find_one({"_id": f"{ERASURE}:{populated.person.id}"})
     assert row is not None

@@ -114,7 +114,7 @@ async def test_collaborator_sees_event_but_not_its_orders(backend: Backend, sale
     events = (await sale.get("/organizations/{club}/events")).json()["items"]
     assert [event["eventId"] for event in events if not event["isCreator"]] == [shared.event_id]
     assert await sale.search() == await sale.search(query=order["orderNumber"]) == []
-    for path in ("/organizations/{club}/orders", "/organizers/{club}/orders/csv"):
+    for path in ("/organizations/{club}/orders", "/organizations/{club}/orders/csv"):
         assert (await sale.get(path, eventId=shared.event_id)).status_code == 403
 
 
