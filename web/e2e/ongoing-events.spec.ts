@@ -131,7 +131,7 @@ test("attendee search finds a name without loading every page", async ({ page })
   const offsets: (string | null)[] = [];
   let attendeeName = "";
   // Return an empty first page, so that only a server-side search can find the attendee.
-  await page.route("**/attendees?*", async (route) => {
+  await page.route("**/api/**/attendees?*", async (route) => {
     const params = new URL(route.request().url()).searchParams;
     offsets.push(params.get("offset"));
     if (params.has("name")) return route.fallback();
