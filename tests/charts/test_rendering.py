@@ -632,7 +632,12 @@ def test_service_overrides_apply_only_to_that_service() -> None:
     scaled = {"minReplicas": 2, "maxReplicas": 6}
     objects = helm.render(services={"events": {"autoscaling": scaled}, "users": {"replicas": 3}})
     services = {s["name"]: s for s in helm.find_all(objects, "EvenToNight")[0]["spec"]["services"]}
-    assert services["events"] == {"name": "events", "port": 9010, "autoscaling": scaled}
+    assert services["events"] == {
+        "name": "events",
+        "port": 9010,
+        "needs": ["geocoder"],
+        "autoscaling": scaled,
+    }
     assert services["users"] == {"name": "users", "port": 9000, "replicas": 3}
     assert set(services["media"]) == {"name", "port", "needs", "resources"}
 
