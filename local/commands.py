@@ -17,7 +17,16 @@ from rich.table import Table
 
 from eventonight_operator import reconcile as operator
 from eventonight_operator.cli import render
-from local import environment, fetch, lifecycle, map_source, payment_provider, ports, processes
+from local import (
+    demo_history,
+    environment,
+    fetch,
+    lifecycle,
+    map_source,
+    payment_provider,
+    ports,
+    processes,
+)
 from local import logs as log_files
 from local.components import prometheus
 from local.configuration import ROOT, STATE, StackConfig
@@ -35,7 +44,7 @@ from local.stack import (
 
 UP_SECONDS = 1800.0
 RESTART_SECONDS = 180.0
-SEED_SECONDS = 300
+SEED_SECONDS = 900
 # Seed from a separate IP address, so demo accounts do not use up the browser's sign-up email quota.
 SEED_SOURCE = "127.0.0.2"
 COMMAND_TIMEOUT_SECONDS = 120
@@ -57,7 +66,7 @@ def up(args: argparse.Namespace) -> int:
             _check_same_choices(args)
         else:
             payment_provider.save_option(STATE, args.payments or payment_provider.SIMULATED)
-            map_source.save_option(STATE, args.tiles, args.attribution)
+            map_source.save_options(STATE, vars(args))
             prometheus.save_option(STATE, enabled=args.monitoring)
         config = lifecycle.startup_config()
         try:
@@ -75,7 +84,7 @@ def _check_same_choices(args: argparse.Namespace) -> None:
     in_use = {
         "payments": payment_provider.name(STATE),
         "monitoring": prometheus.is_enabled(STATE),
-        "tiles": map_source.spec_overrides(STATE).get("map", {}).get("tiles"),
+        **map_source.saved_options(STATE),
     }
     for name, value in in_use.items():
         if getattr(args, name) and getattr(args, name) != value:
@@ -450,12 +459,21 @@ def _progress_lines(state: dict[str, Any]) -> list[str]:
 
 def _seed_and_print_urls(config: StackConfig, args: argparse.Namespace) -> int:
     marker = config.paths.state / "seeded"
+    journal = config.paths.state / "seed-journal.jsonl"
     base = f"http://{config.paths.host}"
     if not args.no_seed and not marker.exists():
         console.print("Loading demo users and events ...")
         variables = {**os.environ, **environment.service_variables(config, "users")}
         for arguments in (
-            ["services", "seed", "--gateway", base, "--source", SEED_SOURCE],
+            [
+                "services",
+                "seed",
+                "--gateway",
+                base,
+                "--source",
+                SEED_SOURCE,
+                f"--journal={journal}",
+            ],
             sale_health.GRANT_PLATFORM_ROLE,
         ):
             command = [sys.executable, "-m", *arguments]
@@ -464,6 +482,7 @@ def _seed_and_print_urls(config: StackConfig, args: argparse.Namespace) -> int:
             )
             if result.returncode != 0:
                 return result.returncode
+        demo_history.run(config, journal)
         marker.touch()
     console.print(f"\nEvenToNight runs at {base}")
     console.print(f"  demo accounts, API docs  {base}/dev")

@@ -60,7 +60,7 @@ async def test_deceptive_or_invalid_username_is_rejected(product: Client, userna
 @pytest.mark.parametrize(
     "username",
     [
-        "Cocoric\u00f2 & Co",
+        "Lunaric\u00f2 & Co",
         "\u041a\u043b\u0443\u0431 \u041d\u043e\u0447\u044c",
         "\u03a9\u03bc\u03ad\u03b3\u03b1 Bar",
         "\u591c\u5e97",
@@ -192,10 +192,11 @@ async def test_emailed_links_ignore_spoofed_host_headers(product: Client) -> Non
     for mail in await eventually(second):
         assert f"http://auth.{host}/" in mail["text"]
         assert "evil" not in mail["text"]
+    assert await _resets(product)
 
 
 async def _resets(product: Client) -> list[dict[str, str]]:
-    return [mail for mail in await _mails(product) if "Update Password" in mail["text"]]
+    return [mail for mail in await _mails(product) if "Reset your" in mail["subject"]]
 
 
 async def _mails(product: Client, to: str = "") -> list[dict[str, str]]:

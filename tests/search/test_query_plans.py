@@ -198,7 +198,7 @@ async def test_typo_stage_does_not_rescan_exact_matches(
     assert await keys(buckets.matching(words, 1, statistics)) > 1
 
 
-@pytest.mark.parametrize("query", ["jazz cesena", "street food torino", "circolo aurora"])
+@pytest.mark.parametrize("query", ["jazz cesena", "street food torino", "circolo albarina"])
 async def test_pair_index_halves_keys_examined_for_multi_word_query(
     corpus: SearchCorpus, monkeypatch: pytest.MonkeyPatch, query: str
 ) -> None:
@@ -244,6 +244,9 @@ async def test_event_writes_cause_no_collection_scan(
         await repository.set_price("t1", TicketType(10.0, sample.event.id), 1)
         await repository.set_price("t1", TicketType(12.0), 2)
         await repository.drop_price("t1")
+        await repository.by_slug_code("k7qm4x2p")
+        await repository.set_creator_name("organizer", "Old Name")
+        await repository.set_creator_name("organizer", None)
         await repository.set_popularities(await repository.popularities([sample.event.id]))
         await repository.list_published(10)
         await repository.due_for_completion(NOW, 10)

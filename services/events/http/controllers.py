@@ -12,7 +12,7 @@ from litestar.params import FromPath, JSONBody, MultipartBody, QueryParameter
 from services.contracts.errors import InvalidError
 from services.contracts.pictures import MAX_PICTURE_BYTES
 from services.events.application.events import EventUseCases
-from services.events.domain.event import TAGS, Status
+from services.events.domain.event import HIDDEN_EVENT, TAGS, Status
 from services.events.http import schemas
 from services.events.http.cache_policy import cache_event_response
 from services.events.http.schemas import (
@@ -131,7 +131,13 @@ class EventController(Controller):
         events: NamedDependency[EventUseCases],
         media: NamedDependency[MediaUrl],
     ) -> EventView:
-        """Return an event. Drafts are visible only to their creator and collaborators."""
+        """Return an event by its ID, or by its current or any earlier slug.
+
+        Drafts are visible only to their creator and collaborators. The nil UUID, which public
+        reviews of unlisted events refer to, returns a fixed placeholder.
+        """
+        if event_id == HIDDEN_EVENT.id:
+            return schemas.view(HIDDEN_EVENT, media.url)
         requested_at = utc_now()
         event = await events.get(visitor, event_id)
         cache_event_response(event, requested_at)
@@ -156,9 +162,9 @@ class EventController(Controller):
     ) -> Confirmation:
         """Replace an event.
 
-        An omitted title, description, location or collaborator list is kept. Omitted tags and an
-        omitted date are removed. Without `endDate`, the event keeps its duration. The time zone is
-        kept unless the request has a time zone or a location.
+        Omitted tags and an omitted date are removed. Other omitted fields are kept: use `clear` to
+        remove them. Without `endDate`, the event keeps its duration. The time zone is kept unless
+        the request has a time zone or a location.
         """
         await events.update(caller, event_id, schemas.event_values(data))
         return Confirmation("Event updated successfully")

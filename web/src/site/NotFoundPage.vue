@@ -6,9 +6,9 @@ import { t } from "@/kit/language";
 </script>
 
 <template>
-  <div class="page narrow">
-    <PageTitle :title="t('missing.title')" />
-    <EmptyNotice :text="t('missing.text')">
+  <div class="page narrow centered">
+    <PageTitle :title="t('notFound.title')" />
+    <EmptyNotice :text="t('notFound.text')">
       <RouterLink :to="{ name: 'explore' }" class="button main">{{ t("nav.explore") }}</RouterLink>
     </EmptyNotice>
   </div>

@@ -26,7 +26,7 @@ const { mutate, isLoading } = useMutation({
     bustImageCache(userId.value);
     if (session.value) updateSession({ profile: { ...session.value.profile, avatar: avatarUrl } });
     picture.value = null;
-    void cache.invalidateQueries({ key: ["users", userId.value] });
+    void cache.invalidateQueries({ key: ["users"] });
     showToast(t("users.saved"));
   },
   onError: () => showToast(t("problem.notSaved"), "bad"),
@@ -38,7 +38,7 @@ async function open(event: Event): Promise<void> {
   field.value = "";
   if (!file) return;
   picture.value = await createImageBitmap(file).catch(() => null);
-  if (!picture.value) showToast(t("users.notAPicture"), "bad");
+  if (!picture.value) showToast(t("users.invalidImage"), "bad");
 }
 </script>
 

@@ -11,6 +11,7 @@ import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
 import PasswordField from "@/users/PasswordField.vue";
 import { register } from "@/users/session";
 import RoleChoice from "@/users/sign-in/RoleChoice.vue";
+import TermsNotice from "@/users/sign-in/TermsNotice.vue";
 import SubmitButton from "@/users/SubmitButton.vue";
 
 const route = useRoute();
@@ -27,18 +28,22 @@ const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
     await register({ ...registration.value, language: language.value });
-    await router.replace({ name: "welcome", query: route.query });
+    await router.replace(
+      registration.value.role === "organization"
+        ? { name: "dashboard" }
+        : { name: "welcome", query: route.query },
+    );
   },
   mapError,
 );
 
 function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErrors | undefined {
   hasRequiredAction.value = code === "required-action";
-  if (hasRequiredAction.value) return { "": t("users.stepMissing") };
+  if (hasRequiredAction.value) return { "": t("users.setupIncomplete") };
   if (code === "already-registered") {
-    return { username: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.taken") };
+    return { username: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.alreadyRegistered") };
   }
-  if (field === "email") return { email: t("users.notAnEmail") };
+  if (field === "email") return { email: t("users.invalidEmail") };
   if (field === "username") return { username: t("users.badUsername") };
   if (field === "password") return { password: t("users.weakPassword") };
 }
@@ -85,22 +90,14 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
         :hint="t('users.passwordRules')"
         :error="errors.password"
       />
-      <p class="row small">
-        {{ t("users.accepting") }}
-        <RouterLink :to="{ name: 'text', params: { topic: 'terms' } }">{{
-          t("terms.title")
-        }}</RouterLink>
-        <RouterLink :to="{ name: 'text', params: { topic: 'privacy' } }">{{
-          t("privacy.title")
-        }}</RouterLink>
-      </p>
+      <TermsNotice />
       <SubmitButton
         :label="t('users.signUp')"
         :problem="errors['']"
         :is-submitting="isSubmitting"
       />
       <p v-if="hasRequiredAction">
-        <a :href="accountConsoleUrl()">{{ t("users.finishStep") }}</a>
+        <a :href="accountConsoleUrl()">{{ t("users.finishSetup") }}</a>
       </p>
     </form>
     <p class="row">

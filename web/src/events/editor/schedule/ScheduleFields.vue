@@ -9,6 +9,7 @@ import {
   zoneLabel,
   type Schedule,
 } from "@/events/editor/schedule/schedule";
+import { addDays, daysBetween } from "@/events/editor/schedule/wallClock";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { formatDay } from "@/kit/time";
@@ -42,7 +43,9 @@ function setStart(field: "day" | "start", { target }: Event): void {
   const oldStart = lastStart;
   when.value[field] = (target as HTMLInputElement).value;
   lastStart = startText.value || lastStart;
-  if (oldStart && oldStart !== lastStart) emit("move", oldStart, lastStart);
+  if (!oldStart || oldStart === lastStart) return;
+  when.value.endDay &&= addDays(when.value.endDay, daysBetween(oldStart, lastStart));
+  emit("move", oldStart, lastStart);
 }
 </script>
 
@@ -66,7 +69,7 @@ function setStart(field: "day" | "start", { target }: Event): void {
       </FormField>
       <FormField
         v-slot="{ bind }"
-        :label="t('editor.begin')"
+        :label="t('editor.startTime')"
         :hint="problem === 'half' && !when.start ? t('editor.problem.half') : ''"
       >
         <input
@@ -79,7 +82,7 @@ function setStart(field: "day" | "start", { target }: Event): void {
       </FormField>
       <FormField
         v-slot="{ bind }"
-        :label="t('editor.end')"
+        :label="t('editor.endTime')"
         :hint="endHint"
         :error="problem === 'end' ? t('editor.problem.end') : ''"
       >
@@ -99,7 +102,7 @@ function setStart(field: "day" | "start", { target }: Event): void {
       :time-zone="when.timeZone"
     />
     <details :open="when.endDay !== ''">
-      <summary>{{ t("editor.severalDays") }}</summary>
+      <summary>{{ t("editor.multiDay") }}</summary>
       <FormField v-slot="{ bind }" :label="t('editor.endDay')">
         <input v-bind="bind" v-model="when.endDay" type="date" :min="when.day" max="2999-12-31" />
       </FormField>
