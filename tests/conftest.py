@@ -10,6 +10,7 @@ from contextlib import asynccontextmanager, nullcontext, suppress
 from pathlib import Path
 
 import pytest
+import structlog
 from hypothesis import HealthCheck, settings
 from pymongo.errors import PyMongoError
 
@@ -37,6 +38,9 @@ settings.register_profile(
     derandomize=False,
 )
 settings.load_profile("eventonight")
+
+# structlog's default traceback lists all local variables, which blocks a test for about a second.
+structlog.dev.ConsoleRenderer.get_active().exception_formatter = structlog.dev.plain_traceback
 
 MEMORY_FILESYSTEM = Path("/dev/shm")  # noqa: S108 - only the parent of a private folder
 MIN_FREE_MEMORY_BYTES = 6 * 2**30
