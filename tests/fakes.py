@@ -125,8 +125,13 @@ class Replica(Generic[T]):
         return {key: self._rows[key][0] for key in keys if key in self._rows}
 
     async def put(self, key: str, value: T, version: int) -> T | None:
-        if key in self._tombstones:
-            return None
+        return None if key in self._tombstones else self._merge(key, value, version)
+
+    async def put_many(self, copies: Sequence[tuple[str, T, int]]) -> None:
+        for copy in copies:
+            self._merge(*copy)
+
+    def _merge(self, key: str, value: T, version: int) -> T:
         stored, stored_version = self._rows.get(key, (value, version))
         updates = {
             name: field_value

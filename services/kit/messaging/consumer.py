@@ -1,23 +1,27 @@
-"""Consumes a queue in order, one message at a time, with at-least-once delivery.
+"""Consumes a queue in batches, in order per key, with at-least-once delivery (ADR 59).
 
-During a dependency outage the consumer holds the message and retries. After any other failure it
-requeues the message. RabbitMQ dead-letters a message that reaches the delivery limit.
+A batch consists of the messages that are already waiting, and runs in one transaction. A failed
+batch is retried one message at a time. A message that fails repeatedly is dead-lettered, and until
+then delays only the later messages with its key. A dependency outage pauses the whole queue.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
-from contextlib import AbstractContextManager, suppress
+from collections.abc import Awaitable, Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
+from itertools import groupby
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 import msgspec
 from aio_pika.abc import AbstractChannel, AbstractConnection, AbstractIncomingMessage
 from aiormq.channel import Channel
 
 from services.contracts.errors import UnavailableError
-from services.contracts.messages import Envelope, Message, decode
+from services.contracts.messages import Message, decode
 from services.kit import tracing
 from services.kit.messaging import dlq, publisher
+from services.kit.messaging.backlog import Backlog, Delivery, Received
 from services.kit.messaging.broker import CONNECT_SECONDS, Broker
 from services.kit.messaging.errors import DuplicateMessageError
 from services.kit.runtime import logs, metrics
@@ -30,6 +34,12 @@ if TYPE_CHECKING:  # Services without a database do not import PyMongo.
     from services.kit.messaging.inbox import Inbox
     from services.kit.messaging.partition_balancer import PartitionBalancer
 
+__all__ = ["Batch", "BatchHandler", "Consumer", "Delivery", "Handler"]
+
+MAX_BATCH_SIZE = 100
+# After this time, a batch commits what it has handled, so that slow handlers release their locks.
+MAX_BATCH_SECONDS = 0.25
+MAX_ATTEMPTS = 10
 PROBE_SECONDS = 5.0
 MAX_ATTEMPT_SECONDS = 60.0
 INITIAL_BACKOFF = 0.1
@@ -38,23 +48,10 @@ MAX_PROCESSING_SECONDS = 600.0
 
 log = logs.get(__name__)
 
-
-class Delivery(msgspec.Struct, frozen=True):
-    """The envelope metadata that is passed to a message handler."""
-
-    id: str
-    key: str
-    version: int
-    occurred_at: str
-
-
+M = TypeVar("M", bound=Message)
+Batch = Sequence[tuple[M, Delivery]]
 Handler = Callable[[Any, Delivery], Awaitable[None]]
-
-
-def delivery_of(envelope: Envelope, message: AbstractIncomingMessage) -> Delivery:
-    """Extract a message's metadata. If the envelope has no ID, use the AMQP message ID."""
-    message_id = envelope.id or message.message_id or ""
-    return Delivery(message_id, envelope.key, envelope.version, envelope.occurred_at)
+BatchHandler = Callable[[Batch[Any]], Awaitable[None]]
 
 
 class Consumer:
@@ -66,17 +63,15 @@ class Consumer:
         handlers: An async function of (payload, delivery) for each message type.
         service: Service name for metric labels.
         inbox: Deduplicates messages. Without an inbox, handlers must be idempotent.
-        transaction: Runs the inbox write and the handler atomically. If omitted, the inbox is
-            written after the handler, which may then call other systems but can run again after a
-            crash.
-        grouped: Group commits that replace `transaction` for some message types.
+        transaction: Runs the inbox write and the handlers atomically. If omitted, a batch has one
+            message and the inbox is written after the handler, which may then call other systems
+            but can run again after a crash.
+        batch_handlers: Functions that replace `handlers` and receive consecutive messages together.
+        idempotent: Message types that need neither an inbox entry nor a transaction.
         balancer: Decides when to hand this partition to another replica, if partitioned.
     """
 
-    # A crash uses up a delivery attempt of every prefetched message, so prefetch only one.
-    prefetch = 1
-
-    def __init__(
+    def __init__(  # noqa: PLR0913 - each dependency is a named argument
         self,
         broker: Broker,
         queue: str,
@@ -85,14 +80,16 @@ class Consumer:
         service: str,
         inbox: "Inbox | None" = None,
         transaction: Transaction | None = None,
-        grouped: Mapping[type[Message], Transaction] = MappingProxyType({}),
+        batch_handlers: Mapping[type[Message], BatchHandler] = MappingProxyType({}),
+        idempotent: Collection[type[Message]] = (),
         balancer: "PartitionBalancer | None" = None,
     ) -> None:
         self._balancer = balancer
-        self._grouped = grouped
         self._broker = broker
         self._queue = queue
         self._handlers = handlers
+        self._batch_handlers = batch_handlers
+        self._idempotent = idempotent
         self._inbox = inbox
         self._transaction = transaction
         self._service = service
@@ -118,14 +115,14 @@ class Consumer:
                     self._balancer.release(self._queue)
 
     async def _consume(self, connection: AbstractConnection) -> None:
-        inbound: asyncio.Queue[AbstractIncomingMessage] = asyncio.Queue()
+        backlog = Backlog()
         async with asyncio.timeout(CONNECT_SECONDS):
             channel = await connection.channel()
-            await channel.set_qos(prefetch_count=self.prefetch)
+            await channel.set_qos(prefetch_count=MAX_BATCH_SIZE)
             queue = await channel.get_queue(self._queue, ensure=True)
-            tag = await queue.consume(inbound.put)
-        watch = asyncio.create_task(self._watch(connection, channel, tag))
-        work = asyncio.create_task(self._work(inbound))
+            tag = await queue.consume(partial(self.receive, backlog))
+        watch = asyncio.create_task(self._watch(connection, channel, tag, backlog))
+        work = asyncio.create_task(self._work(backlog))
         try:
             await asyncio.wait({watch, work}, return_when=asyncio.FIRST_COMPLETED)
         finally:
@@ -134,21 +131,21 @@ class Consumer:
             if isinstance(outcome, Exception):
                 raise outcome
 
-    async def _work(self, inbound: asyncio.Queue[AbstractIncomingMessage]) -> None:
+    async def _work(self, backlog: Backlog) -> None:
         """Handle messages until the queue partition must move to another service instance.
 
-        The handover closes the connection, which requeues the current message at the front. Only
-        cancelling the consumer would let the other replica receive the next message first.
+        The handover closes the connection, which requeues the backlog at the front. Only
+        cancelling the consumer would let the other replica receive later messages first.
         """
         while True:
-            message = await inbound.get()
+            await backlog.wait()
             if self._balancer is not None and not self._balancer.should_consume(self._queue):
                 log.info("handing partition to another replica", queue=self._queue)
                 return
-            await self.handle(message)
+            await self.process_next(backlog)
 
     async def _watch(
-        self, connection: AbstractConnection, channel: AbstractChannel, tag: str
+        self, connection: AbstractConnection, channel: AbstractChannel, tag: str, backlog: Backlog
     ) -> None:
         """Update the queue depth metrics, and raise when the connection or consumer is lost."""
         while True:
@@ -158,7 +155,8 @@ class Consumer:
                 raise ConnectionError(f"the broker cancelled the consumer of {self._queue}")
             async with asyncio.timeout(CONNECT_SECONDS):
                 state = await channel.declare_queue(self._queue, passive=True)
-            depth = state.declaration_result.message_count or 0
+            # The broker does not count the messages that wait in this process.
+            depth = (state.declaration_result.message_count or 0) + len(backlog)
             metrics.QUEUE_MESSAGES_READY.labels(*self._labels).set(depth)
             logical_queue, dead_letters = await dlq.count_for_partition(connection, self._queue)
             metrics.DEAD_LETTERS.labels(self._service, logical_queue).set(dead_letters)
@@ -166,104 +164,179 @@ class Consumer:
                 async with asyncio.timeout(PROBE_SECONDS):
                     await channel.closed()
 
-    async def handle(self, message: AbstractIncomingMessage) -> None:
-        """Process one message and settle it: ack, requeue, or dead-letter."""
+    async def receive(self, backlog: Backlog, message: AbstractIncomingMessage) -> None:
+        """Add a message to the backlog, or dead-letter it if no handler can process it."""
         try:
             envelope = decode(message.body)
-            handler = self._handlers[type(envelope.payload)]
-        except (msgspec.DecodeError, KeyError):
-            log.exception("undecodable or unknown message, dead-lettering")
-            await self._settle(message.reject(requeue=False), "dead_lettered")
-            return
-        delivery = delivery_of(envelope, message)
-        ids = {"message_id": delivery.id, "event": envelope.routing_key}
-        with self._span(delivery, envelope.routing_key, message.headers), logs.bind(**ids):
-            await self._process(message, envelope, delivery, handler)
-
-    def _span(
-        self, delivery: Delivery, routing_key: str, headers: Mapping[str, Any]
-    ) -> AbstractContextManager[Any]:
-        if self._tracer is None:
-            return tracing.NULL_SPAN
-        return self._tracer.consuming(self._queue, routing_key, delivery.id, headers)
-
-    async def _process(
-        self,
-        message: AbstractIncomingMessage,
-        envelope: Envelope,
-        delivery: Delivery,
-        handler: Handler,
-    ) -> None:
-        try:
-            async with asyncio.timeout(MAX_PROCESSING_SECONDS):
-                await self._retry_while_unavailable(envelope.payload, delivery, handler)
-        except DuplicateMessageError:
-            await self._settle(message.ack(), "duplicate")
-        except Exception:
-            log.exception("message handler failed, requeueing")
-            await self._requeue(message)
+        except msgspec.DecodeError as error:
+            reason = str(error)
         else:
-            await self._settle(message.ack(), "done")
-            self._record_delivery(delivery)
+            if type(envelope.payload) in self._handlers:
+                message_id = envelope.id or message.message_id or ""
+                delivery = Delivery(
+                    message_id, envelope.key, envelope.version, envelope.occurred_at
+                )
+                backlog.add(Received(message, envelope.payload, delivery))
+                return
+            reason = f"no handler for {envelope.routing_key}"
+        log.error("undecodable or unknown message, dead-lettering", error=reason)
+        await message.reject(requeue=False)
+        metrics.CONSUMED.labels(*self._labels, "dead_lettered").inc()
 
-    async def _requeue(self, message: AbstractIncomingMessage) -> None:
-        """Requeue a message after a backoff that grows with its delivery count."""
-        await asyncio.sleep(_backoff(_delivery_count(message)))
-        # Use reject, because since RabbitMQ 4.3 a nack does not count towards the delivery limit.
-        await self._settle(message.reject(requeue=True), "requeued")
-
-    async def _retry_while_unavailable(
-        self, payload: Message, delivery: Delivery, handler: Handler
-    ) -> None:
-        attempt = 0
-        while True:
+    async def process_next(self, backlog: Backlog) -> None:
+        """Process the next batch. Messages that must be retried stay in the backlog."""
+        batch = backlog.next_batch()[: None if self._transaction else 1]
+        with self._spans(batch), self._context(batch[0]):
             try:
-                async with asyncio.timeout(MAX_ATTEMPT_SECONDS):
-                    await self._handle_once(payload, delivery, handler)
-            except Exception as error:
-                if not (isinstance(error, UnavailableError) or is_outage(error)):
-                    raise
-                metrics.CONSUMED.labels(*self._labels, "retried").inc()
-                log.warning("consumer paused", error=f"{type(error).__name__}: {error}"[:200])
+                handled = await (
+                    self._attempt(batch) if batch[1:] else self._attempt_alone(batch[0])
+                )
+            except DuplicateMessageError as error:
+                duplicates = [received for received in batch if received.delivery.id in error.args]
+                await self._acknowledge(backlog, duplicates, "duplicate")
+            except Exception as error:  # noqa: BLE001 - logged, and the messages are retried
+                await self._handle_failure(backlog, batch, error)
+            else:
+                await self._acknowledge(backlog, handled, "done")
+                for received in handled:
+                    self._record_delivery(received.delivery)
+
+    async def _acknowledge(self, backlog: Backlog, batch: Sequence[Received], outcome: str) -> None:
+        for received in batch:
+            await received.message.ack()
+            backlog.remove(received)
+            self._record_outcome(received, outcome)
+
+    async def _handle_failure(
+        self, backlog: Backlog, batch: Sequence[Received], error: Exception
+    ) -> None:
+        """Isolate the messages of a failed batch. Delay or dead-letter a message that failed alone.
+
+        Requeueing the message in the broker would put it behind prefetched messages with its key.
+        """
+        for received in batch:
+            received.is_isolated = True
+        if len(batch) > 1:
+            log.warning("batch failed, retrying messages individually", error=repr(error)[:200])
+            return
+        (received,) = batch
+        received.failures += 1
+        if received.failures < MAX_ATTEMPTS:
+            log.error("message handler failed, will retry", exc_info=error)
+            backlog.delay(received, _backoff(received.failures))
+            self._record_outcome(received, "failed")
+        else:
+            log.error("message handler failed, dead-lettering", exc_info=error)
+            await received.message.reject(requeue=False)
+            backlog.remove(received)
+            self._record_outcome(received, "dead_lettered")
+
+    async def _attempt_alone(self, received: Received) -> Sequence[Received]:
+        """Process one message, and retry it for as long as a dependency is unavailable."""
+        attempt = 0
+        async with asyncio.timeout(MAX_PROCESSING_SECONDS):
+            while True:
+                try:
+                    return await self._attempt([received])
+                except Exception as error:
+                    if not (isinstance(error, UnavailableError) or is_outage(error)):
+                        raise
+                    metrics.CONSUMED.labels(*self._labels, "retried").inc()
+                    log.warning("consumer paused", error=f"{type(error).__name__}: {error}"[:200])
                 await asyncio.sleep(_backoff(attempt))
                 attempt += 1
-            else:
-                return
 
-    async def _handle_once(self, payload: Message, delivery: Delivery, handler: Handler) -> None:
-        inbox = self._inbox
-        transaction = self._grouped.get(type(payload), self._transaction)
-        if inbox is None or not delivery.id:
-            await handler(payload, delivery)
-            return
-        if transaction is None:
-            if await inbox.seen(delivery.id):
-                raise DuplicateMessageError(delivery.id)
-            await handler(payload, delivery)
-            await inbox.claim(delivery.id)
-            return
+    async def _attempt(self, batch: Sequence[Received]) -> Sequence[Received]:
+        """Handle and record the leading messages of a batch, and return them.
 
-        async def claim_and_handle() -> None:
-            await inbox.claim(delivery.id)
-            await handler(payload, delivery)
+        Raises:
+            DuplicateMessageError: Some messages were processed before. None was handled now.
+        """
+        async with asyncio.timeout(MAX_ATTEMPT_SECONDS):
+            if self._inbox is None or all(map(self._is_idempotent, batch)):
+                return await self._dispatch(batch)
+            if self._transaction is not None:
+                return await self._transaction(
+                    partial(self._claim_and_dispatch, self._inbox, batch)
+                )
+            if duplicates := await self._inbox.seen(*self._inbox_ids(batch)):
+                raise DuplicateMessageError(*duplicates)
+            handled = await self._dispatch(batch)
+            await self._inbox.claim(*self._inbox_ids(handled))
+            return handled
 
-        await transaction(claim_and_handle)
+    async def _claim_and_dispatch(
+        self, inbox: "Inbox", batch: Sequence[Received]
+    ) -> Sequence[Received]:
+        await inbox.claim(*self._inbox_ids(batch))
+        handled = await self._dispatch(batch)
+        await inbox.release(*self._inbox_ids(batch[len(handled) :]))
+        return handled
 
-    async def _settle(self, settlement: Awaitable[None], outcome: str) -> None:
-        await settlement
+    def _is_idempotent(self, received: Received) -> bool:
+        return type(received.payload) in self._idempotent
+
+    def _inbox_ids(self, batch: Sequence[Received]) -> list[str]:
+        """Return the message IDs to deduplicate. External publishers may not send an ID."""
+        return [
+            received.delivery.id
+            for received in batch
+            if received.delivery.id and not self._is_idempotent(received)
+        ]
+
+    async def _dispatch(self, batch: Sequence[Received]) -> Sequence[Received]:
+        """Call the handlers in order until the batch's time is up. Return the handled messages."""
+        now = asyncio.get_running_loop().time
+        deadline = now() + MAX_BATCH_SECONDS
+        handled: list[Received] = []
+        # Consecutive messages with the same batch handler form a group. Other messages stay alone.
+        for _, members in groupby(
+            batch, lambda received: self._batch_handler(received) or received
+        ):
+            group = list(members)
+            first = group[0]
+            with self._context(first):
+                if handler := self._batch_handler(first):
+                    await handler([(received.payload, received.delivery) for received in group])
+                else:
+                    await self._handlers[type(first.payload)](first.payload, first.delivery)
+            handled += group
+            if now() > deadline:
+                break
+        return handled
+
+    def _batch_handler(self, received: Received) -> BatchHandler | None:
+        return self._batch_handlers.get(type(received.payload))
+
+    @contextmanager
+    def _spans(self, batch: Sequence[Received]) -> Iterator[None]:
+        """Record a span for each message, in the trace of its publisher."""
+        with ExitStack() as stack:
+            if self._tracer is not None:
+                for received in batch:
+                    routing_key = received.payload.routing_key
+                    span = self._tracer.consuming(
+                        self._queue, routing_key, received.delivery.id, received.message.headers
+                    )
+                    received.span = stack.enter_context(span)
+            yield
+
+    @contextmanager
+    def _context(self, received: Received) -> Iterator[None]:
+        """Attribute the block's log entries and spans to a message."""
+        span = tracing.NULL_SPAN if self._tracer is None else self._tracer.resume(received.span)
+        with span, logs.bind(message_id=received.delivery.id, event=received.payload.routing_key):
+            yield
+
+    def _record_outcome(self, received: Received, outcome: str) -> None:
         metrics.CONSUMED.labels(*self._labels, outcome).inc()
         if self._tracer is not None:
-            self._tracer.record_outcome(outcome)
+            self._tracer.record_outcome(received.span, outcome)
 
     def _record_delivery(self, delivery: Delivery) -> None:
         with suppress(ValueError):  # External publishers may use another timestamp format.
             age = utc_now() - parse_instant(delivery.occurred_at)
             self._delivery_time.observe(max(age.total_seconds(), 0.0))
-
-
-def _delivery_count(message: AbstractIncomingMessage) -> int:
-    count = message.headers.get("x-delivery-count", 0)
-    return count if isinstance(count, int) else 0
 
 
 def _backoff(attempt: int) -> float:

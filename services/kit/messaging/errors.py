@@ -2,4 +2,4 @@
 
 
 class DuplicateMessageError(Exception):
-    """A message with the same ID has already been processed."""
+    """Messages were already processed. The arguments are their IDs."""

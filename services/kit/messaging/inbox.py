@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import timedelta
 
 from pymongo import IndexModel
-from pymongo.errors import DuplicateKeyError
+from pymongo.errors import BulkWriteError
 
 from services.kit.messaging.errors import DuplicateMessageError
 from services.kit.runtime.clock import Clock, utc_now
@@ -12,6 +12,7 @@ from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 
 COLLECTION = "inbox"
+DUPLICATE_KEY = 11000
 RETENTION = timedelta(days=30)
 
 INDEXES: mongo.Indexes = {
@@ -30,31 +31,32 @@ class Inbox:
         self._rows = database[COLLECTION]
         self._clock = clock
 
-    async def seen(self, message_id: str) -> bool:
-        """Return whether a message is recorded as processed, using a majority read."""
-        return await self._rows.find_one({"_id": message_id}, {"_id": 1}) is not None
+    async def seen(self, *message_ids: str) -> Sequence[str]:
+        """Return the IDs that are recorded as processed, using a majority read."""
+        rows = self._rows.find({"_id": {"$in": message_ids}}, {"_id": 1})
+        return [row["_id"] async for row in rows]
 
-    async def claim(self, message_id: str) -> None:
-        """Record a message as processed, in the current transaction if there is one.
+    async def claim(self, *message_ids: str) -> None:
+        """Record distinct messages as processed, in the current transaction if there is one.
 
         Raises:
-            DuplicateMessageError: The message was already recorded.
+            DuplicateMessageError: Some of the messages were already recorded.
             UnavailableError: An earlier record is not replicated yet, so a failover could undo it.
         """
-        row = {"_id": message_id, "receivedAt": self._clock()}
-        try:
-            await self._rows.insert_one(row, session=mongo.session())
-        except DuplicateKeyError as error:
-            await mongo.wait_until_replicated(self._rows, message_id)
-            raise DuplicateMessageError(message_id) from error
-
-    async def claim_new(self, message_ids: Sequence[str]) -> Sequence[str]:
-        """Record the unseen message IDs in the current transaction, and return them in order."""
-        query = {"_id": {"$in": list(message_ids)}}
-        rows = self._rows.find(query, {"_id": 1}, session=mongo.session()).limit(len(message_ids))
-        seen = {row["_id"] async for row in rows}
+        if not message_ids:
+            return
         now = self._clock()
-        new_ids = [message_id for message_id in message_ids if message_id not in seen]
-        if new_ids:
-            await mongo.insert(self._rows, [{"_id": key, "receivedAt": now} for key in new_ids])
-        return new_ids
+        rows = [{"_id": message_id, "receivedAt": now} for message_id in message_ids]
+        try:
+            await self._rows.insert_many(rows, session=mongo.session())
+        except BulkWriteError as error:
+            failures = error.details["writeErrors"]
+            if not failures or failures[0]["code"] != DUPLICATE_KEY:
+                raise
+            await mongo.wait_until_replicated(self._rows, message_ids[failures[0]["index"]])
+            raise DuplicateMessageError(*await self.seen(*message_ids)) from error
+
+    async def release(self, *message_ids: str) -> None:
+        """Undo the current transaction's claim of messages that it did not handle."""
+        if message_ids:
+            await self._rows.delete_many({"_id": {"$in": message_ids}}, session=mongo.session())

@@ -4,14 +4,13 @@ The declarations are available at import time, so the broker topology can be gen
 """
 
 import functools
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from services.contracts.messages import Message
 from services.contracts.topology import Queue
-from services.kit.messaging.batch_consumer import BatchConfig, BatchConsumer
 from services.kit.messaging.broker import Broker
-from services.kit.messaging.consumer import Consumer, Delivery, Handler
+from services.kit.messaging.consumer import Batch, BatchHandler, Consumer, Delivery, Handler
 from services.kit.storage.ports import Transaction
 
 if TYPE_CHECKING:  # Services without a database do not import PyMongo.
@@ -21,7 +20,7 @@ if TYPE_CHECKING:  # Services without a database do not import PyMongo.
 U = TypeVar("U")
 M = TypeVar("M", bound=Message)
 Subscriber = Callable[[U, M, Delivery], Awaitable[None]]
-BatchSubscriber = Callable[[U, Sequence[tuple[Any, Delivery]]], Awaitable[None]]
+BatchSubscriber = Callable[[U, Batch[Any]], Awaitable[None]]
 
 
 class Subscriptions(Generic[U]):
@@ -44,9 +43,9 @@ class Subscriptions(Generic[U]):
         self._transactional = transactional
         self._handlers: dict[type[Message], Subscriber[U, Any]] = {}
         self._messages: list[type[Message]] = []
-        self._grouped: set[type[Message]] = set()
+        self._idempotent: set[type[Message]] = set()
         self._extra_queues: list[Subscriptions[U]] = []
-        self._batch_handlers: dict[str, BatchSubscriber[U]] = {}
+        self._batch_handlers: dict[tuple[type[Message], ...], BatchSubscriber[U]] = {}
 
     def add_queue(self, queue: str, *, partitions: int = 1) -> "Subscriptions[U]":
         """Declare an additional, independently consumed queue and return its registry.
@@ -58,19 +57,21 @@ class Subscriptions(Generic[U]):
             queue, owner=self._owner, transactional=self._transactional, partitions=partitions
         )
         other._handlers = self._handlers
-        other._grouped = self._grouped
+        other._idempotent = self._idempotent
+        other._batch_handlers = self._batch_handlers
         self._extra_queues.append(other)
         return other
 
     def on(
-        self, *types: type[M], grouped: bool = False
+        self, *types: type[M], idempotent: bool = False
     ) -> Callable[[Subscriber[U, M]], Subscriber[U, M]]:
         """Register the decorated function as the handler of the given message types.
 
         Args:
             types: The message types.
-            grouped: Run the handler in the service's `GroupCommit`. Suits bursts of messages that
-                update the same documents.
+            idempotent: Skip the inbox and the transaction. The handler must be safe to repeat, to
+                replay late and to interrupt, as a versioned upsert is. It may still run in the
+                transaction of other messages in its batch.
 
         Raises:
             ValueError: One of the types already has a handler.
@@ -82,26 +83,27 @@ class Subscriptions(Generic[U]):
                     raise ValueError(f"{self._name}: {message_type.__name__} has a handler already")
                 self._handlers[message_type] = handler
                 self._messages.append(message_type)
-            self._grouped.update(types if grouped else ())
+            self._idempotent.update(types if idempotent else ())
             return handler
 
         return register
 
     def on_batch(
-        self, queue: str, *types: type[Message]
+        self, *types: type[Message], idempotent: bool = False
     ) -> Callable[[BatchSubscriber[U]], BatchSubscriber[U]]:
-        """Register the decorated function as a batch handler with its own queue.
+        """Register a handler that uses bulk writes, for messages that arrive in bursts.
 
-        The handler receives (message, delivery) pairs in any order, and runs in one transaction
-        with the inbox write. See `BatchConsumer`.
+        The handler receives consecutive messages of these types as (message, delivery) pairs, in
+        queue order. See `on` for the arguments.
 
         Raises:
             ValueError: One of the types already has a handler.
         """
 
         def register(handler: BatchSubscriber[U]) -> BatchSubscriber[U]:
-            self.add_queue(queue).on(*types)(lambda use_cases, *pair: handler(use_cases, [pair]))
-            self._batch_handlers[queue] = handler
+            register_single = self.on(*types, idempotent=idempotent)
+            register_single(lambda use_cases, *pair: handler(use_cases, [pair]))
+            self._batch_handlers[types] = handler
             return handler
 
         return register
@@ -128,6 +130,13 @@ class Subscriptions(Generic[U]):
             for message_type, handler in self._handlers.items()
         }
 
+    def batch_handlers(self, use_cases: U) -> dict[type[Message], BatchHandler]:
+        """Return the bound batch handler of each message type that has one."""
+        handlers: dict[type[Message], BatchHandler] = {}
+        for types, handler in self._batch_handlers.items():
+            handlers |= dict.fromkeys(types, functools.partial(handler, use_cases))
+        return handlers
+
     def consumers(
         self,
         use_cases: U,
@@ -135,32 +144,21 @@ class Subscriptions(Generic[U]):
         *,
         inbox: "Inbox | None" = None,
         transaction: Transaction | None = None,
-        group_commit: Transaction | None = None,
         balancer: "PartitionBalancer | None" = None,
     ) -> list[Consumer]:
         """Create one consumer per queue or partition. See `Consumer` for the arguments."""
-        grouped = dict.fromkeys(self._grouped, group_commit) if group_commit is not None else {}
-        handlers = self.handlers(use_cases)
-        owner = self._owner
-
-        def consumer(queue: Queue, name: str) -> Consumer:
-            handler = self._batch_handlers.get(name)
-            if handler is not None and inbox is not None and transaction is not None:
-                # Share a transaction with the other consumers if possible, because separate
-                # transactions on the same documents would cause write conflicts.
-                commit = group_commit or transaction
-                handle = functools.partial(handler, use_cases)
-                config = BatchConfig(queue.messages, handle, inbox, commit)
-                return BatchConsumer(broker, name, handlers, config, service=owner)
-            return Consumer(
+        return [
+            Consumer(
                 broker,
                 name,
-                handlers,
-                service=owner,
+                self.handlers(use_cases),
+                service=self._owner,
                 inbox=inbox,
                 transaction=transaction if self._transactional else None,
-                grouped=grouped,
+                batch_handlers=self.batch_handlers(use_cases),
+                idempotent=self._idempotent,
                 balancer=balancer if queue.partitions > 1 else None,
             )
-
-        return [consumer(queue, name) for queue in self.queues for name in queue.physical_names]
+            for queue in self.queues
+            for name in queue.physical_names
+        ]

@@ -100,6 +100,10 @@ class Replica(Protocol[T]):
         """
         ...
 
+    async def put_many(self, copies: Sequence[tuple[str, T, int]]) -> None:
+        """Store (ID, record, version) tuples like `put`. The caller excludes deleted records."""
+        ...
+
     async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
         """Store the highest version of each record, and return the resulting changes.
 

@@ -10,7 +10,7 @@ from operator import itemgetter
 from typing import Generic, Protocol, TypeVar, cast
 
 import msgspec
-from pymongo import IndexModel, ReplaceOne, ReturnDocument
+from pymongo import IndexModel, ReplaceOne, ReturnDocument, UpdateOne
 
 from services.contracts.pictures import current_picture_url
 from services.kit.storage import mongo
@@ -66,29 +66,28 @@ class MongoReplica(Generic[T]):
         Returns:
             The stored record, or ``None`` if it was deleted.
         """
-        fields = msgspec.to_builtins(value, builtin_types=(datetime,))
-        versions = dict.fromkeys(fields, version) if value.__struct_config__.omit_defaults else {}
-        change = {name: _merged(name, name, incoming, version) for name, incoming in fields.items()}
-        change |= {
-            f"versions.{name}": _merged(name, f"versions.{name}", version, version)
-            for name in versions
-        }
-        change["version"] = {"$max": [version, "$version"]}
+        if await self._tombstones.contains(key):
+            return None
         row = await self._rows.find_one_and_update(
             {"_id": key},
-            [{"$set": change}],
+            _versioned_update(value, version),
+            upsert=True,
             return_document=ReturnDocument.AFTER,
             session=mongo.session(),
         )
-        if row is not None:
-            return msgspec.convert(row, self._kind)
-        if await self._tombstones.contains(key):
-            return None
-        row = {"_id": key, **fields, "version": version}
-        if versions:
-            row["versions"] = versions
-        await self._rows.insert_one(row, session=mongo.session())
-        return value
+        return msgspec.convert(row, self._kind)
+
+    async def put_many(self, copies: Sequence[tuple[str, T, int]]) -> None:
+        """Store (ID, record, version) tuples like `put`, in one bulk write.
+
+        The caller must exclude deleted records.
+        """
+        writes = [
+            UpdateOne({"_id": key}, _versioned_update(value, version), upsert=True)
+            for key, value, version in copies
+        ]
+        if writes:
+            await self._rows.bulk_write(writes, session=mongo.session())
 
     async def replace_many(self, copies: Sequence[tuple[str, T, int]]) -> Sequence[Change[T]]:
         """Replace complete records with one read and one bulk write. Requires a transaction.
@@ -175,7 +174,7 @@ class MongoBlocks(MongoReplica[Block]):
         """Record that one user blocked or unblocked another, unless either user was deleted."""
         if not await self.deleted(blocker_id, blocked_id):
             block = Block(blocker_id=blocker_id, blocked_id=blocked_id, active=active)
-            await self.put(f"{blocker_id}:{blocked_id}", block, version)
+            await self.put_many([(f"{blocker_id}:{blocked_id}", block, version)])
 
     async def between(self, user_id: str, other_id: str) -> Sequence[Block]:
         """Return the active blocks between two users, in either direction."""
@@ -200,6 +199,16 @@ class MongoBlocks(MongoReplica[Block]):
 
 def _involving(user_id: str) -> Document:
     return {"$or": [{"blockerId": user_id}, {"blockedId": user_id}]}
+
+
+def _versioned_update(value: msgspec.Struct, version: int) -> list[Document]:
+    """Return an update pipeline that stores a record without overwriting newer data."""
+    fields = msgspec.to_builtins(value, builtin_types=(datetime,))
+    change = {name: _merged(name, name, incoming, version) for name, incoming in fields.items()}
+    if value.__struct_config__.omit_defaults:
+        for name in fields:
+            change[f"versions.{name}"] = _merged(name, f"versions.{name}", version, version)
+    return [{"$set": {**change, "version": {"$max": [version, "$version"]}}}]
 
 
 def _merged(name: str, path: str, value: object, version: int) -> Document:

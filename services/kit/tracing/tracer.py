@@ -18,7 +18,7 @@ from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapProp
 from services.contracts.topology import EXCHANGE
 
 FIELDS = ("traceparent", "tracestate")
-FAILED_OUTCOMES = frozenset({"requeued", "dead_lettered"})
+FAILED_OUTCOMES = frozenset({"failed", "dead_lettered"})
 SERVER_ERROR = 500
 CLIENT_ERROR = 400
 
@@ -127,9 +127,13 @@ class Tracer:
             span.set_status(Status(StatusCode.ERROR))
 
     @staticmethod
-    def record_outcome(outcome: str) -> None:
-        """Set a message's processing outcome on the current consumer span."""
-        span = trace.get_current_span()
+    def resume(span: Span) -> AbstractContextManager[Span]:
+        """Make an open span the current span for the duration of the block."""
+        return trace.use_span(span, record_exception=False, set_status_on_exception=False)
+
+    @staticmethod
+    def record_outcome(span: Span, outcome: str) -> None:
+        """Set a message's processing outcome on its consumer span."""
         span.set_attribute("eventonight.outcome", outcome)
         if outcome in FAILED_OUTCOMES:
             span.set_status(Status(StatusCode.ERROR, outcome))

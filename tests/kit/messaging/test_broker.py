@@ -31,6 +31,11 @@ QUEUE = "q"
 DELIVERIES = 3
 
 
+@pytest.fixture(autouse=True)
+def short_backoff(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("services.kit.messaging.consumer.MAX_BACKOFF", 0.05)
+
+
 @pytest.fixture
 async def broker(servers: Servers, vhost: str) -> AsyncIterator[Broker]:
     name = vhost.rpartition("/")[2]
@@ -299,9 +304,9 @@ async def test_poison_message_is_dead_lettered_without_later_messages(
 
 def batch_consumer(broker: Broker, database: Mongo, sizes: list[int]) -> Consumer:
     """Return a batch consumer that counts messages and fails on the message `bad`."""
-    subscriptions = Subscriptions[None]("other", owner="t")
+    subscriptions = Subscriptions[None](QUEUE, owner="t")
 
-    @subscriptions.on_batch(QUEUE, UserDeleted)
+    @subscriptions.on_batch(UserDeleted)
     async def count(_: None, batch: Sequence[tuple[UserDeleted, Delivery]]) -> None:
         sizes.append(len(batch))
         for message, _delivery in batch:

@@ -42,6 +42,14 @@ async def test_partial_updates_converge_in_any_order(database: Mongo) -> None:
             assert await events.get(str(order)) == Event("y", "COMPLETED"), order
 
 
+async def test_put_many_merges_partial_updates_in_any_order(database: Mongo) -> None:
+    updates = {1: Event("x", "PUBLISHED"), 2: Event("y", "PUBLISHED"), 3: Event(status="COMPLETED")}
+    events = MongoReplica(database, "events", Event)
+    for order in itertools.permutations(updates):
+        await events.put_many([(str(order), updates[version], version) for version in order])
+        assert await events.get(str(order)) == Event("y", "COMPLETED"), order
+
+
 async def test_replace_many_stores_newest_versions_and_returns_changes(
     replica: MongoReplica[Profile],
 ) -> None:
