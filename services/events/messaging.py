@@ -1,6 +1,5 @@
 """Handlers for the broker messages that the events service consumes."""
 
-from collections.abc import Sequence
 from typing import NamedTuple
 
 from services.contracts.messages import (
@@ -35,7 +34,7 @@ from services.events.application.user_data import UserData
 from services.events.domain.offers import Availability
 from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import Erasure
-from services.kit.messaging.consumer import Delivery
+from services.kit.messaging.consumer import Batch, Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Replica
@@ -57,14 +56,24 @@ class UseCases(NamedTuple):
 
 # The queue is partitioned because, under CPU load, one consumer is too slow to clear a backlog.
 subscriptions = Subscriptions[UseCases]("events-service-queue", owner="events", partitions=4)
+# Likes and orders update the same event documents, so concurrent consumers would conflict.
+popularity_subscriptions = subscriptions.add_queue("events_popularity_queue")
 
 
 @subscriptions.on(UserCreated, UserUpdated)
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
     profile = Profile(message.role, message.name, tuple(message.interests or ()))
+    is_renamed = message.role == ORGANIZATION and not await _has_name(
+        use_cases, message.id, message.name
+    )
     await use_cases.profiles.put(message.id, profile, delivery.version)
-    if message.role == ORGANIZATION:
+    if is_renamed:
         await use_cases.renaming.run_pass(message.id)
+
+
+async def _has_name(use_cases: UseCases, user_id: str, name: str) -> bool:
+    profile = await use_cases.profiles.get(user_id)
+    return profile is not None and profile.name == name
 
 
 @subscriptions.on(UserDeleted)
@@ -97,12 +106,10 @@ async def _price_removed(use_cases: UseCases, message: TicketTypeDeleted, _: Del
     await use_cases.background.drop_price(message.ticket_type_id)
 
 
-@subscriptions.on_batch("events_likes_queue", LikeCreated, LikeDeleted)
-async def _likes_changed(
-    use_cases: UseCases, batch: Sequence[tuple[LikeCreated | LikeDeleted, Delivery]]
-) -> None:
+@popularity_subscriptions.on_batch(LikeCreated, LikeDeleted)
+async def _likes_changed(use_cases: UseCases, batch: Batch[LikeCreated | LikeDeleted]) -> None:
     likes = [(_like(message, delivery), delivery.version) for message, delivery in batch]
-    await use_cases.background.count_likes(await use_cases.feed.record_likes(likes))
+    await use_cases.background.count_likes(await use_cases.feed.record_event_relations(likes))
 
 
 def _like(message: LikeCreated | LikeDeleted, delivery: Delivery) -> Relation:
@@ -111,20 +118,31 @@ def _like(message: LikeCreated | LikeDeleted, delivery: Delivery) -> Relation:
     return Relation(RelationKind.LIKE, message.user_id, message.event_id, until, since=since)
 
 
-@subscriptions.on(OrderConfirmed, grouped=True)
-async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Delivery) -> None:
-    await use_cases.background.count_order(message.event_id, parse_instant(delivery.occurred_at))
-    relation = Relation(RelationKind.ATTENDANCE, message.user_id, message.event_id)
-    await use_cases.feed.record_relation(relation, _version_across_orders(delivery))
+@popularity_subscriptions.on_batch(OrderConfirmed, OrderRefunded)
+async def _orders_changed(
+    use_cases: UseCases, batch: Batch[OrderConfirmed | OrderRefunded]
+) -> None:
+    orders = [
+        (message.event_id, parse_instant(delivery.occurred_at))
+        for message, delivery in batch
+        if isinstance(message, OrderConfirmed)
+    ]
+    attendance = [
+        (_attendance(message), _version_across_orders(delivery))
+        for message, delivery in batch
+        if isinstance(message, OrderConfirmed) or not message.keeps_tickets
+    ]
+    if orders:
+        await use_cases.background.count_orders(orders)
+    if attendance:
+        await use_cases.feed.record_event_relations(attendance)
 
 
-@subscriptions.on(OrderRefunded, grouped=True)
-async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
-    if not message.keeps_tickets:
-        relation = Relation(
-            RelationKind.ATTENDANCE, message.user_id, message.event_id, is_refunded=True
-        )
-        await use_cases.feed.record_relation(relation, _version_across_orders(delivery))
+def _attendance(message: OrderConfirmed | OrderRefunded) -> Relation:
+    is_refunded = isinstance(message, OrderRefunded)
+    return Relation(
+        RelationKind.ATTENDANCE, message.user_id, message.event_id, is_refunded=is_refunded
+    )
 
 
 def _version_across_orders(delivery: Delivery) -> int:
@@ -139,17 +157,17 @@ def _version_across_orders(delivery: Delivery) -> int:
 async def _follow_changed(use_cases: UseCases, message: Follow, delivery: Delivery) -> None:
     until = parse_instant(delivery.occurred_at) if isinstance(message, FollowDeleted) else None
     relation = Relation(RelationKind.FOLLOW, message.follower_id, message.followed_id, until)
-    await use_cases.feed.record_relation(relation, delivery.version)
+    await use_cases.feed.record_user_relation(relation, delivery.version)
 
 
 @subscriptions.on(BlockCreated, BlockDeleted)
 async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery) -> None:
     until = parse_instant(delivery.occurred_at) if isinstance(message, BlockDeleted) else None
     relation = Relation(RelationKind.BLOCK, message.blocker_id, message.blocked_id, until)
-    await use_cases.feed.record_relation(relation, delivery.version)
+    await use_cases.feed.record_user_relation(relation, delivery.version)
 
 
-@subscriptions.on(PrivacyUpdated)
+@subscriptions.on(PrivacyUpdated, idempotent=True)
 async def _privacy_updated(
     use_cases: UseCases, message: PrivacyUpdated, delivery: Delivery
 ) -> None:
@@ -160,13 +178,15 @@ async def _privacy_updated(
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, _: Delivery) -> None:
     # The creator's profile may have arrived or changed while the event was being created.
-    await use_cases.renaming.run_pass(message.creator_id)
-    await use_cases.feed.invalidate_all()
+    if not await _has_name(use_cases, message.creator_id, message.creator_name):
+        await use_cases.renaming.run_pass(message.creator_id)
+    await use_cases.feed.invalidate(message.creator_id)
 
 
 @subscriptions.on(EventUpdated)
 async def _updated(use_cases: UseCases, message: EventUpdated, _: Delivery) -> None:
-    await use_cases.rescheduling.run_pass(message.event_id)
+    if message.status != "DRAFT":  # A draft has no attendees.
+        await use_cases.rescheduling.run_pass(message.event_id)
 
 
 @subscriptions.on(EventDeleted)

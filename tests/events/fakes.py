@@ -19,6 +19,7 @@ from services.events.domain.times import TimeRange
 from services.events.domain.venues import Venue
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime import write_budget
+from services.kit.runtime.poller import Poller
 from services.kit.storage.models import Change
 
 
@@ -26,6 +27,7 @@ class Events:
     """A fake event repository. Its search does not support text, price, distance or dates."""
 
     def __init__(self, database: Database) -> None:
+        self.completion_poller = Poller()
         self._rows: Table[Event] = Table(database)
         self._requests: Table[KeyedRequest] = Table(database)
         self._popularity: Table[float] = Table(database)
@@ -116,10 +118,6 @@ class Events:
         published = [event for event in self._rows.values() if event.status is Status.PUBLISHED]
         return [event.id for event in published if event.status_at(now) is Status.COMPLETED][:limit]
 
-    async def mark_ordered(self, event_id: str) -> None:
-        if event_id in self._rows:
-            self._rows[event_id] = replace(self._rows[event_id], has_orders=True)
-
     async def change_status(self, event_id: str, old: Status, new: Status) -> Event | None:
         event = self._rows.get(event_id)
         if event is None or event.status is not old:
@@ -136,9 +134,13 @@ class Events:
     async def popularities(self, event_ids: Sequence[str]) -> Mapping[str, float]:
         return {key: self._popularity[key] for key in event_ids if key in self._popularity}
 
-    async def set_popularities(self, popularities: Mapping[str, float]) -> None:
+    async def set_popularities(
+        self, popularities: Mapping[str, float], *, mark_ordered: bool = False
+    ) -> None:
         for event_id, popularity in popularities.items():
             self._popularity[event_id] = popularity
+            if mark_ordered and event_id in self._rows:
+                self._rows[event_id] = replace(self._rows[event_id], has_orders=True)
 
     async def open_ids(self, user_id: str, now: datetime) -> Sequence[str]:
         open_ = {Status.DRAFT, Status.PUBLISHED}
@@ -416,10 +418,6 @@ class Feeds:
         for feed_id, stored in list(self._feeds.items()):
             if stored.user_id in user_ids:
                 self._feeds[feed_id] = stored._replace(created_at=datetime.min.replace(tzinfo=UTC))
-
-    async def invalidate_all(self, now: datetime) -> None:
-        for user_id in {feed.user_id for feed in self._feeds.values() if feed.created_at <= now}:
-            await self.invalidate(user_id)
 
     async def erase(self, user_id: str) -> None:
         for feed_id, stored in list(self._feeds.items()):

@@ -202,13 +202,20 @@ async def test_feed_of_deleted_user_raises_not_found(context: Context) -> None:
         await context.feed.mute(ANNA, [], ["Karaoke"])
 
 
-async def test_published_event_appears_in_feed_immediately(context: Context) -> None:
+async def test_published_event_appears_in_own_feed_immediately_and_in_others_after_a_minute(
+    context: Context,
+) -> None:
+    await context.feed.page(CLUB, 20, origin=None, cursor=None)
     assert reason_codes(await feed(context)) == {}
     event_id = await context.create()
     (published,) = [
         sent for sent in context.outbox.sent if isinstance(sent.message, EventPublished)
     ]
     await context.handle(published.message)
+    own_page = await context.feed.page(CLUB, 20, origin=None, cursor=None)
+    assert reason_codes(own_page) == {event_id: []}
+    assert reason_codes(await feed(context)) == {}
+    context.clock.advance(minutes=1)
     assert reason_codes(await feed(context)) == {event_id: []}
 
 

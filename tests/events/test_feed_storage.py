@@ -94,10 +94,7 @@ async def test_feeds_can_be_invalidated_and_erasure_removes_user_from_feeds_and_
     await feeds.invalidate("anna")
     assert await latest() is None
     feed_id = await feeds.store("anna", None, NOW, [Entry("e", (reason,))])
-    await feeds.invalidate_all(NOW - timedelta(seconds=1))
     assert await latest() == feed_id
-    await feeds.invalidate_all(NOW)
-    assert await latest() is None
     await feeds.erase("bea")
     assert await feeds.entries(feed_id, 0, 1) is None
     await relations.mute("anna", Muted(("bea", "club")))

@@ -88,6 +88,8 @@ async def test_event_appears_in_public_lists_only_while_listed(
     assert await party.shown_to(party.follower, party.lists) == set()
     assert await backend.databases["events"]["search_words"].find_one({"_id": party.city}) is None
     await update(backend, party.organizer, party.id, unlisted=False)
+    # A stored feed gains new events only when it is rebuilt, after a minute.
+    await backend.databases["events"]["feeds"].delete_many({"userId": party.follower.id})
     assert await party.shown_to(party.follower, party.lists) == party.lists
     await update(backend, party.organizer, party.id, unlisted=True)
     assert await party.shown_to(party.follower, party.lists) == set()

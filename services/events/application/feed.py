@@ -233,44 +233,35 @@ class FeedUseCases:
         )
         return replace(muted, organizations=(*muted.organizations, *blocked_ids))
 
-    async def record_relation(self, relation: Relation, version: int) -> None:
-        """Store a follow, block or attendance, unless a newer version is already stored.
-
-        An attendance expires when the event ends. Use `record_likes` for likes.
-        """
-        between_users = relation.kind in {RelationKind.FOLLOW, RelationKind.BLOCK}
-        users = [relation.user_id, relation.target] if between_users else [relation.user_id]
+    async def record_user_relation(self, relation: Relation, version: int) -> None:
+        """Store a follow or block, unless a newer version is already stored."""
+        users = [relation.user_id, relation.target]
         if await self.profiles.deleted(*users):
             return
-        if not between_users:
-            event = await self.events.get(relation.target)
-            if event is None:
-                return
-            relation = replace(relation, tags=event.tags, until=event.ends_at)
         await self.relations.put(relation, version)
         await self.feeds.invalidate(
             *users if relation.kind is RelationKind.BLOCK else [relation.user_id]
         )
 
-    async def record_likes(
-        self, likes: Sequence[tuple[Relation, int]]
+    async def record_event_relations(
+        self, relations: Sequence[tuple[Relation, int]]
     ) -> Sequence[Change[Relation]]:
-        """Store added and removed likes, and invalidate the feeds of the affected users.
+        """Store changes of likes or attendance, and invalidate the feeds of the affected users.
 
         Args:
-            likes: (like, message version) pairs. Outdated versions, deleted users and unknown
+            relations: (relation, version) pairs. Outdated versions, deleted users and unknown
                 events are skipped.
 
         Returns:
-            The (before, after) state of each changed like.
+            The (before, after) state of each changed relation.
         """
-        deleted_ids = await self.profiles.deleted(*{like.user_id for like, _ in likes})
-        events = await self.events.get_many(list({like.target for like, _ in likes}))
+        deleted_ids = await self.profiles.deleted(*{relation.user_id for relation, _ in relations})
+        events = await self.events.get_many(list({relation.target for relation, _ in relations}))
         changes = await self.relations.replace_many(
             [
-                (replace(like, tags=events[like.target].tags), version)
-                for like, version in likes
-                if like.user_id not in deleted_ids and like.target in events
+                (_with_event_details(relation, events[relation.target]), version)
+                for relation, version in relations
+                if relation.user_id not in deleted_ids and relation.target in events
             ]
         )
         await self.feeds.invalidate(*{after.user_id for _, after in changes})
@@ -285,9 +276,9 @@ class FeedUseCases:
         if event is not None:
             await self.relations.set_attendance_end(event_id, event.ends_at)
 
-    async def invalidate_all(self) -> None:
-        """Invalidate all stored feeds so that they are rebuilt with newly published events."""
-        await self.feeds.invalidate_all(self.clock())
+    async def invalidate(self, user_id: str) -> None:
+        """Mark a user's feeds as stale, so the next first-page request rebuilds them."""
+        await self.feeds.invalidate(user_id)
 
     async def erase_event(self, event_id: str) -> None:
         """Delete a deleted event's likes and attendance records, up to the write budget."""
@@ -329,6 +320,12 @@ class FeedUseCases:
         await self.relations.mute(user_id, muted)
         await self.feeds.invalidate(user_id)
         return muted
+
+
+def _with_event_details(relation: Relation, event: Event) -> Relation:
+    """Add an event's tags to a like or attendance. An attendance expires when the event ends."""
+    until = event.ends_at if relation.kind is RelationKind.ATTENDANCE else relation.until
+    return replace(relation, tags=event.tags, until=until)
 
 
 def _visible(

@@ -12,11 +12,14 @@ from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.venues import City, Venue
 from services.kit.http.paging import Page, Window
+from services.kit.runtime.poller import Poller
 from services.kit.storage.models import Change
 
 
 class EventRepository(Protocol):
     """The stored events."""
+
+    completion_poller: Poller
 
     async def get(self, event_id: str) -> Event | None: ...
     async def get_many(self, event_ids: Sequence[str]) -> Mapping[str, Event]: ...
@@ -32,10 +35,6 @@ class EventRepository(Protocol):
     async def remove(self, event_id: str) -> None: ...
     async def set_creator_name(self, creator_id: str, name: str | None) -> None:
         """Store a creator's name on as many of their events as the write budget allows."""
-        ...
-
-    async def mark_ordered(self, event_id: str) -> None:
-        """Record that an event has a confirmed order."""
         ...
 
     async def list_published(self, limit: int) -> Page[Event]: ...
@@ -55,7 +54,11 @@ class EventRepository(Protocol):
     ) -> None: ...
     async def drop_price(self, ticket_type_id: str) -> None: ...
     async def popularities(self, event_ids: Sequence[str]) -> Mapping[str, float]: ...
-    async def set_popularities(self, popularities: Mapping[str, float]) -> None: ...
+    async def set_popularities(
+        self, popularities: Mapping[str, float], *, mark_ordered: bool = False
+    ) -> None:
+        """Store popularity scores by event ID. `mark_ordered` also sets `Event.has_orders`."""
+        ...
 
 
 class Orders(Protocol):
@@ -175,10 +178,6 @@ class Feeds(Protocol):
 
     async def invalidate(self, *user_ids: str) -> None:
         """Mark the users' feeds as stale, so the next first-page request rebuilds them."""
-        ...
-
-    async def invalidate_all(self, now: datetime) -> None:
-        """Mark all feeds built before `now` as stale."""
         ...
 
     async def erase(self, user_id: str) -> None: ...

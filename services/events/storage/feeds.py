@@ -16,15 +16,12 @@ from services.events.domain.feed import Entry, FeedSignals, Muted
 from services.events.storage import documents
 from services.events.storage.events import COLLECTION
 from services.events.storage.search import filters
-from services.events.storage.search.index_scan import EVENT_PROJECTION
 from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
 
 FEEDS: Final = "feeds"
 RETENTION: Final = timedelta(hours=1)
-# The ID of a marker document. All feeds built before the marker's `createdAt` are stale.
-INVALIDATION_MARKER: Final = "oldest"
 # Limit the stored feeds per user, because every distinct `near` position or city creates a feed.
 MAX_PER_USER: Final = 20
 MAX_CANDIDATES_PER_QUERY: Final = 80
@@ -34,6 +31,19 @@ FAIR_SHARE: Final = MAX_CANDIDATES_PER_QUERY // 4
 POPULAR_VOTES_LOG2: Final = 3.0
 SOONEST: Final[Document] = {"date": ASCENDING}
 MOST_POPULAR: Final[Document] = {"popularity": DESCENDING}
+# Candidates are only ranked, so they need few fields. Each feed page loads its events in full.
+RANKING_PROJECTION: Final[Document] = {
+    "creatorId": 1,
+    "collaboratorIds": 1,
+    "status": 1,
+    "createdAt": 1,
+    "date": 1,
+    "endDate": 1,
+    "tags": 1,
+    "location.lat": 1,
+    "location.lon": 1,
+    "prices": {"$literal": []},
+}
 FEED_INDEXES: Indexes = {
     FEEDS: [
         IndexModel([("userId", ASCENDING), ("createdAt", DESCENDING)]),
@@ -56,21 +66,21 @@ class MongoFeeds:
         """Return the candidate events for a feed, and the IDs of the popular ones.
 
         There is one query each for popular events, followed organizations, liked tags, events that
-        friends attend, and the next events overall.
+        friends attend, and the next events overall. The events have only the fields for ranking.
         """
         votes = now.timestamp() / HALF_LIFE_SECONDS + POPULAR_VOTES_LOG2
-        conditions: list[Document] = [
-            {"tags": {"$in": sorted(set(signals.tags).difference(signals.muted.tags))}},
-            {"_id": {"$in": sorted(signals.going)}},
-            {},
-        ]
+        conditions: list[Document] = [{}]
+        if tags := set(signals.tags).difference(signals.muted.tags):
+            conditions.append({"tags": {"$in": sorted(tags)}})
+        if signals.going:
+            conditions.append({"_id": {"$in": sorted(signals.going)}})
         popular, *others = await asyncio.gather(
             self._find_upcoming({"popularity": {"$gte": votes}}, signals, now, MOST_POPULAR),
             self._find_followed_events(signals, now),
             *(self._find_upcoming(condition, signals, now) for condition in conditions),
         )
-        events = [event for batch in (popular, *others) for event in batch]
-        return events, frozenset(event.id for event in popular)
+        events = {event.id: event for batch in (popular, *others) for event in batch}
+        return list(events.values()), frozenset(event.id for event in popular)
 
     async def _find_followed_events(self, signals: FeedSignals, now: datetime) -> list[Event]:
         """Return the next events of followed organizations.
@@ -78,6 +88,8 @@ class MongoFeeds:
         If a few organizations fill the result, a second query adds the events of the others.
         """
         followed = signals.followed.difference(signals.muted.organizations)
+        if not followed:
+            return []
         events = await self._find_upcoming(
             {"organizations": {"$in": sorted(followed)}}, signals, now
         )
@@ -102,7 +114,7 @@ class MongoFeeds:
                 {"tags": {"$in": muted.tags}},
             ]
         rows = (
-            self._events.find(query, EVENT_PROJECTION).sort(order).limit(MAX_CANDIDATES_PER_QUERY)
+            self._events.find(query, RANKING_PROJECTION).sort(order).limit(MAX_CANDIDATES_PER_QUERY)
         )
         return [documents.event(row) async for row in rows]
 
@@ -139,21 +151,16 @@ class MongoFeeds:
         city: str | None = None,
     ) -> tuple[str, Sequence[Entry]] | None:
         """Return the ID and first entries of a user's newest valid feed built after `since`."""
-        own = {
+        query = {
             "userId": user_id,
             "createdAt": {"$gt": since},
             "origin": origin,
             "city": city,
             "outdated": None,
         }
-        # The query also matches the document that records when all feeds were last invalidated. If
-        # that document is the newest match, the user's feed is stale.
-        newest = [("createdAt", DESCENDING), ("_id", DESCENDING)]
         projection = {"entries": {"$slice": [0, limit]}}
-        row = await self._feeds.find_one(
-            {"$or": [{"_id": INVALIDATION_MARKER}, own]}, projection, sort=newest
-        )
-        if row is None or row["_id"] == INVALIDATION_MARKER:
+        row = await self._feeds.find_one(query, projection, sort=[("createdAt", DESCENDING)])
+        if row is None:
             return None
         return row["_id"], msgspec.convert(row["entries"], list[Entry])
 
@@ -168,13 +175,6 @@ class MongoFeeds:
         query = {"userId": {"$in": user_ids}}
         change = {"$set": {"outdated": True}}
         await self._feeds.update_many(query, change, session=mongo.session())
-
-    async def invalidate_all(self, now: datetime) -> None:
-        """Mark all feeds built before `now` as stale."""
-        # This idempotent write skips the transaction, to avoid conflicts between consumers.
-        await self._feeds.update_one(
-            {"_id": INVALIDATION_MARKER}, {"$max": {"createdAt": now}}, upsert=True
-        )
 
     async def erase(self, user_id: str) -> None:
         """Delete a user's feeds and feeds that mention the user, up to the write budget."""
