@@ -17,6 +17,7 @@ from services.events.gateways.geocoder import GeocoderApi, HttpGeocoder
 from services.events.gateways.media import HttpPosterAccess
 from services.events.gateways.ticketing import HttpOrders
 from services.events.http.api import API, RouteDependencies
+from services.events.http.cache_policy import EVENT_INVALIDATION
 from services.events.http.controllers import MediaUrl
 from services.events.storage.calendar_secrets import CALENDAR_INDEXES, MongoCalendarSecrets
 from services.events.storage.cities import SqliteCities
@@ -87,7 +88,6 @@ def build(settings: Settings) -> Service:
     venues = MongoSavedVenues(database)
     # The context's client may trust only Keycloak's private CA.
     geocoder_client = http_client.new_client("events")
-    group_commit = GroupCommit(database)
     cursor_key = SharedKey(database, "cursors")
     cursors = Cursors(cursor_key)
 
@@ -103,7 +103,7 @@ def build(settings: Settings) -> Service:
         outbox=context.outbox,
         intents=context.intents,
         transaction=database.transaction,
-        group_commit=group_commit,
+        group_commit=GroupCommit(database),
     )
     collaborations = CollaborationUseCases(
         events=events,
@@ -156,7 +156,7 @@ def build(settings: Settings) -> Service:
     )
     return context.service(
         API,
-        context.consumers(messaging.subscriptions, message_use_cases, group_commit),
+        context.consumers(messaging.subscriptions, message_use_cases),
         export=user_data.export,
         dependencies=RouteDependencies(
             events=event_use_cases,
@@ -179,5 +179,5 @@ def build(settings: Settings) -> Service:
         },
         close=[geocoder_client.aclose],
         recovery_handlers={POSTER_INTENT: event_use_cases.poster.recover},
-        cached={COLLECTION: ""},
+        cached={COLLECTION: EVENT_INVALIDATION},
     )

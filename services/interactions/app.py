@@ -12,8 +12,10 @@ from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases
 from services.interactions.application.user_data import UserData
 from services.interactions.http.api import API, RouteDependencies
+from services.interactions.http.cache_policy import USER_INVALIDATION
 from services.interactions.storage.relations import EVENTS, USERS
 from services.interactions.storage.stores import INDEXES, Stores, mongo_stores
+from services.kit.caching.response_cache import BY_ID
 from services.kit.database_context import DatabaseContext, DatabaseSettings
 from services.kit.http.client_address import ProxyCount, TrustedProxies
 from services.kit.runtime.clock import Clock, utc_now
@@ -66,7 +68,9 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
         follows=stores.follows,
         reviews=stores.reviews,
         purchase_times=stores.purchase_times,
+        privacy=stores.privacy,
         outbox=stores.outbox,
+        transactions=stores.transactions,
     )
     reviews = ReviewUseCases(
         events=stores.events,
@@ -87,7 +91,12 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
         outbox=stores.outbox,
         transactions=stores.transactions,
     )
-    insights = InsightUseCases(events=stores.events, users=stores.users, insights=stores.insights)
+    insights = InsightUseCases(
+        events=stores.events,
+        users=stores.users,
+        insights=stores.insights,
+        transactions=stores.transactions,
+    )
     page_views = PageViewUseCases(events=stores.events, page_views=stores.page_views, clock=clock)
     user_data = UserData(
         events=stores.events,
@@ -128,9 +137,7 @@ def build(settings: Settings) -> Service:
     )
     return context.service(
         API,
-        context.consumers(
-            messaging.subscriptions, handler_dependencies, stores.transactions.grouped
-        ),
+        context.consumers(messaging.subscriptions, handler_dependencies),
         export=use_cases.user_data.export,
         dependencies=RouteDependencies(
             attendance=use_cases.attendance,
@@ -143,5 +150,5 @@ def build(settings: Settings) -> Service:
             trusted_proxies=TrustedProxies(settings.trusted_hops),
         ),
         indexes=INDEXES,
-        cached={EVENTS: "", USERS: ""},
+        cached={EVENTS: BY_ID, USERS: USER_INVALIDATION},
     )

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import TypeVar
 
-from services.kit.caching.response_cache import ResponseCache
+from services.kit.caching.response_cache import InvalidationRule, ResponseCache
 from services.kit.chunked_job import ChunkedJob, Work
 from services.kit.context import EMPTY, Context
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure, PersonalData
@@ -26,7 +26,6 @@ from services.kit.storage import intents, tombstones
 from services.kit.storage.database_identity import DatabaseIdentity
 from services.kit.storage.intents import Intents, RecoveryHandler, Sweeper
 from services.kit.storage.mongo import Indexes, Mongo
-from services.kit.storage.ports import Transaction
 from services.kit.storage.tombstones import Tombstones
 
 U = TypeVar("U")
@@ -88,12 +87,7 @@ class DatabaseContext(Context):
         self._recovery_handlers[kind] = job.recover
         return job
 
-    def consumers(
-        self,
-        subscriptions: Subscriptions[U],
-        use_cases: U,
-        group_commit: Transaction | None = None,
-    ) -> list[Consumer]:
+    def consumers(self, subscriptions: Subscriptions[U], use_cases: U) -> list[Consumer]:
         """Create the service's queue consumers, which deduplicate messages through the inbox."""
         balancer = None
         if partitioned := [queue for queue in subscriptions.queues if queue.partitions > 1]:
@@ -106,7 +100,6 @@ class DatabaseContext(Context):
             self.broker,
             inbox=Inbox(self.database),
             transaction=self.database.transaction,
-            group_commit=group_commit,
             balancer=balancer,
         )
 
@@ -124,7 +117,7 @@ class DatabaseContext(Context):
         sockets: RealtimeServer | None = None,
         indexes: Indexes = EMPTY,
         recovery_handlers: Mapping[str, RecoveryHandler] = EMPTY,
-        cached: Mapping[str, str] = EMPTY,
+        cached: Mapping[str, InvalidationRule] = EMPTY,
     ) -> Service:
         """Assemble the runnable service, including the outbox relay and the intent sweeper.
 
@@ -133,8 +126,7 @@ class DatabaseContext(Context):
         - `sockets`: the Socket.IO server, if any.
         - `indexes`: the indexes of the service's own collections.
         - `recovery_handlers`: by intent kind, functions that complete or undo interrupted work.
-        - `cached`: the collections that invalidate the response cache, each mapped to its parent ID
-          field or to an empty string.
+        - `cached`: the collections that invalidate the response cache, each with its rule.
         """
         if sockets is not None:
             checks = {**checks, "redis": sockets.check}
@@ -150,7 +142,7 @@ class DatabaseContext(Context):
             dependencies=dependencies,
             checks={"mongodb": self.database.ping, **checks},
             prepare=[identity.prepare, lambda: self.database.ensure_indexes(indexes), *prepare],
-            jobs={"identity": identity.watch, **self._jobs(indexes, handlers, cached), **jobs},
+            jobs={"identity": identity.watch, **self._jobs(handlers, cached), **jobs},
             close=[*close, self.database.close],
         )
         service.app.state.response_cache = self.cache
@@ -158,22 +150,20 @@ class DatabaseContext(Context):
 
     def _jobs(
         self,
-        indexes: Indexes,
         handlers: Mapping[str, RecoveryHandler],
-        cached: Mapping[str, str],
+        cached: Mapping[str, InvalidationRule],
     ) -> dict[str, Job]:
         """Return the background jobs that every service with a database runs."""
         committed = self.outbox.committed
         relay = Relay(self.database, self.broker.publish, service=self.name, committed=committed)
         streams = {
-            f"changes of {name}": self.cache.follow(self.database[name], parent).run
-            for name, parent in cached.items()
+            f"changes of {name}": self.cache.follow(self.database[name], rule).run
+            for name, rule in cached.items()
         }
         return {
             **self._balancer_jobs,
             **streams,
             "relay": relay.run,
-            "indexes": lambda: self.database.maintain_indexes(indexes),
             "disk": self.database.watch_disk,
             "sweeper": Sweeper(self.database, handlers, grace=self._intent_grace).run,
         }

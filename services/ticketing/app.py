@@ -1,5 +1,6 @@
 """Wires the ticketing service."""
 
+from services.kit.caching.response_cache import BY_ID, by_id_and_parent
 from services.kit.database_context import DatabaseContext
 from services.kit.http.cursors import Cursors
 from services.kit.service import Service
@@ -223,7 +224,7 @@ def build(settings: Settings) -> Service:
             "ticket keys": ticket_keys.renew,
         },
         indexes=INDEXES,
-        cached={"ticket_types": "eventId", "events": ""},
+        cached={"ticket_types": by_id_and_parent("eventId"), "events": BY_ID},
     )
 
 

@@ -1,5 +1,6 @@
 """Settings and dependency wiring of the users service."""
 
+from services.kit.caching.response_cache import BY_ID
 from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.http.client_address import ProxyCount, TrustedProxies
 from services.kit.runtime.settings import Peers, parse_peers
@@ -60,7 +61,7 @@ def build(settings: Settings) -> Service:
         jobs=use_cases.passwords.jobs,
         indexes=INDEXES,
         recovery_handlers=use_cases.recovery_handlers(),
-        cached={COLLECTION: ""},
+        cached={COLLECTION: BY_ID},
     )
 
 

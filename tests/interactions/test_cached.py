@@ -116,6 +116,18 @@ async def test_hiding_likes_invalidates_local_cache_immediately(
     assert fan.id not in (await lagging_replica.get(liked.path)).text
 
 
+async def test_like_of_another_event_keeps_cached_likes(
+    backend: Backend, lagging_replica: httpx.AsyncClient, liked: Liked
+) -> None:
+    other_id = await seed_event(backend, await backend.register("organization"), status="PUBLISHED")
+    await lagging_replica.get(liked.path)
+    response = await lagging_replica.post(f"/events/{other_id}/likes", headers=liked.fan.auth)
+    response.raise_for_status()
+    before = await hits(backend)
+    await lagging_replica.get(liked.path)
+    assert await hits(backend) == before + 1
+
+
 async def test_signed_in_user_bypasses_stale_likes_cache(
     backend: Backend, lagging_replica: httpx.AsyncClient, liked: Liked
 ) -> None:

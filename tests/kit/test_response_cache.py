@@ -44,10 +44,11 @@ class Notes:
     now: datetime = MORNING
     until: datetime | None = None
     route_calls: int = 0
+    requests: int = 0
 
     def __post_init__(self) -> None:
         self.cache = ResponseCache("notes", Verifier(), clock=lambda: self.now)  # type: ignore[arg-type]
-        self.stream = SimpleNamespace(is_up_to_date=True)
+        self.stream = SimpleNamespace(is_up_to_date=True, keep_open=self._count_request)
         self.cache._streams.append(self.stream)  # type: ignore[arg-type]
         self.gate = asyncio.Event()
         self.gate.set()
@@ -68,13 +69,24 @@ class Notes:
         transport = httpx.ASGITransport(app)  # type: ignore[arg-type]
         self.http = httpx.AsyncClient(transport=transport, base_url="http://notes")
 
+    def _count_request(self) -> None:
+        self.requests += 1
+
+    async def start(self, name: str = "open", **options: Any) -> asyncio.Task[str]:
+        """Start a request, and return its task once it waits for `gate` or for another request."""
+        self.gate.clear()
+        before = self.requests
+        task = asyncio.create_task(self.text(name, **options))
+        await eventually(lambda: _is(self.requests > before), every=0.001)
+        return task
+
     async def _note(self, credentials: str, name: str) -> dict[str, str]:
         self.route_calls += 1
         text = self.texts.get(name)
         is_owner = credentials == OWNER["Authorization"]
+        await self.gate.wait()
         if text is None or (name in self.drafts and not is_owner):
             raise NotFoundException
-        await self.gate.wait()
         mark_public(
             Public(
                 source_ids=(name,),
@@ -169,6 +181,71 @@ async def test_response_is_not_cached_if_invalidated_in_flight(notes: Notes, cha
     assert "second" in await notes.text()
 
 
+async def test_concurrent_misses_share_one_route_call(notes: Notes) -> None:
+    requests = [await notes.start(), await notes.start(), await notes.start(headers=OTHER)]
+    notes.gate.set()
+    assert set(await asyncio.gather(*requests)) == {'{"text":"first"}'}
+    assert notes.route_calls == 1
+
+
+@pytest.mark.parametrize("change", ["changed", "interrupted", "expired"])
+async def test_requests_after_invalidation_share_a_new_route_call(
+    notes: Notes, change: str
+) -> None:
+    earlier = await notes.start()
+    notes.texts["open"] = "second"
+    if change == "changed":
+        notes.cache.changed(["open"])
+    elif change == "interrupted":
+        notes.cache.clear()
+    else:
+        notes.until = notes.now
+    later = [await notes.start() for _ in range(3)]
+    notes.gate.set()
+    notes.gate.clear()  # Only the first route call passes.
+    assert "first" in await earlier
+    await eventually(lambda: _is(notes.route_calls > 1), every=0.001)
+    notes.gate.set()
+    assert set(await asyncio.gather(*later)) == {'{"text":"second"}'}
+    assert notes.route_calls == 2
+
+
+@pytest.mark.parametrize("cancelled", [0, 1])
+async def test_cancelled_request_does_not_fail_concurrent_requests(
+    notes: Notes, cancelled: int
+) -> None:
+    requests = [await notes.start() for _ in range(3)]
+    await cancel_and_wait(requests.pop(cancelled))
+    notes.gate.set()
+    assert set(await asyncio.gather(*requests)) == {'{"text":"first"}'}
+    assert not notes.cache._pending
+
+
+async def test_request_stops_waiting_for_stalled_concurrent_request(
+    notes: Notes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(response_cache, "SHARED_WAIT_SECONDS", 0.001)
+    requests = [await notes.start() for _ in range(2)]
+    await eventually(lambda: _is(notes.route_calls == 2), every=0.001)
+    await cancel_and_wait(*requests)
+
+
+async def test_error_response_is_not_shared(notes: Notes) -> None:
+    earlier = await notes.start("new")
+    notes.texts["new"] = "created"
+    later = await notes.start("new")
+    notes.gate.set()
+    assert await earlier == "404"
+    assert "created" in await later
+
+
+async def test_private_response_is_not_shared(notes: Notes) -> None:
+    requests = [await notes.start(headers=headers) for headers in (OWNER, {}, OTHER, OWNER)]
+    notes.gate.set()
+    bodies = await asyncio.gather(*requests)
+    assert ["secret" in body for body in bodies] == [True, False, False, True]
+
+
 async def _leaks(notes: Notes) -> list[str]:
     """Read as the owner and then as other users, and return responses that leak private data."""
     notes.texts["draft"] = "not yet"
@@ -227,7 +304,8 @@ async def test_change_stream_invalidates_cache_on_update_insert_and_drop(
     rows = database["notes"]
     await rows.insert_one({"_id": "open"})
     notes.cache._streams.clear()
-    stream = notes.cache.follow(rows, "book")
+    stream = notes.cache.follow(rows, response_cache.by_id_and_parent("book"))
+    stream.keep_open()
     stream_task = asyncio.create_task(stream.run())
     try:
         await eventually(lambda: _is(notes.cache.is_up_to_date))
@@ -246,6 +324,26 @@ async def test_change_stream_invalidates_cache_on_update_insert_and_drop(
     assert not notes.cache.is_up_to_date
 
 
+async def test_change_stream_closes_when_idle_and_reopens_with_empty_cache(
+    database: Mongo, notes: Notes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(change_stream, "AWAIT_MS", 10)
+    notes.cache._streams.clear()
+    stream = notes.cache.follow(database["notes"], response_cache.BY_ID)
+    stream_task = asyncio.create_task(stream.run())
+    try:
+        for text in ("first", "second"):
+            notes.texts["open"] = text
+            assert text in await notes.text()
+            await eventually(lambda: _is(stream.is_up_to_date), every=0.001)
+            assert text in await notes.text()
+            with monkeypatch.context() as patch:
+                patch.setattr(change_stream, "IDLE_SECONDS", 0)
+                await eventually(lambda: _is(not stream.is_up_to_date), every=0.001)
+    finally:
+        await cancel_and_wait(stream_task)
+
+
 async def _is(condition: bool) -> bool:  # noqa: FBT001 - a condition to wait for
     return condition
 
@@ -260,14 +358,15 @@ async def test_change_stream_reports_write_burst_in_few_batches(
     monkeypatch.setattr(change_stream, "LINGER_SECONDS", 1.0)  # longer than a slow machine's write
     rows = database["busy"]
     names = [str(number) for number in range(60)]
-    batches: list[list[str]] = []
-    stream = change_stream.ChangeStream(rows, "", changed=batches.append, interrupted=batches.clear)
+    batches: list[list[change_stream.DocumentChange]] = []
+    stream = change_stream.ChangeStream(rows, changed=batches.append, interrupted=batches.clear)
+    stream.keep_open()
     stream_task = asyncio.create_task(stream.run())
     try:
         await eventually(lambda: _is(stream.is_up_to_date))
         for name in names:
             await rows.insert_one({"_id": name})
-        await eventually(lambda: _is([name for batch in batches for name in batch] == names))
+        await eventually(lambda: _is([change.id for batch in batches for change in batch] == names))
     finally:
         await cancel_and_wait(stream_task)
     assert len(batches) < len(names) / 2

@@ -35,6 +35,7 @@ class SearchResult:
         suggestion: parameter changes that would give results, if the search has none.
         zone: the time zone used for `when` and the date facet, if either was requested.
         changes_at: when the page becomes stale as time passes (naive UTC), or None for never.
+            Computed only for searches that may be cached.
     """
 
     page: Page[Event]
@@ -90,7 +91,7 @@ class SearchEvents:
             None if facets is None else await self._facets(effective, facets, zone),
             await self._suggestion(effective) if is_first_page and not events else None,
             zone,
-            _changes_at(effective, page.items, now),
+            _changes_at(effective, page.items, now) if criteria.is_cacheable(facets) else None,
         )
 
     async def _zone(self, criteria: Criteria, facets: Sequence[str], now: datetime) -> str | None:

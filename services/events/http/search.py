@@ -22,7 +22,7 @@ from services.events.http.schemas import FacetValue, SearchPage
 from services.kit.caching.response_cache import cacheable_unless
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import Visitor
+from services.kit.http.app import AnyRequest, provide_visitor
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import local_text
 from services.kit.runtime.exchange_rates import units_per_dollar
@@ -31,8 +31,9 @@ MAX_PAGE_SIZE = 20
 # Query strings that match this pattern skip the response cache. This is only an optimization: the
 # handler decides whether a response may be cached.
 UNCACHEABLE_QUERY = re.compile(
-    rb"\b(title|query|city|cities|location_name|startDate|endDate|near|price|cursor|facets)=[^&]"
-    rb"|\bwhen=now|DRAFT"
+    rb"\b(title|query|city|location_name|startDate|endDate|near|price|cursor)=[^&]"
+    rb"|\bwhen=(now|\d)|DRAFT"
+    rb"|\bfacets=[^&=]*date|^(?=.*\bfacets=)(?=.*\b(when|other)=[^&])"
 )
 
 
@@ -106,9 +107,7 @@ class SearchController(Controller):
     )
     async def search(
         self,
-        visitor: Visitor,
-        search: NamedDependency[SearchEvents],
-        media: NamedDependency[MediaUrl],
+        request: AnyRequest,
         limit: FromQuery[str | None] = None,
         offset: FromQuery[str | None] = None,
         cursor: FromQuery[str | None] = None,
@@ -126,11 +125,15 @@ class SearchController(Controller):
 
         Use `facets` to get the total and the result counts by tag, city, price or date.
         """
+        # A second injected dependency would make Litestar start a task for each one.
+        search: SearchEvents = request.app.state.dependencies["search"]
+        media: MediaUrl = request.app.state.dependencies["media"]
+        visitor = await provide_visitor(request)
         window = _window(limit, offset, cursor)
         names = None if facets is None else search_facets.names(facets)
         result = await search.search(visitor, criteria, window, cursor=cursor or None, facets=names)
-        if criteria.is_cacheable and not cursor and names is None:
-            cache_list_response(result.changes_at)
+        if criteria.is_cacheable(names) and not cursor:
+            cache_list_response(result.changes_at, by_popularity=criteria.other == "popular")
         return _view(result, media.url)
 
 

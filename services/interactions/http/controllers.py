@@ -9,6 +9,7 @@ from services.interactions.application.insights import InsightUseCases
 from services.interactions.application.likes import LikeUseCases
 from services.interactions.application.reviews import ROLES, ReviewContent, ReviewUseCases
 from services.interactions.http import schemas
+from services.interactions.http.cache_policy import cache_likes_response
 from services.interactions.http.parameters import Limit, choice, parse_rating, parse_window
 from services.interactions.http.schemas import (
     AnswerInput,
@@ -83,8 +84,7 @@ class EventController(Controller):
         """Return the users who like the event, newest like first."""
         window = parse_window(limit, offset)
         page = await likes.list_for_event(event_id, window)
-        # Any user's privacy change can alter this response, even if the user is not listed.
-        mark_public(Public(source_ids=None, is_writer=lambda _: True))
+        cache_likes_response(event_id)
         return schemas.user_list(page, window, limit)
 
     @get(

@@ -1,10 +1,11 @@
-"""A MongoDB change stream reader that reports changed IDs and detects when it lags."""
+"""A MongoDB change stream reader that reports changes and detects when it lags."""
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, Final
 
 import bson
+import msgspec
 
 from services.kit.storage.mongo import Collection, Document
 
@@ -16,45 +17,95 @@ MAX_SILENCE_SECONDS: Final = 0.95
 # succession, the reader pauses for LINGER_SECONDS to let changes accumulate.
 BUSY_BATCHES: Final = 10
 LINGER_SECONDS: Final = 0.06
+# An open stream costs one command per AWAIT_MS, so it closes when its cache is unused this long.
+IDLE_SECONDS: Final = 10.0
 NEVER: Final = float("-inf")
+# The names of the fields that an update changed. The result is null for other operations.
+UPDATED_FIELDS: Final[Document] = {
+    "$concatArrays": [
+        {
+            "$map": {
+                "input": {"$objectToArray": "$updateDescription.updatedFields"},
+                "in": "$$this.k",
+            }
+        },
+        "$updateDescription.removedFields",
+        "$updateDescription.truncatedArrays.field",
+    ]
+}
+
+
+class DocumentChange(msgspec.Struct, frozen=True):
+    """An insert, update, replacement or deletion of one document.
+
+    Attributes:
+        id: The document's ID.
+        inserted: The requested fields of a new document. Empty for other operations.
+        updated_fields: The paths that an update changed, or ``None`` for other operations.
+    """
+
+    id: str
+    inserted: Document
+    updated_fields: Sequence[str] | None
+
+    def updates_only(self, *fields: str) -> bool:
+        """Return whether this is an update that changed no other fields than these."""
+        return self.updated_fields is not None and set(self.updated_fields).issubset(fields)
 
 
 class ChangeStream:
-    """Reads a collection's change stream in whole batches.
+    """Reads a collection's change stream in whole batches, while its cache is in use.
 
     PyMongo's `watch` resumes silently after a failure and yields one change at a time, so its
     caller cannot know whether it has caught up.
 
     Args:
         collection: The collection to watch.
-        parent: Field holding a parent document's ID, or empty. An insert also reports the parent as
-            changed.
-        changed: Called with the IDs of changed documents.
+        inserted_fields: The fields to report of each new document.
+        changed: Called with each batch of changes.
         interrupted: Called when changes may have been missed.
     """
 
     def __init__(
         self,
         collection: Collection,
-        parent: str,
+        inserted_fields: Sequence[str] = (),
         *,
-        changed: Callable[[list[str]], None],
+        changed: Callable[[list[DocumentChange]], None],
         interrupted: Callable[[], None],
     ) -> None:
         self._collection = collection
         self._changed = changed
         self._interrupted = interrupted
         self._caught_up_at = NEVER
-        projection: Document = {"documentKey._id": 1, "operationType": 1}
-        self._projection = projection | ({"parent": f"$fullDocument.{parent}"} if parent else {})
+        self._used_at = NEVER
+        self._needed = asyncio.Event()
+        self._projection: Document = {
+            "documentKey._id": 1,
+            "operationType": 1,
+            "updatedFields": UPDATED_FIELDS,
+            **{f"fullDocument.{field}": 1 for field in inserted_fields},
+        }
 
     @property
     def is_up_to_date(self) -> bool:
         """Whether all changes older than `MAX_SILENCE_SECONDS` have been reported."""
         return asyncio.get_running_loop().time() - self._caught_up_at < MAX_SILENCE_SECONDS
 
+    def keep_open(self) -> None:
+        """Have `run` read the stream for the next `IDLE_SECONDS`. Call this on each lookup."""
+        self._used_at = asyncio.get_running_loop().time()
+        self._needed.set()
+
     async def run(self) -> None:
-        """Read the change stream until cancelled or until a read fails."""
+        """Read the change stream whenever it is needed, until cancelled or until a read fails."""
+        while True:
+            await self._needed.wait()
+            await self._read_until_idle()
+            self._needed.clear()
+            self._interrupted()
+
+    async def _read_until_idle(self) -> None:
         loop = asyncio.get_running_loop()
         start = {"startAtOperationTime": await self._start_time()}
         # PyMongo annotates the result as a find cursor, which lacks `try_next`.
@@ -62,10 +113,12 @@ class ChangeStream:
             [{"$changeStream": start}, {"$project": self._projection}], maxAwaitTimeMS=AWAIT_MS
         )
         self._interrupted()
+        # The cache is now empty, so it cannot contain anything older than this moment.
+        self._caught_up_at = loop.time()
         busy_batches = 0
         try:
             async with batches:
-                while batches.alive:
+                while batches.alive and loop.time() - self._used_at < IDLE_SECONDS:
                     requested_at = loop.time()
                     batch = await batches.try_next()
                     if batch:
@@ -92,9 +145,12 @@ class ChangeStream:
         return bson.Timestamp(read_at.time, read_at.inc + 1)
 
     def _notify(self, changes: list[Document]) -> None:
-        """Report the IDs of changed documents and of the parents of inserted documents."""
         if any("documentKey" not in change for change in changes):
             # The collection itself was dropped or renamed.
             self._interrupted()
-        changed = [change["documentKey"]["_id"] for change in changes if "documentKey" in change]
-        self._changed([*changed, *(change["parent"] for change in changes if "parent" in change)])
+        self._changed([_document_change(change) for change in changes if "documentKey" in change])
+
+
+def _document_change(change: Document) -> DocumentChange:
+    inserted = change.get("fullDocument", {}) if change["operationType"] == "insert" else {}
+    return DocumentChange(change["documentKey"]["_id"], inserted, change["updatedFields"])

@@ -30,7 +30,7 @@ class QueryCache:
         self._results: dict[bytes, list[Document]] = {}
         self._size = 0
         self.changes = ChangeStream(
-            collection, "", changed=lambda _: self.clear(), interrupted=self.clear
+            collection, changed=lambda _: self.clear(), interrupted=self.clear
         )
 
     def clear(self) -> None:
@@ -47,6 +47,7 @@ class QueryCache:
             fresh: Bypass the cache, so that the caller sees a write it made through another
                 service instance.
         """
+        self.changes.keep_open()
         key = hashlib.blake2b(bson.encode({"query": query, "limit": limit})).digest()
         results = self._results
         if key in results and self.changes.is_up_to_date and not fresh:

@@ -1,12 +1,14 @@
 """An in-process cache of public HTTP responses that is at most one second stale (ADR 36).
 
-A route opts in with the `cacheable` middleware and calls `mark_public` with its source documents.
+A route opts in with the `cacheable` middleware and calls `mark_public` with the response's
+sources. A source is a document ID, the routing key of a message that the service publishes, or a
+name that an `InvalidationRule` gives to a group of documents.
 
 - Only responses to anonymous requests are cached. An authenticated request is first run without its
   credentials, so private data cannot enter the cache.
-- An entry is invalidated when a change stream reports a change to a source document, or when the
-  entry expires.
-- The cache is bypassed while a change stream lags.
+- An entry is invalidated when one of its sources changes, or when the entry expires.
+- Concurrent misses of one URL share one run of the route.
+- The cache is bypassed while a change stream lags or is closed.
 - A caller who may have modified the data gets an uncached response (read-your-writes).
 """
 
@@ -25,7 +27,7 @@ from litestar.types import ASGIApp, HTTPScope, Message, Receive, Scope, Send
 
 from services.contracts.errors import UnauthenticatedError, UnavailableError
 from services.kit.caching import etags
-from services.kit.caching.change_stream import NEVER, ChangeStream
+from services.kit.caching.change_stream import NEVER, ChangeStream, DocumentChange
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
 from services.kit.runtime import metrics
 from services.kit.runtime.clock import Clock, utc_now
@@ -39,6 +41,8 @@ ENTRY_BYTES: Final = 1_500
 MAX_BODY_BYTES: Final = MAX_BYTES // 32
 # How long invalidations are remembered. A response that took longer to build is not cached.
 CHANGE_HISTORY_SECONDS: Final = 10.0
+# How long a request waits for the response to a concurrent request before it runs the route itself.
+SHARED_WAIT_SECONDS: Final = 1.0
 # Sentinel document ID that records an invalidation of the whole cache.
 EVERYTHING: Final = object()
 AUTHORIZATION: Final = b"authorization"
@@ -51,15 +55,34 @@ class Public(msgspec.Struct, frozen=True, kw_only=True):
     """The caching rules of a response that is the same for all anonymous callers.
 
     Args:
-        source_ids: IDs of the documents whose changes invalidate the response. With ``None``, any
-            change invalidates it.
+        source_ids: The sources whose changes invalidate the response.
         until: Expiry time, if the response depends on the current time.
         is_writer: Returns whether a caller may have modified the data and must bypass the cache.
     """
 
-    source_ids: Sequence[Hashable] | None
+    source_ids: Sequence[Hashable]
     until: datetime | None = None
     is_writer: Callable[[Identity], bool]
+
+
+class InvalidationRule(msgspec.Struct, frozen=True):
+    """Maps the changes of one collection to the sources of cached responses.
+
+    Args:
+        sources: Returns the sources that a change invalidates.
+        inserted_fields: The fields of new documents that `sources` reads.
+    """
+
+    sources: Callable[[DocumentChange], Iterable[str]]
+    inserted_fields: Sequence[str] = ()
+
+
+BY_ID: Final = InvalidationRule(lambda change: [change.id])
+
+
+def by_id_and_parent(field: str) -> InvalidationRule:
+    """Return a rule under which an insert also invalidates the parent whose ID is in `field`."""
+    return InvalidationRule(lambda change: [change.id, *change.inserted.values()], [field])
 
 
 class Response(msgspec.Struct, frozen=True):
@@ -76,6 +99,13 @@ class Response(msgspec.Struct, frozen=True):
     def is_valid_for(self, caller: Identity | None) -> bool:
         """Return whether this anonymous response may be served to the caller."""
         return caller is None or (self.public is not None and not self.public.is_writer(caller))
+
+
+class PendingResponse(msgspec.Struct, frozen=True):
+    """An anonymous response that a request is building. The result is ``None`` after a failure."""
+
+    started_at: float
+    result: asyncio.Future[Response | None]
 
 
 _marks: ContextVar[list[Public] | None] = ContextVar("public_marks", default=None)
@@ -98,12 +128,12 @@ def cacheable(app: ASGIApp) -> ASGIApp:
     return serve
 
 
-def cacheable_unless(is_personal: Callable[[HTTPScope], bool]) -> Callable[..., ASGIApp]:
-    """Return a caching middleware that bypasses the cache for personalized requests.
+def cacheable_unless(is_uncacheable: Callable[[HTTPScope], bool]) -> Callable[..., ASGIApp]:
+    """Return a caching middleware that bypasses the cache for some requests.
 
     Args:
-        is_personal: Called for authenticated requests. Returning true avoids running the route
-            twice, first anonymously and then with credentials.
+        is_uncacheable: Returning true avoids waiting for a response that cannot be shared, and
+            running the route twice, first anonymously and then with credentials.
     """
 
     def middleware(app: ASGIApp) -> ASGIApp:
@@ -111,12 +141,7 @@ def cacheable_unless(is_personal: Callable[[HTTPScope], bool]) -> Callable[..., 
         uncached_app = with_etag(app)
 
         async def serve(scope: Scope, receive: Receive, send: Send) -> None:
-            http_scope = cast("HTTPScope", scope)
-            chosen = (
-                uncached_app
-                if _header(http_scope, AUTHORIZATION) and is_personal(http_scope)
-                else cached_app
-            )
+            chosen = uncached_app if is_uncacheable(cast("HTTPScope", scope)) else cached_app
             await chosen(scope, receive, send)
 
         return serve
@@ -124,14 +149,14 @@ def cacheable_unless(is_personal: Callable[[HTTPScope], bool]) -> Callable[..., 
     return middleware
 
 
-cacheable_for_guests = cacheable_unless(lambda _: True)
+cacheable_for_guests = cacheable_unless(lambda scope: bool(_header(scope, AUTHORIZATION)))
 
 
 def invalidating(app: ASGIApp) -> ASGIApp:
     """Wrap a route so that successful writes invalidate the response cache (RFC 9111, 4.4).
 
-    Before responding, this process drops all cached lists and the entries that depend on the IDs in
-    the request path. Change streams invalidate other entries and the caches of other processes.
+    Before responding, this process drops the entries that depend on the IDs in the request path.
+    Change streams invalidate other entries and the caches of other processes.
     """
 
     async def serve(scope: Scope, receive: Receive, send: Send) -> None:
@@ -176,13 +201,20 @@ class ResponseCache:
         self._misses = metrics.CACHED.labels(service, "miss")
         self._streams: list[ChangeStream] = []
         self._responses: OrderedDict[str, Response] = OrderedDict()
+        self._pending: dict[str, PendingResponse] = {}
         self._keys_by_source: defaultdict[Hashable, set[str]] = defaultdict(set)
         self._changed_at: OrderedDict[Hashable, float] = OrderedDict()
         self._bytes = 0
 
-    def follow(self, collection: Collection, parent: str = "") -> ChangeStream:
+    def follow(self, collection: Collection, rule: InvalidationRule) -> ChangeStream:
         """Return a change stream that invalidates this cache. The caller must run the stream."""
-        stream = ChangeStream(collection, parent, changed=self.changed, interrupted=self.clear)
+
+        def invalidate(changes: list[DocumentChange]) -> None:
+            self.changed({source_id for change in changes for source_id in rule.sources(change)})
+
+        stream = ChangeStream(
+            collection, rule.inserted_fields, changed=invalidate, interrupted=self.clear
+        )
         self._streams.append(stream)
         return stream
 
@@ -191,18 +223,15 @@ class ResponseCache:
         """Whether every change stream has caught up, so that cached responses can be trusted."""
         return bool(self._streams) and all(stream.is_up_to_date for stream in self._streams)
 
-    def changed(self, ids: Iterable[Hashable]) -> None:
-        """Evict the cached responses built from the documents with these IDs.
-
-        Responses that declare no source documents, such as lists, are evicted on every change.
-        """
+    def changed(self, source_ids: Iterable[Hashable]) -> None:
+        """Evict the cached responses that depend on any of these sources."""
         now = asyncio.get_running_loop().time()
-        for source_id in (*ids, None):
+        for source_id in source_ids:
             self._changed_at[source_id] = now
             self._changed_at.move_to_end(source_id)
             for key in tuple(self._keys_by_source.get(source_id, ())):
                 self._evict(key)
-        while next(iter(self._changed_at.values())) < now - CHANGE_HISTORY_SECONDS:
+        while next(iter(self._changed_at.values()), now) < now - CHANGE_HISTORY_SECONDS:
             self._changed_at.popitem(last=False)
 
     def clear(self) -> None:
@@ -214,6 +243,8 @@ class ResponseCache:
 
     async def serve(self, app: ASGIApp, scope: HTTPScope, receive: Receive, send: Send) -> None:
         """Serve a request from the cache if possible, and otherwise from the route."""
+        for stream in self._streams:
+            stream.keep_open()
         credentials = _header(scope, AUTHORIZATION)
         response = None
         caller = None
@@ -231,17 +262,52 @@ class ResponseCache:
     async def _anonymous_response(
         self, app: ASGIApp, scope: HTTPScope, receive: Receive, caller: Identity | None
     ) -> Response:
-        """Return the cached anonymous response, or run the route without credentials."""
+        """Return a cached or shared anonymous response, or run the route without credentials."""
         key = f"{scope['path']}?{scope['query_string'].decode('latin-1')}"
         cached = self._responses.get(key)
         if cached is not None and not self._is_expired(cached):
             self._responses.move_to_end(key)
             self._hits.inc()
             return cached
+        if shared := await self._wait_for_pending(key):
+            self._hits.inc()
+            return shared
         self._misses.inc()
-        started_at = asyncio.get_running_loop().time()
-        response = await _run_route(app, scope if caller is None else _as_guest(scope), receive)
-        if response.public is not None and self._is_current(response.public, started_at):
+        return await self._build(key, app, scope if caller is None else _as_guest(scope), receive)
+
+    async def _wait_for_pending(self, key: str) -> Response | None:
+        """Return the public response that a concurrent request is building for this key, if any.
+
+        A run of the route that started before this request is used only if its sources have not
+        changed since. Otherwise the waiting requests share the next run, which sees every write
+        that preceded them.
+        """
+        for started_after_request in (False, True):
+            pending = self._pending.get(key)
+            if pending is None:
+                break
+            await asyncio.wait([pending.result], timeout=SHARED_WAIT_SECONDS)
+            response = pending.result.result() if pending.result.done() else None
+            if response is None or response.public is None:
+                break
+            is_current = self._is_current(response.public, pending.started_at)
+            if started_after_request or (is_current and not self._is_expired(response)):
+                return response
+        return None
+
+    async def _build(self, key: str, app: ASGIApp, scope: HTTPScope, receive: Receive) -> Response:
+        """Run the route, pass its response to waiting requests, and cache it if it is current."""
+        loop = asyncio.get_running_loop()
+        pending = PendingResponse(loop.time(), loop.create_future())
+        self._pending.setdefault(key, pending)
+        response = None
+        try:
+            response = await _run_route(app, scope, receive)
+        finally:
+            pending.result.set_result(response)
+            if self._pending.get(key) is pending:
+                del self._pending[key]
+        if response.public is not None and self._is_current(response.public, pending.started_at):
             self._store(key, response)
         return response
 
@@ -250,7 +316,7 @@ class ResponseCache:
         return until is not None and until <= self._clock()
 
     def _is_current(self, public: Public, started_at: float) -> bool:
-        """Return whether a response's source documents are unchanged since the request began."""
+        """Return whether a response's sources are unchanged since the request began."""
         if (
             not self.is_up_to_date
             or asyncio.get_running_loop().time() - started_at > CHANGE_HISTORY_SECONDS
@@ -282,7 +348,7 @@ class ResponseCache:
 
 
 def _sources(public: Public | None) -> Sequence[Hashable]:
-    return (None,) if public is None or public.source_ids is None else public.source_ids
+    return () if public is None else public.source_ids
 
 
 def _size(key: str, response: Response) -> int:

@@ -35,7 +35,9 @@ COLLECTION = "outbox"
 BATCH = 500
 IN_FLIGHT = 100
 POLL_SECONDS = 2.0
-# Pause after a batch, per published message, so that batches grow under load.
+# A service's only replica backs off to this interval. Its lease then expires between polls.
+MAX_POLL_SECONDS = 10.0
+# Pause after a batch, for each message beyond the first, so that batches grow only under load.
 BATCH_DELAY_SECONDS = 0.01
 MAX_BATCH_DELAY_SECONDS = 0.1
 USABLE_LEASE_FRACTION = 0.8
@@ -78,8 +80,8 @@ class Outbox:
     Args:
         database: The service's database.
         clock: Returns the time for ``occurredAt``.
-        changed: Called after each commit with the affected aggregate and event IDs, to invalidate
-            caches.
+        changed: Called after each commit with the affected aggregate and event IDs and the
+            messages' routing keys, to invalidate caches.
     """
 
     def __init__(
@@ -116,6 +118,7 @@ class Outbox:
         mongo.after_commit(self.committed.set)
         if self._changed is not None:
             changed_ids = {key, *(getattr(message, "event_id", key) for message in messages)}
+            changed_ids.update(message.routing_key for message in messages)
             mongo.after_commit(functools.partial(self._changed, changed_ids))
 
 
@@ -152,6 +155,7 @@ class Relay:
         self._lease_deadline = 0.0
         self._wake = committed or asyncio.Event()
         self._listening = asyncio.Event()
+        self._idle_seconds = POLL_SECONDS
         self._next_metrics_at = 0.0
 
     async def run(self) -> None:
@@ -161,12 +165,14 @@ class Relay:
             while True:
                 self._wake.clear()
                 published = await self._drain_under_lease()
-                if not published:
+                if published >= BATCH:
+                    continue
+                if published > 1:
+                    delay = (published - 1) * BATCH_DELAY_SECONDS
+                    await asyncio.sleep(min(delay, MAX_BATCH_DELAY_SECONDS))
+                # A partial batch emptied the outbox, so read again only after another commit.
+                if not (published and self._wake.is_set()):
                     await self._wait_for_insert()
-                elif published < BATCH:
-                    await asyncio.sleep(
-                        min(published * BATCH_DELAY_SECONDS, MAX_BATCH_DELAY_SECONDS)
-                    )
         finally:
             self._lease_deadline = 0.0
             await cancel_and_wait(listener)
@@ -182,8 +188,12 @@ class Relay:
         # service may be writing to the outbox.
         if self._lease.is_contested:
             self._listening.set()
-        await _within(POLL_SECONDS, self._wake.wait)
-        self._listening.clear()
+            await _within(POLL_SECONDS, self._wake.wait)
+            self._listening.clear()
+        elif await _within(self._idle_seconds, self._wake.wait):
+            self._idle_seconds = POLL_SECONDS
+        else:
+            self._idle_seconds = min(2 * self._idle_seconds, MAX_POLL_SECONDS)
 
     async def _drain_under_lease(self) -> int:
         """Publish one batch if this relay holds the lease, and abort before the lease expires."""
@@ -209,11 +219,15 @@ class Relay:
         Confirmed messages are marked as published even if the rest of the batch fails.
         """
         pending = await self._pending()
+        has_backlog = True
         try:
             await self._publish_all(pending)
+            has_backlog = len(pending) >= BATCH
         finally:
-            # Update the metrics last, so that they do not delay publishing.
-            await self._update_metrics()
+            if has_backlog:
+                await self._update_metrics()
+            else:
+                self._report_backlog(depth=0, age=0.0)
         return len(pending)
 
     async def _publish_all(self, pending: Iterable[Document]) -> None:
@@ -280,8 +294,11 @@ class Relay:
         oldest = await self._rows.find_one({"pending": True}, {"createdAt": 1}, sort=[("_id", 1)])
         depth = await self._rows.count_documents({"pending": True}, limit=100_000) if oldest else 0
         age = (utc_now() - oldest["createdAt"]).total_seconds() if oldest else 0.0
+        self._report_backlog(depth=depth, age=max(age, 0.0))
+
+    def _report_backlog(self, *, depth: int, age: float) -> None:
         metrics.OUTBOX_DEPTH.labels(self._service).set(depth)
-        metrics.OUTBOX_AGE.labels(self._service).set(max(age, 0.0))
+        metrics.OUTBOX_AGE.labels(self._service).set(age)
 
     async def _listen(self) -> None:
         """Wake the relay when a change stream reports a new outbox row.

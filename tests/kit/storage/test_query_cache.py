@@ -23,6 +23,7 @@ async def stream(cache: QueryCache) -> AsyncIterator[asyncio.Task[None]]:
     async def is_up_to_date() -> bool:
         return cache.changes.is_up_to_date
 
+    cache.changes.keep_open()
     running = asyncio.create_task(cache.changes.run())
     await eventually(is_up_to_date)
     yield running

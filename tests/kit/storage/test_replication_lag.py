@@ -13,7 +13,7 @@ from interactions import test_storage as interactions
 from services.contracts.errors import RefusedError, UnavailableError
 from services.interactions import domain
 from services.interactions.app import build_use_cases
-from services.kit.caching.change_stream import ChangeStream
+from services.kit.caching.change_stream import ChangeStream, DocumentChange
 from services.kit.messaging.errors import DuplicateMessageError
 from services.kit.messaging.inbox import Inbox
 from services.kit.runtime.cancellation import cancel_and_wait
@@ -123,15 +123,16 @@ async def test_purchase_retry_during_replication_lag_raises_unavailable(mongo_ur
 
 
 async def test_new_change_stream_reports_earlier_unreplicated_write(database: Mongo) -> None:
-    changed = asyncio.Queue[list[str]]()
+    changed = asyncio.Queue[list[DocumentChange]]()
     opened = asyncio.Event()
-    stream = ChangeStream(database["a"], "", changed=changed.put_nowait, interrupted=opened.set)
+    stream = ChangeStream(database["a"], changed=changed.put_nowait, interrupted=opened.set)
+    stream.keep_open()
     async with lagging(database, "a"):
         await store_on_primary(database, "a", {"_id": "late"})
         following = asyncio.create_task(stream.run())
         await asyncio.wait_for(opened.wait(), 10)
     try:
-        assert await asyncio.wait_for(changed.get(), 10) == ["late"]
+        assert [change.id for change in await asyncio.wait_for(changed.get(), 10)] == ["late"]
     finally:
         await cancel_and_wait(following)
 

@@ -78,13 +78,15 @@ class Criteria:
     is_fresh: bool = False
     includes_unlisted: bool = False
 
-    @property
-    def is_cacheable(self) -> bool:
-        """Whether the results may be cached: no text, city, date, position or price, nor "now".
+    def is_cacheable(self, facets: Sequence[str] | None) -> bool:
+        """Return whether the results, with these facets, may be cached.
 
-        Searches with those parameters rarely repeat, or become stale at unpredictable times.
+        Searches by text, date, position or price rarely repeat. Searches for "now", and counts that
+        depend on the current time, become stale at unpredictable times.
         """
-        filters = (self.texts, self.city_lists, self.start, self.end, self.near, self.price)
+        if facets is not None and ("date" in facets or self.when or self.other):
+            return False
+        filters = (self.texts, self.start, self.end, self.near, self.price)
         return not any(filters) and self.when in {None, "tonight", "weekend"}
 
     @property
