@@ -16,6 +16,7 @@ ORGANIZATION = "organization"
 MEMBER = "member"
 # How long after sending a message can be edited or deleted.
 EDIT_WINDOW = timedelta(minutes=15)
+UNANSWERED_WINDOW = timedelta(days=1)
 _MESSAGE_IDS = uuid.UUID("6f0c1f0e-3c1b-5d52-9a53-0f3ab5d9c8a1")
 
 
@@ -59,6 +60,19 @@ class Party(msgspec.Struct, frozen=True):
     user: User = User()
 
 
+class Unanswered(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The number of messages that one participant has sent without a reply.
+
+    Attributes:
+        sender_index: the sender's index in `Conversation.parties`.
+        window_end: when the count restarts even without a reply.
+    """
+
+    sender_index: int
+    count: int
+    window_end: datetime
+
+
 class Conversation(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """A conversation between an organization and another user.
 
@@ -74,6 +88,7 @@ class Conversation(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     revision: int
     created_at: datetime
     updated_at: datetime
+    unanswered: Unanswered | None = None
 
     def partner(self, user_id: str) -> str:
         """Return the ID of the other participant.

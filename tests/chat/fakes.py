@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from fakes import Database, Replica, Table
 from services.chat.domain import Contact, Conversation, Message, Party, User
-from services.contracts.errors import NotFoundError
+from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 
@@ -60,8 +60,10 @@ class Messages:
         del self.rows[message.id]
         self.removed[message.id] = True
 
-    async def is_removed(self, message_id: str) -> bool:
-        return message_id in self.removed
+    async def get_for_retry(self, message_id: str) -> Message | None:
+        if message_id in self.removed:
+            raise ConflictError("this message was deleted")
+        return self.rows.get(message_id)
 
     async def page(
         self, conversation_id: str, window: Window, before: int | None
@@ -139,14 +141,21 @@ class Conversations:
                 updated_at=at,
             )
             self.rows[conversation.id] = conversation
-        return await self.advance(conversation.id, at)
+        return conversation
 
-    async def advance(self, conversation_id: str, at: datetime | None = None) -> Conversation:
+    async def advance(self, conversation_id: str) -> Conversation:
         row = self.rows.get(conversation_id)
         if row is None:
             raise NotFoundError("no such conversation")
-        when = max(at or row.updated_at, row.updated_at)
-        self.rows[row.id] = replace(row, revision=row.revision + 1, updated_at=when)
+        self.rows[row.id] = replace(row, revision=row.revision + 1)
+        return self.rows[row.id]
+
+    async def record_message(
+        self, conversation_id: str, sender_id: str, at: datetime
+    ) -> Conversation:
+        del sender_id  # The count of unanswered messages is tested on a real database.
+        row = await self.advance(conversation_id)
+        self.rows[row.id] = replace(row, updated_at=max(at, row.updated_at))
         return self.rows[row.id]
 
     def _of_user(self, user_id: str) -> list[Conversation]:
@@ -180,8 +189,9 @@ class Contacts:
     def __init__(self, database: Database) -> None:
         self._rows = Replica[Contact](database)
 
-    async def record(self, contact: Contact, version: int) -> None:
-        await self._rows.put(contact.key, contact, version)
+    async def record(self, contacts: Sequence[tuple[Contact, int]]) -> None:
+        for contact, version in contacts:
+            await self._rows.put(contact.key, contact, version)
 
     async def get(self, key: str) -> Contact | None:
         return await self._rows.get(key)
@@ -204,14 +214,12 @@ class Contacts:
 
 class RateCounters:
     def __init__(self) -> None:
-        self._windows: dict[str, tuple[int, datetime, str]] = {}
+        self._windows: dict[str, tuple[int, datetime]] = {}
 
-    async def increment(
-        self, key: str, now: datetime, window: timedelta, owner: str = ""
-    ) -> tuple[int, datetime]:
-        count, end, last_owner = self._windows.get(key, (0, now, owner))
-        if end <= now or last_owner != owner:
+    async def increment(self, key: str, now: datetime, window: timedelta) -> tuple[int, datetime]:
+        count, end = self._windows.get(key, (0, now))
+        if end <= now:
             count = 0
             end = now + window
-        self._windows[key] = count + 1, end, owner
+        self._windows[key] = count + 1, end
         return count + 1, end

@@ -27,11 +27,3 @@ async def test_concurrent_actions_are_limited_per_sender_and_window(
     await count("bruno")
     clock.advance(seconds=seconds)
     await count("anna")
-
-
-async def test_reply_resets_unanswered_count(database: Mongo) -> None:
-    limits = RateLimits(MongoRateCounters(database), LIMITS, Clock())
-    for sender_id in ("anna", "club", "anna"):
-        await limits.count_unanswered("conversation", sender_id)
-    with pytest.raises(TooManyRequestsError, match="wait for a reply"):
-        await limits.count_unanswered("conversation", "anna")

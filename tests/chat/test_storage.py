@@ -10,12 +10,12 @@ import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from chat.test_use_cases import LIMITS
-from fakes import SingleMemberGroups
+from fakes import Clock, SingleMemberGroups
 from services.chat.app import build_use_cases
 from services.chat.application.messages import MessageUseCases
-from services.chat.domain import Contact, Message, User
+from services.chat.domain import Contact, Limits, Message, User
 from services.chat.storage.stores import INDEXES, Stores, mongo_stores
-from services.contracts.errors import ConflictError, InvalidError
+from services.contracts.errors import ConflictError, InvalidError, TooManyRequestsError
 from services.kit import database_context
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
@@ -54,7 +54,7 @@ async def replicas(database: Mongo) -> AsyncIterator[list[Stores]]:
     for name, role in (("club", "organization"), ("anna", "member"), ("bruno", "member")):
         await stores[0].users.put(name, User(role=role, name=name, search_name=name), 1)
         await stores[0].contacts.record(
-            Contact(organization_id="club", user_id=name, kind="follower"), 1
+            [(Contact(organization_id="club", user_id=name, kind="follower"), 1)]
         )
     yield stores
     await other.close()
@@ -97,6 +97,31 @@ async def test_concurrent_sends_with_same_idempotency_key_store_one_message(
     assert len({result.id for result in sent}) == 1
     assert await database["messages"].count_documents({}) == 2
     assert await build_use_cases(replicas[0], LIMITS).conversations.unread(CLUB, "club") == 2
+
+
+async def test_unanswered_limit_ignores_retries_and_resets_after_reply_or_one_day(
+    replicas: list[Stores],
+) -> None:
+    clock = Clock()
+    limits = Limits(
+        messages_per_10_seconds=99, conversations_per_hour=99, unanswered_messages_per_day=2
+    )
+    service = build_use_cases(replicas[0], limits, clock).messages
+    chat = (await service.start(CLUB, "club", "anna", "Ciao", None)).conversation_id
+
+    async def exhaust_limit(*keys: str) -> None:
+        for key in keys:
+            await service.send(ANNA, "anna", chat, "Ciao", key)
+        with pytest.raises(TooManyRequestsError, match="wait for a reply"):
+            await service.send(ANNA, "anna", chat, "Ciao", None)
+
+    await exhaust_limit("a", "a", "b", "b")
+    await service.send(CLUB, "club", chat, "Eccoci", None)
+    await exhaust_limit("c", "d")
+    clock.advance(hours=23)
+    await exhaust_limit()
+    clock.advance(hours=1)
+    await exhaust_limit("e", "f")
 
 
 async def test_queries_use_no_collection_scan(replicas: list[Stores], database: Mongo) -> None:
@@ -147,3 +172,19 @@ async def test_retry_racing_with_deletion_does_not_restore_message(
     )
     with pytest.raises(ConflictError, match="was deleted"):
         await overtaken.send(ANNA, "anna", sent.conversation_id, "Ciao", "key")
+    with pytest.raises(ConflictError, match="was deleted"):
+        await service.start(ANNA, "anna", "club", "Ciao", "key")
+    assert await replicas[0].messages.get(sent.id) is None
+    assert [set(row) async for row in database["messages"].find()] == [{"_id", "removedAt"}]
+
+
+async def test_batch_of_contacts_skips_deleted_accounts(database: Mongo) -> None:
+    stores = build_stores(database)
+    await stores.users.delete("gone")
+    contacts = [
+        Contact(organization_id=organization_id, user_id=user_id, kind="follower")
+        for organization_id, user_id in (("gone", "anna"), ("club", "gone"), ("club", "anna"))
+    ]
+    await stores.contacts.record([(contact, 1) for contact in contacts])
+    stored = [await stores.contacts.get(contact.key) for contact in contacts]
+    assert stored == [None, None, contacts[2]]

@@ -11,13 +11,8 @@ from services.chat.application.access import ConversationAccess
 from services.chat.application.message_changes import MessageChanges
 from services.chat.application.ports import Contacts, Conversations, Messages
 from services.chat.application.rate_limits import RateLimits
-from services.chat.domain import Conversation, Message, Party
-from services.contracts.errors import (
-    ConflictError,
-    ForbiddenError,
-    InvalidError,
-    KeyReusedError,
-)
+from services.chat.domain import Message, Party
+from services.contracts.errors import ForbiddenError, InvalidError, KeyReusedError
 from services.contracts.messages import MessageCreated
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
@@ -82,13 +77,12 @@ class MessageUseCases:
         """
         caller.check_self(user_id)
         draft = _draft(user_id, content, event_id, key)
-        await self._check_not_deleted(draft)
         sender, recipient = await self.access.sender_and_recipient(user_id, recipient_id)
         if not recipient.user.role:
             raise InvalidError("recipientId: no such user", field="recipientId")
         pair = domain.ordered_party_ids(sender, recipient)
         existing = await self.conversations.between(user_id, recipient_id)
-        if existing and recipient_id == pair[0] and await self.messages.get(draft.id) is None:
+        if existing and recipient_id == pair[0] and await self._already_sent(draft) is None:
             error_message = "a conversation with this user already exists"
             raise InvalidError(f"recipientId: {error_message}", field="recipientId")
         await self.rate_limits.count_message(user_id)
@@ -97,7 +91,7 @@ class MessageUseCases:
 
         async def work() -> Message:
             conversation = await self.conversations.open(pair, self.clock())
-            return await self._append(conversation, sender, draft)
+            return await self._append(conversation.id, sender, draft)
 
         return await self.transaction(work)
 
@@ -136,36 +130,31 @@ class MessageUseCases:
         draft = _draft(user_id, content, event_id, key)
         sender = await self.access.authorize_sender(user_id, conversation_id)
         await self.rate_limits.count_message(user_id)
+        return await self.transaction(lambda: self._append(conversation_id, sender, draft))
 
-        async def work() -> Message:
-            conversation = await self.conversations.advance(conversation_id, self.clock())
-            return await self._append(conversation, sender, draft)
+    async def _already_sent(self, draft: _Draft) -> Message | None:
+        """Return the message that a draft retries. Raise `ConflictError` if it was deleted."""
+        return await self.messages.get_for_retry(draft.id) if draft.has_key else None
 
-        return await self.transaction(work)
-
-    async def _check_not_deleted(self, draft: _Draft) -> None:
-        """Raise `ConflictError` if the draft is a late retry of a message that was deleted."""
-        if draft.has_key and await self.messages.is_removed(draft.id):
-            raise ConflictError("this message was deleted")
-
-    async def _append(self, conversation: Conversation, sender: Party, draft: _Draft) -> Message:
+    async def _append(self, conversation_id: str, sender: Party, draft: _Draft) -> Message:
         """Store a message and publish `MessageCreated`. A retry returns the stored message."""
-        stored = await self.messages.get(draft.id) if draft.has_key else None
+        stored = await self._already_sent(draft)
         if stored is not None:
             same = stored.edited_at is not None or stored.content == draft.content
-            if stored.conversation_id != conversation.id or not same:
+            if stored.conversation_id != conversation_id or not same:
                 error_message = "Idempotency-Key: already used for another message"
                 raise KeyReusedError(error_message, field="Idempotency-Key")
             return stored
-        await self._check_not_deleted(draft)
-        await self.rate_limits.count_unanswered(conversation.id, sender.id)
+        now = self.clock()
+        conversation = await self.conversations.record_message(conversation_id, sender.id, now)
+        self.rate_limits.check_unanswered(conversation)
         message = Message(
             id=draft.id,
             conversation_id=conversation.id,
             number=conversation.revision,
             sender_id=sender.id,
             content=draft.content,
-            created_at=self.clock(),
+            created_at=now,
             unread_by=conversation.partner(sender.id),
             event_id=draft.event_id,
         )

@@ -40,7 +40,9 @@ class Contacts(Protocol):
 
     async def get(self, key: str) -> Contact | None: ...
 
-    async def record(self, contact: Contact, version: int) -> None: ...
+    async def record(self, contacts: Sequence[tuple[Contact, int]]) -> None:
+        """Store (contact, version) pairs, except those that involve a deleted account."""
+        ...
 
     async def list_for_organization(
         self, organization_id: str, among: Collection[str] | None = None
@@ -59,13 +61,8 @@ class Contacts(Protocol):
 class RateCounters(Protocol):
     """Fixed-window counters for rate limits."""
 
-    async def increment(
-        self, key: str, now: datetime, window: timedelta, owner: str = ""
-    ) -> tuple[int, datetime]:
-        """Increment a rate limit counter, and return its value and the end of its time window.
-
-        A new window starts when the last one has ended, or when `owner` differs from the last call.
-        """
+    async def increment(self, key: str, now: datetime, window: timedelta) -> tuple[int, datetime]:
+        """Increment a rate limit counter, and return its value and the end of its time window."""
         ...
 
 
@@ -79,13 +76,21 @@ class Conversations(Protocol):
 
     async def between(self, user_id: str, other_id: str) -> Conversation | None: ...
     async def open(self, parties: tuple[str, str], at: datetime) -> Conversation:
-        """Get or create the conversation between two users, and increment its revision."""
+        """Get or create the conversation between two users."""
         ...
 
-    async def advance(self, conversation_id: str, at: datetime | None = None) -> Conversation:
+    async def advance(self, conversation_id: str) -> Conversation:
         """Increment a conversation's revision, and return the conversation.
 
-        Pass `at` to record the time of a new message.
+        Raises:
+            NotFoundError: the conversation does not exist.
+        """
+        ...
+
+    async def record_message(
+        self, conversation_id: str, sender_id: str, at: datetime
+    ) -> Conversation:
+        """Update a conversation's revision, time and unanswered count for a new message.
 
         Raises:
             NotFoundError: the conversation does not exist.
@@ -120,8 +125,12 @@ class Messages(Protocol):
     async def insert(self, message: Message) -> None: ...
     async def replace(self, message: Message) -> None: ...
     async def remove(self, message: Message) -> None: ...
-    async def is_removed(self, message_id: str) -> bool:
-        """Return whether a message was deleted within the last day."""
+    async def get_for_retry(self, message_id: str) -> Message | None:
+        """Return the message that an earlier attempt of a request stored, if any.
+
+        Raises:
+            ConflictError: the message was deleted within the last day.
+        """
         ...
 
     async def page(

@@ -2,12 +2,12 @@
 
 import math
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from prometheus_client import Counter
 
 from services.chat.application.ports import RateCounters
-from services.chat.domain import Limits
+from services.chat.domain import UNANSWERED_WINDOW, Conversation, Limits
 from services.contracts.errors import TooManyRequestsError
 from services.kit.runtime.clock import Clock, utc_now
 
@@ -15,7 +15,7 @@ from services.kit.runtime.clock import Clock, utc_now
 RULES = {
     "message-rate": (timedelta(seconds=10), "at most {} messages in 10 seconds"),
     "conversation-rate": (timedelta(hours=1), "at most {} new conversations per hour"),
-    "unanswered": (timedelta(days=1), "at most {} unanswered messages per day: wait for a reply"),
+    "unanswered": (UNANSWERED_WINDOW, "at most {} unanswered messages per day: wait for a reply"),
 }
 REJECTED = Counter(
     "eventonight_limited_chat_messages_total", "Chat messages rejected by a limit on their sender."
@@ -46,20 +46,24 @@ class RateLimits:
         """
         await self._count("conversation-rate", sender_id, self.limits.conversations_per_hour)
 
-    async def count_unanswered(self, conversation_id: str, sender_id: str) -> None:
-        """Count a message against the daily limit of unanswered messages. A reply resets it.
+    def check_unanswered(self, conversation: Conversation) -> None:
+        """Check a conversation against the daily limit of unanswered messages.
 
         Raises:
             TooManyRequestsError: the sender exceeded a rate limit.
         """
         limit = self.limits.unanswered_messages_per_day
-        await self._count("unanswered", conversation_id, limit, owner=sender_id)
+        if unanswered := conversation.unanswered:
+            self._check("unanswered", unanswered.count, limit, unanswered.window_end)
 
-    async def _count(self, code: str, subject: str, limit: int, owner: str = "") -> None:
-        window, message = RULES[code]
-        now = self.clock()
-        count, window_end = await self.counters.increment(f"{code}:{subject}", now, window, owner)
+    async def _count(self, code: str, subject: str, limit: int) -> None:
+        window, _ = RULES[code]
+        count, window_end = await self.counters.increment(f"{code}:{subject}", self.clock(), window)
+        self._check(code, count, limit, window_end)
+
+    def _check(self, code: str, count: int, limit: int, window_end: datetime) -> None:
         if count > limit:
             REJECTED.inc()
-            seconds = math.ceil((window_end - now).total_seconds())
+            _, message = RULES[code]
+            seconds = max(math.ceil((window_end - self.clock()).total_seconds()), 1)
             raise TooManyRequestsError(message.format(limit), retry_after=seconds, code=code)

@@ -21,10 +21,19 @@ class MongoContacts(MongoReplica[Contact]):
     def __init__(self, database: Mongo) -> None:
         super().__init__(database, COLLECTION, Contact)
 
-    async def record(self, contact: Contact, version: int) -> None:
-        """Store a contact, unless one of the two accounts was deleted."""
-        if not await self.deleted(contact.organization_id, contact.user_id):
-            await self.put(contact.key, contact, version)
+    async def record(self, contacts: Sequence[tuple[Contact, int]]) -> None:
+        """Store (contact, version) pairs, except those that involve a deleted account."""
+        deleted_ids = await self.deleted(
+            *{contact.organization_id for contact, _ in contacts},
+            *{contact.user_id for contact, _ in contacts},
+        )
+        await self.put_many(
+            [
+                (contact.key, contact, version)
+                for contact, version in contacts
+                if contact.organization_id not in deleted_ids and contact.user_id not in deleted_ids
+            ]
+        )
 
     async def list_for_organization(
         self, organization_id: str, among: Collection[str] | None = None

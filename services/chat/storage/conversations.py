@@ -6,7 +6,7 @@ from datetime import datetime
 
 from pymongo import DESCENDING, IndexModel, ReturnDocument
 
-from services.chat.domain import Conversation, Message
+from services.chat.domain import UNANSWERED_WINDOW, Conversation, Message
 from services.chat.storage import messages
 from services.contracts.errors import NotFoundError
 from services.contracts.messages import DELETED_USER_ID
@@ -68,32 +68,54 @@ class MongoConversations:
         return None if row is None else from_document(row, Conversation)
 
     async def open(self, parties: tuple[str, str], at: datetime) -> Conversation:
-        """Get or create the conversation between two users, and increment its revision."""
-        on_insert = {"_id": str(uuid.uuid4()), "parties": list(parties), "createdAt": at}
-        return await self._advance({"pair": _pair(*parties)}, at, on_insert=on_insert)
+        """Get or create the conversation between two users."""
+        row = {
+            "_id": str(uuid.uuid4()),
+            "parties": list(parties),
+            "revision": 0,
+            "createdAt": at,
+            "updatedAt": at,
+        }
+        return await self._update({"pair": _pair(*parties)}, {"$setOnInsert": row}, upsert=True)
 
-    async def advance(self, conversation_id: str, at: datetime | None = None) -> Conversation:
+    async def advance(self, conversation_id: str) -> Conversation:
         """Increment a conversation's revision, and return the conversation.
-
-        Pass `at` to record the time of a new message.
 
         Raises:
             NotFoundError: the conversation does not exist.
         """
-        return await self._advance({"_id": conversation_id}, at)
+        return await self._update({"_id": conversation_id}, {"$inc": {"revision": 1}})
 
-    async def _advance(
-        self, query: Document, at: datetime | None, *, on_insert: Document | None = None
+    async def record_message(
+        self, conversation_id: str, sender_id: str, at: datetime
     ) -> Conversation:
-        change: Document = {"$inc": {"revision": 1}}
-        if at is not None:
-            change["$max"] = {"updatedAt": at}
-        if on_insert is not None:
-            change["$setOnInsert"] = on_insert
+        """Update a conversation's revision, time and unanswered count for a new message.
+
+        Raises:
+            NotFoundError: the conversation does not exist.
+        """
+        sender_index = {"$indexOfArray": ["$parties", {"$literal": sender_id}]}
+        is_same_sender = {"$eq": ["$unanswered.senderIndex", sender_index]}
+        continues = {"$and": [is_same_sender, {"$gt": ["$unanswered.windowEnd", at]}]}
+        unanswered = {
+            "senderIndex": sender_index,
+            "count": {"$cond": [continues, {"$add": ["$unanswered.count", 1]}, 1]},
+            "windowEnd": {"$cond": [continues, "$unanswered.windowEnd", at + UNANSWERED_WINDOW]},
+        }
+        fields = {
+            "revision": {"$add": ["$revision", 1]},
+            "updatedAt": {"$max": ["$updatedAt", at]},
+            "unanswered": unanswered,
+        }
+        return await self._update({"_id": conversation_id}, [{"$set": fields}])
+
+    async def _update(
+        self, query: Document, change: Document | list[Document], *, upsert: bool = False
+    ) -> Conversation:
         row = await self._rows.find_one_and_update(
             query,
             change,
-            upsert=on_insert is not None,
+            upsert=upsert,
             return_document=ReturnDocument.AFTER,
             session=mongo.session(),
         )
@@ -134,7 +156,7 @@ class MongoConversations:
         stages = [{"$match": batch}, NEWEST_MESSAGE, {"$match": {"newest": []}}]
         ids = [row["_id"] async for row in await self._rows.aggregate(stages, session=session)]
         removed = await self._rows.delete_many({"_id": {"$in": ids}}, session=session)
-        change = {"$set": {"parties.$": DELETED_USER_ID}, "$unset": {"pair": ""}}
+        change = {"$set": {"parties.$": DELETED_USER_ID}, "$unset": {"pair": "", "unanswered": ""}}
         anonymized = await self._rows.update_many(batch | of_user, change, session=session)
         return removed.deleted_count, anonymized.modified_count
 

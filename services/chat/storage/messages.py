@@ -2,6 +2,9 @@
 
 A message has an `unreadBy` field until its recipient reads it. Unread counts are computed from that
 field, so there is no separate counter that could drift.
+
+A deleted message is replaced with a document that has only its ID and `removedAt`. A TTL index
+deletes that document after a day.
 """
 
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
@@ -10,6 +13,7 @@ from datetime import timedelta
 from pymongo import ASCENDING, DESCENDING, IndexModel
 
 from services.chat.domain import Message
+from services.contracts.errors import ConflictError
 from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import Clock, utc_now
@@ -18,7 +22,6 @@ from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
 
 COLLECTION = "messages"
-REMOVED = "removed_messages"
 RETRY_WINDOW = timedelta(days=1)
 # Small cursor batches keep decoding from blocking other requests. The default is up to 16 MB.
 BATCH = 500
@@ -31,8 +34,8 @@ INDEXES: mongo.Indexes = {
             [("unreadBy", ASCENDING), ("conversationId", ASCENDING), ("number", ASCENDING)],
             partialFilterExpression={"unreadBy": {"$exists": True}},
         ),
+        IndexModel("removedAt", expireAfterSeconds=int(RETRY_WINDOW.total_seconds()), sparse=True),
     ],
-    REMOVED: [IndexModel("removedAt", expireAfterSeconds=int(RETRY_WINDOW.total_seconds()))],
 }
 MARK_READ: Document = {"$unset": {"unreadBy": ""}}
 
@@ -42,13 +45,12 @@ class MongoMessages:
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
-        self._removed = database[REMOVED]
         self._clock = clock
 
     async def get(self, message_id: str) -> Message | None:
         """Return a message, or None if it does not exist."""
         row = await self._rows.find_one({"_id": message_id}, session=mongo.session())
-        return None if row is None else from_document(row, Message)
+        return None if row is None or "removedAt" in row else from_document(row, Message)
 
     async def insert(self, message: Message) -> None:
         """Store a message."""
@@ -61,14 +63,19 @@ class MongoMessages:
 
     async def remove(self, message: Message) -> None:
         """Delete a message and record its ID, so that a late retry cannot re-create it."""
-        await self._rows.delete_one({"_id": message.id}, session=mongo.session())
-        row = {"_id": message.id, "removedAt": self._clock()}
-        await self._removed.insert_one(row, session=mongo.session())
+        row = {"removedAt": self._clock()}
+        await self._rows.replace_one({"_id": message.id}, row, session=mongo.session())
 
-    async def is_removed(self, message_id: str) -> bool:
-        """Return whether a message was deleted within the last day."""
-        row = await self._removed.find_one({"_id": message_id}, session=mongo.session())
-        return row is not None
+    async def get_for_retry(self, message_id: str) -> Message | None:
+        """Return the message that an earlier attempt of a request stored, if any.
+
+        Raises:
+            ConflictError: the message was deleted within the last day.
+        """
+        row = await self._rows.find_one({"_id": message_id}, session=mongo.session())
+        if row is not None and "removedAt" in row:
+            raise ConflictError("this message was deleted")
+        return None if row is None else from_document(row, Message)
 
     async def page(
         self, conversation_id: str, window: Window, before: int | None

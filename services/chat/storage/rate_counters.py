@@ -5,7 +5,6 @@ from datetime import datetime, timedelta
 
 from pymongo import IndexModel, ReturnDocument, WriteConcern
 
-from services.kit.storage import mongo
 from services.kit.storage.mongo import Indexes, Mongo
 
 COLLECTION = "rate_counters"
@@ -19,29 +18,18 @@ class MongoRateCounters:
         # Losing a count in a failover is harmless, so a request does not wait for replication.
         self._rows = database[COLLECTION].with_options(write_concern=WriteConcern(w=1))
 
-    async def increment(
-        self, key: str, now: datetime, window: timedelta, owner: str = ""
-    ) -> tuple[int, datetime]:
-        """Increment a rate limit counter, and return its value and the end of its time window.
-
-        A new window starts when the last one has ended, or when `owner` differs from the last call.
-        """
-        is_current = {"$and": [{"$gt": ["$expiresAt", now]}, {"$eq": ["$owner", _hash(owner)]}]}
+    async def increment(self, key: str, now: datetime, window: timedelta) -> tuple[int, datetime]:
+        """Increment a rate limit counter, and return its value and the end of its time window."""
+        is_current = {"$gt": ["$expiresAt", now]}
         fields = {
             "count": {"$cond": [is_current, {"$add": ["$count", 1]}, 1]},
             "expiresAt": {"$cond": [is_current, "$expiresAt", now + window]},
-            "owner": _hash(owner),
         }
         row = await self._rows.find_one_and_update(
-            {"_id": _hash(key)},
+            {"_id": hashlib.sha256(key.encode()).hexdigest()},
             [{"$set": fields}],
             upsert=True,
             return_document=ReturnDocument.AFTER,
-            session=mongo.session(),
         )
         assert row is not None  # noqa: S101 - an upsert always returns a document
         return row["count"], row["expiresAt"]
-
-
-def _hash(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()

@@ -140,6 +140,8 @@ class PushDispatcher:
             for push in pushes:
                 await self._push(push, user_id)
                 state.number = push.number
+            if len(pushes) < PAGE:
+                return
 
     async def _push(self, push: Push, to: str) -> None:
         await self._send(push.event, {**push.data, "number": push.number}, to)
