@@ -17,6 +17,7 @@ from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.notifier import Notifier
+from services.notifications.application.orders import OrderUseCases
 from services.notifications.application.ports import Realtime
 from services.notifications.application.transactional_emails import TransactionalEmails
 from services.notifications.application.user_data import UserData
@@ -54,6 +55,7 @@ class UseCases:
     notifications: NotificationUseCases
     announcements: AnnouncementUseCases
     likes: LikeUseCases
+    orders: OrderUseCases
     user_data: UserData
     pending: PendingNotifications
 
@@ -92,6 +94,15 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
         notifier=notifier,
         clock=clock,
     )
+    orders = OrderUseCases(
+        notifications=stores.notifications,
+        announcements=stores.announcements,
+        interests=stores.interests,
+        events=stores.events,
+        privacy=stores.privacy,
+        notifier=notifier,
+        clock=clock,
+    )
     user_data = UserData(
         notifications=stores.notifications,
         announcements=stores.announcements,
@@ -114,6 +125,7 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
         notifications=notifications,
         announcements=announcements,
         likes=likes,
+        orders=orders,
         user_data=user_data,
         pending=pending,
     )
@@ -127,6 +139,7 @@ def build_handler_dependencies(
         notifier=use_cases.notifier,
         announcements=use_cases.announcements,
         likes=use_cases.likes,
+        orders=use_cases.orders,
         notifications=stores.notifications,
         announcement_queue=stores.announcements,
         interests=stores.interests,
@@ -143,7 +156,9 @@ def build(settings: Settings) -> Service:
     """Build the notifications service without opening any connection."""
     context = DatabaseContext("notifications", settings)
     database = context.database
-    stores = mongo_stores(database)
+    mail_recipients = MongoRecipients(database, "mail")
+    push_recipients = MongoRecipients(database, "push")
+    stores = mongo_stores(database, channels=[mail_recipients, push_recipients])
     key = SharedKey(database, "channels")
     sockets = Sockets(
         service=context.name,
@@ -167,7 +182,7 @@ def build(settings: Settings) -> Service:
         unsubscribe_links=SignedUnsubscribeLinks(settings.public_url(context.name), key),
         app_url=app_url,
     )
-    mail_worker = DeliveryWorker(recipients=MongoRecipients(database, mails.channel), sender=mails)
+    mail_worker = DeliveryWorker(recipients=mail_recipients, sender=mails)
     transactional_emails = TransactionalEmails(
         queue=stores.email_queue,
         events=stores.events,
@@ -185,9 +200,7 @@ def build(settings: Settings) -> Service:
         realtime=sockets,
         push_service=WebPush(key, settings.mail_sender, push_client),
     )
-    push_worker = DeliveryWorker(
-        recipients=MongoRecipients(database, web_push.channel), sender=web_push
-    )
+    push_worker = DeliveryWorker(recipients=push_recipients, sender=web_push)
 
     handler_dependencies = build_handler_dependencies(
         stores=stores,

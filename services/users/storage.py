@@ -4,6 +4,7 @@ import hashlib
 import re
 from collections.abc import Mapping
 from datetime import datetime, timedelta
+from functools import partial
 from itertools import product
 from typing import Any
 
@@ -15,6 +16,7 @@ from pymongo.errors import DuplicateKeyError
 from services.contracts import texts
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
@@ -166,6 +168,7 @@ class MongoResetRequests:
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[RESET_REQUESTS]
+        self.poller = Poller(partial(mongo.next_due, self._rows, {}))
         self._clock = clock
 
     async def count(self) -> int:
@@ -177,6 +180,7 @@ class MongoResetRequests:
         now = self._clock()
         times = {"dueAt": now, "expiresAt": now + REQUEST_LIFETIME}
         await self._rows.insert_one(to_document(ResetRequest(str(ObjectId()), email)) | times)
+        self.poller.wake()
 
     async def claim(self) -> ResetRequest | None:
         """Claim the next queued password reset email, or return None if none is due.

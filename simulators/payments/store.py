@@ -1,5 +1,6 @@
 """SQLite storage of the payment simulator: objects, idempotency keys and pending webhooks."""
 
+import asyncio
 import json
 import sqlite3
 import time
@@ -40,6 +41,7 @@ class Store:
         self._connection.execute("PRAGMA journal_mode = WAL")
         self._connection.execute("PRAGMA synchronous = NORMAL")
         self._connection.executescript(SCHEMA)
+        self.enqueued = asyncio.Event()
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
@@ -102,6 +104,7 @@ class Store:
         }
         row = (event["id"], json.dumps(event), time.time())
         self._connection.execute("INSERT INTO events VALUES (?, ?, ?, 0)", row)
+        self.enqueued.set()
 
     def due(self, limit: int) -> Sequence[tuple[str, str]]:
         """Return the IDs and bodies of due webhook events, and schedule their next retry."""

@@ -4,6 +4,7 @@ import asyncio
 import hashlib
 import hmac
 import time
+from contextlib import suppress
 from http import HTTPStatus
 
 import aiohttp
@@ -12,7 +13,8 @@ from simulators.payments.store import Store
 
 IN_FLIGHT = 32
 TIMEOUT_SECONDS = 10.0
-POLL_SECONDS = 0.02
+# New webhook events wake the sender, so it polls only for retries.
+POLL_SECONDS = 1.0
 
 
 class Webhooks:
@@ -33,10 +35,13 @@ class Webhooks:
         """Deliver webhook events until cancelled."""
         async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(TIMEOUT_SECONDS)) as client:
             while True:
+                self._store.enqueued.clear()
                 events = self._store.due(IN_FLIGHT)
                 await asyncio.gather(*(self._deliver(client, *event) for event in events))
                 if not events:
-                    await asyncio.sleep(POLL_SECONDS)
+                    with suppress(TimeoutError):
+                        async with asyncio.timeout(POLL_SECONDS):
+                            await self._store.enqueued.wait()
 
     async def _deliver(self, client: aiohttp.ClientSession, event_id: str, body: str) -> None:
         headers = {"stripe-signature": self.signature(body), "content-type": "application/json"}

@@ -16,6 +16,7 @@ async def backdate(club: Club, **hours_from_now: float) -> None:
     dates = {field: now + timedelta(hours=hours) for field, hours in hours_from_now.items()}
     events = club.backend.databases["events"]["events"]
     await events.update_one({"_id": club.event_id}, {"$set": dates})
+    club.backend.wake_completion_job()
 
 
 async def test_ongoing_event_is_listed_sold_edited_and_cancelled(club: Club) -> None:

@@ -6,7 +6,6 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
-from unittest.mock import AsyncMock
 
 import msgspec
 import pytest
@@ -589,16 +588,6 @@ async def test_complete_past_completes_each_past_event_once(context: Context) ->
     assert (sent.key, sent.version, sent.message.routing_key) == (past, 2, "event.completed")
 
 
-async def test_idle_completion_job_sleeps_until_next_full_second(
-    context: Context, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(asyncio, "sleep", sleep := AsyncMock(side_effect=InterruptedError))
-    context.clock.advance(milliseconds=750)
-    with pytest.raises(InterruptedError):
-        await context.background.run_completion()
-    sleep.assert_awaited_once_with(0.25)
-
-
 async def test_ticket_type_messages_update_is_free(context: Context) -> None:
     event_id = await context.create()
     free = []
@@ -626,6 +615,17 @@ async def test_orders_raise_popularity_more_than_likes(context: Context) -> None
         await context.handle(OrderConfirmed(order_id="o", user_id="anna", event_id=ordered))
     assert before < await context.popularity(liked) < await context.popularity(ordered)
     assert await context.events.popularities(["x"]) == {}
+
+
+async def test_batch_of_orders_counts_like_separate_orders(context: Context) -> None:
+    batched = await context.create()
+    separate = await context.create()
+    now = context.clock()
+    await context.background.count_orders(
+        [(batched, now), ("x", now), (separate, now), (batched, now)]
+    )
+    await context.background.count_orders([(separate, now)])
+    assert await context.popularity(batched) == await context.popularity(separate)
 
 
 @pytest.mark.parametrize("order", list(itertools.permutations([1, 2, 3])))
@@ -679,6 +679,15 @@ async def test_profile_replica_keeps_newest_version_in_any_delivery_order(
     known = await context.profiles.get("new")
     assert known is not None
     assert known.name == "third"
+
+
+async def test_publication_corrects_creator_name_that_changed_during_creation(
+    context: Context,
+) -> None:
+    event_id = await context.create()
+    await context.profiles.put("club", Profile(ORGANIZATION, "Renamed"), 2)
+    await context.handle(context.outbox.sent[-1].message)
+    assert (await context.stored(event_id)).creator_name == "Renamed"
 
 
 async def test_late_profile_update_does_not_restore_deleted_user(context: Context) -> None:

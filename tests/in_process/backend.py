@@ -6,6 +6,7 @@ a full stack needs to start. There is no gateway and no Redis.
 """
 
 import asyncio
+import inspect
 import uuid
 from collections.abc import AsyncIterator, Collection, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
@@ -18,6 +19,7 @@ import httpx
 
 from client import Client, Person, eventually
 from in_process.broker import InMemoryBroker
+from in_process.commands import CommandLog, Commands, uncounted
 from in_process.identity import ISSUER, SignedAccounts, TokenIssuer
 from servers import Servers
 from services import catalogue
@@ -82,6 +84,7 @@ class Backend(Client):
         self.broker = InMemoryBroker()
         self.databases: dict[str, Mongo] = {}
         self._issuer = TokenIssuer()
+        self._commands = Commands()
         self._services: dict[str, Service] = {}
 
     def dependency(self, service: str, name: str) -> Any:
@@ -110,6 +113,19 @@ class Backend(Client):
 
         await eventually(is_drained, every=0.02)
 
+    @asynccontextmanager
+    async def count_commands(self) -> AsyncIterator[Commands]:
+        """Count the MongoDB commands of a block's requests and of the messages that they cause.
+
+        The yielded list is filled when the block exits. Background jobs are not counted.
+        """
+        await self.drain()
+        self._commands.clear()
+        commands = Commands()
+        yield commands
+        await self.drain()
+        commands.extend(self._commands)
+
     def _open_broker(self) -> Broker:
         return cast("Broker", self.broker)
 
@@ -117,11 +133,18 @@ class Backend(Client):
         direct_url = f"{self.servers.url('payments')}/pay{urlsplit(url).path}"
         return await self.http.request(method, direct_url, **options)
 
+    def wake_completion_job(self) -> None:
+        """Make the events service notice an end date that a test wrote directly to MongoDB."""
+        job = inspect.unwrap(self._services["events"].jobs["completion"])
+        job.__self__.events.completion_poller.wake()
+
     def _build(self, name: str, disabled_jobs: Collection[str]) -> tuple[Service, Any]:
         """Return a service whose consumers are bound to the in-memory broker, and its settings."""
         module = catalogue.app_module(name)
         settings = load(module.Settings, self.servers.environment(name))
+        command_log = CommandLog(name, self._commands)
         with (
+            patch("services.kit.storage.mongo._listeners", return_value=[command_log]),
             patch("services.kit.context.Broker", return_value=self.broker),
             patch.object(Keycloak, "from_settings", return_value=SignedAccounts(self._issuer)),
         ):
@@ -131,6 +154,7 @@ class Backend(Client):
             if queue.owner == name:
                 consumer_jobs = [jobs.pop(f"consumer {part}") for part in queue.physical_names]
                 self.broker.bind(queue, consumer_jobs[0].__self__)
+        jobs = {key: uncounted(job) for key, job in jobs.items()}
         self._services[name] = replace(service, jobs=jobs)
         return self._services[name], settings
 

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from fakes import Database, Replica, Table
 from services.kit.http.paging import Window
+from services.kit.runtime.poller import Poller
 from services.notifications.domain import (
     Announcement,
     Event,
@@ -30,8 +31,10 @@ class Notifications:
         self._preferences: Table[Preferences] = Table(database)
         self._partners: Table[bool] = Table(database)
 
-    async def add_partners(self, user_id: str, other_id: str) -> None:
-        self._partners[f"{user_id}:{other_id}"] = self._partners[f"{other_id}:{user_id}"] = True
+    async def add_partners(self, pairs: Sequence[tuple[str, str]]) -> None:
+        for user_id, other_id in pairs:
+            self._partners[f"{user_id}:{other_id}"] = True
+            self._partners[f"{other_id}:{user_id}"] = True
 
     async def are_partners(self, user_id: str, other_id: str) -> bool:
         return f"{user_id}:{other_id}" in self._partners
@@ -120,8 +123,12 @@ class Notifications:
     async def lock(self, kind: Kind) -> None:
         """Transactions on fakes never overlap."""
 
-    async def delete_by_kind(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
+    async def delete_by_kind(
+        self, kind: Kind, *about: str, user_id: str | None = None, any_of: Collection[str] = ()
+    ) -> None:
         for row in list(self.rows.values()):
+            if any_of and set(any_of).isdisjoint(row.about):
+                continue
             is_match = row.type == kind and set(about) <= set(row.about)
             if is_match and user_id in {None, row.user_id}:
                 del self.rows[row.id]
@@ -189,6 +196,9 @@ class Interests(Replica[Interest]):
         ]
         return sorted(interest.user_id for interest in matches if interest.user_id > after)[:limit]
 
+    async def followed(self, user_ids: Collection[str]) -> Collection[str]:
+        return {row.subject_id for _, row in self.items() if row.active}.intersection(user_ids)
+
     async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
         orders = [row for _, row in self.items() if row.is_order and row.subject_id == event_id]
         return {row.user_id for row in orders if row.active and row.user_id in among}
@@ -217,12 +227,14 @@ class Events(Replica[Event]):
 
 class Announcements:
     def __init__(self, database: Database) -> None:
+        self.poller = Poller()
         self.rows: Table[Announcement] = Table(database)
         self.done: Table[bool] = Table(database)
 
-    async def insert(self, announcement: Announcement) -> None:
-        if announcement.id not in self.rows:
-            self.rows[announcement.id] = announcement
+    async def insert(self, *announcements: Announcement) -> None:
+        for announcement in announcements:
+            if announcement.id not in self.rows:
+                self.rows[announcement.id] = announcement
 
     async def claim(self) -> Announcement | None:
         pending = [row for row in self.rows.values() if row.id not in self.done]
@@ -237,9 +249,9 @@ class Announcements:
         else:
             self.rows[announcement.id] = replace(announcement, position=position)
 
-    async def stop(self, kind: Kind, *about: str) -> None:
+    async def stop(self, kind: Kind, event_id: str, user_ids: Collection[str]) -> None:
         for row in self.rows.values():
-            if (row.type, tuple(row.about)) == (kind, about):
+            if row.type == kind and event_id in row.about and row.subject_id in user_ids:
                 self.done[row.id] = True
 
     async def is_pending(self, subject_id: str) -> bool:
@@ -279,6 +291,7 @@ class Sockets:
 
 class EmailQueue:
     def __init__(self, database: Database) -> None:
+        self.poller = Poller()
         self.rows: Table[Notification] = Table(database)
         self._due: Table[datetime] = Table(database)
 

@@ -481,6 +481,9 @@ async def test_cancelling_liked_event_sends_email_end_to_end(product: Client) ->
         return (await database["recipients"].update_one(due, change)).matched_count == 1
 
     await eventually(make_email_due)
+    # Saving the preferences wakes the email job, which cannot know about the direct write.
+    path = "/v2/notifications/preferences"
+    await product.notifications("PUT", path, json={"daily": False}, headers=member.auth)
 
     async def mailed() -> bool:
         return any(title in mail["subject"] for mail in await product.mails(member.email))

@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any, get_args
-from unittest.mock import AsyncMock
+from unittest.mock import AsyncMock, patch
 
 import pymongo.monitoring
 import pytest
@@ -21,6 +21,8 @@ from services.kit import database_context
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.cancellation import cancel_and_wait
+from services.kit.runtime.clock import utc_now
+from services.kit.runtime.poller import Poller
 from services.kit.storage.mongo import Mongo
 from services.notifications.app import UseCases, build_use_cases
 from services.notifications.application import announcements
@@ -152,6 +154,24 @@ async def test_large_deletion_finishes_in_background(
     await eventually(removed, every=0.02)
     await cancel_and_wait(rest)
     assert await stored.count("anna", "v1") == 1
+
+
+async def test_stored_work_wakes_its_job_and_has_due_time(database: Mongo) -> None:
+    push = MongoRecipients(database, "push")
+    stores = mongo_stores(database, channels=[push])
+    await stores.notifications.set_preferences("anna", Preferences(pushed=frozenset({"like"})))
+    await database["recipients"].update_one({"_id": "anna"}, {"$set": {"hasDevices": True}})
+    item = notification("like", "anna", {}, (), utc_now())
+    assert await push._next_due() is None
+    with patch.object(Poller, "wake", autospec=True) as wake:
+        await stores.notifications.append([item])
+        await stores.email_queue.add([item])
+        await stores.announcements.insert(announcement("e"))
+    woken = [call.args[0] for call in wake.call_args_list]
+    assert woken == [push.poller, stores.email_queue.poller, stores.announcements.poller]
+    due_at = await push._next_due()
+    assert due_at is not None
+    assert item.created_at <= due_at <= utc_now()
 
 
 async def test_mark_read_covers_multiple_batches(
@@ -318,6 +338,7 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
     await stores.subscriptions.mark_delivered(device, 1)
     for channel in get_args(Channel):
         assert await MongoRecipients(database, channel).claim() is None
+        await MongoRecipients(database, channel)._next_due()
     await use_cases.read_up_to(ANNA, 1)
     await use_cases.set_preferences(ANNA, muted=frozenset({"like"}))
     assert (await use_cases.preferences(ANNA)).muted == {"like"}
@@ -414,7 +435,8 @@ async def test_block_suspends_partnership_in_both_directions(
     database: Mongo,
 ) -> None:
     store = MongoNotifications(database)
-    await store.add_partners("anna", "club")
+    await replicas[0].interests.delete("erased")
+    await store.add_partners([("anna", "erased"), ("anna", "club")])
     for version, is_blocked in enumerate((True, False), start=1):
         await replicas[0].blocks.set_block("club", "anna", version, active=is_blocked)
         for user_id, other_id in (("anna", "club"), ("club", "anna")):

@@ -45,6 +45,11 @@ async def test_refund_of_unknown_payment_succeeds_only_for_simulated_ids(
         assert (await caller.post("/v1/refunds", data=params)).status_code == status
 
 
+def test_new_webhook_event_wakes_sender(store: Store) -> None:
+    store.enqueue_event("charge.refunded", {})
+    assert store.enqueued.is_set()
+
+
 def test_webhook_event_is_dropped_after_max_attempts(
     store: Store, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -12,6 +12,7 @@ from fakes import Database, Remote, Replica, Table
 from services.contracts.errors import ConflictError, UnavailableError
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
+from services.kit.runtime.poller import Poller
 from services.ticketing.application.tickets import PrintableTicket
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.money import PriceRange
@@ -49,9 +50,10 @@ class Events(Replica[Event]):
 
 class TicketTypes:
     def __init__(self, database: Database) -> None:
+        self.refund_poller = Poller()
         self.rows: Table[TicketType] = Table(database)
         self.to_refund: Table[TicketStatus] = Table(database)
-        self.repriced_at: Table[datetime] = Table(database)
+        self._version_at_phase_end: dict[tuple[str, datetime], int] = {}
         self.stale_reads: dict[str, TicketType] = {}
 
     async def get(self, type_id: str) -> TicketType | None:
@@ -88,8 +90,11 @@ class TicketTypes:
     async def next_outdated(self, now: datetime) -> TicketType | None:
         for ticket_type in self.rows.values():
             past = [phase.until for phase in ticket_type.phases if phase.until <= now]
-            if past and self.repriced_at.get(ticket_type.id) != past[-1]:
-                self.repriced_at[ticket_type.id] = past[-1]
+            if not past:
+                continue
+            phase_end = (ticket_type.id, past[-1])
+            outdated_version = self._version_at_phase_end.setdefault(phase_end, ticket_type.version)
+            if ticket_type.version == outdated_version:
                 return ticket_type
         return None
 
@@ -166,6 +171,8 @@ def _fits(ticket_type: TicketType, price_range: PriceRange) -> bool:
 
 class Orders:
     def __init__(self, database: Database) -> None:
+        self.hold_poller = Poller()
+        self.refund_poller = Poller()
         self.rows: Table[Order] = Table(database)
         self.extended: set[str] = set()
         self.claimed_until: dict[str, datetime] = {}
@@ -360,6 +367,7 @@ class Ledger:
 
 class WebhookEvents:
     def __init__(self, database: Database) -> None:
+        self.poller = Poller()
         self.rows: Table[WebhookEvent] = Table(database)
         self.waiting: Table[bool] = Table(database)
 

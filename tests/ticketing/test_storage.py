@@ -6,6 +6,7 @@ import dataclasses
 from collections import Counter
 from collections.abc import AsyncIterator
 from datetime import datetime, timedelta
+from functools import partial
 from typing import Any
 from unittest.mock import patch
 
@@ -34,7 +35,7 @@ from services.ticketing.application.statement import Statement, StatementUseCase
 from services.ticketing.application.ticket_types import PhaseTerms, Terms
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.money import PriceRange
-from services.ticketing.domain.orders import Order, Payment, StockChange, WebhookEvent
+from services.ticketing.domain.orders import Due, Order, Payment, StockChange, WebhookEvent
 from services.ticketing.domain.purchases import Item, Purchase
 from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.storage.events import MongoEvents
@@ -531,6 +532,39 @@ async def test_expired_hold_is_released_while_refund_calls_hang(replicas: list[R
             await eventually(is_free)
         finally:
             await cancel_and_wait(*jobs)
+
+
+@pytest.mark.parametrize("writer", [0, 1], ids=["same replica", "other replica"])
+async def test_idle_jobs_claim_new_refund_and_expired_hold(
+    replicas: list[Replica], monkeypatch: pytest.MonkeyPatch, writer: int
+) -> None:
+    # The writing replica must not need a poll.
+    monkeypatch.setattr("services.kit.runtime.poller.MIN_SECONDS", 0.01 if writer else 10)
+    replica = replicas[writer]
+    ticket_type = await sell(replica)
+    unpaid = await replica.buy(ticket_type.id, "anna")
+    paid = await replica.buy(ticket_type.id, "bruno")
+    await replica.payments.settle(paid.id, Payment(id=paid.id, received=paid.total))
+    due_ids: asyncio.Queue[str] = asyncio.Queue()
+
+    async def claim(due: Due) -> bool:
+        order = await replicas[0].orders.claim_due(due, utc_now())
+        if order is not None:
+            due_ids.put_nowait(order.id)
+        return False
+
+    jobs = [
+        asyncio.create_task(replicas[0].orders.hold_poller.run(partial(claim, "hold"))),
+        asyncio.create_task(replicas[0].orders.refund_poller.run(partial(claim, "refund"))),
+    ]
+    try:
+        async with asyncio.timeout(9):
+            await replica.refunds.refund(as_caller("club"), paid.id, None)
+            assert await due_ids.get() == paid.id
+            await replica.orders.shorten_hold(unpaid.id, utc_now())
+            assert await due_ids.get() == unpaid.id
+    finally:
+        await cancel_and_wait(*jobs)
 
 
 async def test_refunds_are_claimed_round_robin_by_event(replicas: list[Replica]) -> None:

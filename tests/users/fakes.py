@@ -17,6 +17,7 @@ from services.contracts.errors import (
 from services.contracts.personal_data import ExportLine, File, Section
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.poller import Poller
 from services.users.application.models import (
     AccountRecord,
     AlreadyRegisteredError,
@@ -35,6 +36,7 @@ class ResetRequests:
     """In-memory queue of password reset emails. Claims expire immediately."""
 
     def __init__(self) -> None:
+        self.poller = Poller()
         self._rows: list[ResetRequest] = []
         self._ids = map(str, itertools.count())
 

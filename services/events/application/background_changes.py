@@ -1,6 +1,5 @@
 """Event updates triggered by time or by messages: completion, names, prices and popularity."""
 
-import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -29,14 +28,16 @@ class BackgroundChanges:
     clock: Clock = utc_now
 
     async def run_completion(self) -> None:
-        """Mark past events as completed until cancelled, polling at each full second when idle.
+        """Mark events as completed when they end, until cancelled.
 
-        Events end on full seconds. Any delay is visible: other services keep selling tickets and
-        rejecting reviews, and cached search results keep their old order.
+        Any delay is visible: other services keep selling tickets and rejecting reviews, and cached
+        search results keep their old order.
         """
-        while True:
-            if await self.complete_past() == 0:
-                await asyncio.sleep(1 - self.clock().microsecond / 1e6)
+
+        async def work() -> bool:
+            return await self.complete_past() > 0
+
+        await self.events.completion_poller.run(work)
 
     async def complete_past(self) -> int:
         """Mark a batch of past published events as completed and return their number.
@@ -75,11 +76,18 @@ class BackgroundChanges:
         """Remove a deleted ticket type's price from its event."""
         await self.events.drop_price(ticket_type_id)
 
-    async def count_order(self, event_id: str, at: datetime) -> None:
-        """Record that an event has an order, and count the order towards its popularity."""
-        await self.events.mark_ordered(event_id)
-        for popularity in (await self.events.popularities([event_id])).values():
-            await self.events.set_popularities({event_id: with_vote(popularity, at, ORDER_WEIGHT)})
+    async def count_orders(self, orders: Sequence[tuple[str, datetime]]) -> None:
+        """Record that events have orders, and count the orders towards their popularity.
+
+        Args:
+            orders: the event ID and confirmation time of each order.
+        """
+        event_ids = list({event_id for event_id, _ in orders})
+        popularities = dict(await self.events.popularities(event_ids))
+        for event_id, at in orders:
+            if event_id in popularities:
+                popularities[event_id] = with_vote(popularities[event_id], at, ORDER_WEIGHT)
+        await self.events.set_popularities(popularities, mark_ordered=True)
 
     async def count_likes(self, changes: Sequence[Change[Relation]]) -> None:
         """Update the popularity of events for added and removed likes."""

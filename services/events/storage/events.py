@@ -1,7 +1,8 @@
 """The MongoDB repository of events, including search."""
 
 from collections.abc import Mapping, Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
+from functools import partial
 from typing import Any
 
 import pymongo
@@ -24,7 +25,8 @@ from services.events.storage.search.places import Places
 from services.events.storage.search.term_index import TermIndex
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime import write_budget
-from services.kit.runtime.clock import utc_now
+from services.kit.runtime.clock import utc, utc_now
+from services.kit.runtime.poller import MAX_SECONDS, Poller
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.replica import MongoReplica
@@ -73,12 +75,14 @@ class MongoEvents:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
+        self._get = mongo.SharedRead(self._get_each)
         self._ticket_types = MongoReplica(database, "ticket_types", TicketType)
         self._term_index = TermIndex(database, self._rows)
         self._places = Places(database, self._rows)
         self.index_maintenance = IndexMaintenance(
             database, self._rows, self._term_index, self._places
         )
+        self.completion_poller = Poller(self._next_completion)
         self.jobs = {
             "search maintenance": self.index_maintenance.run,
             "search_words change stream": self._term_index.lookups.changes.run,
@@ -86,16 +90,22 @@ class MongoEvents:
 
     async def get(self, event_id: str) -> Event | None:
         """Return an event, or None if it does not exist."""
-        row = await self._rows.find_one(
-            {"_id": event_id}, EVENT_PROJECTION, session=mongo.session()
-        )
+        row = await self._get(event_id) if mongo.may_be_id(event_id) else None
         return None if row is None else documents.event(row)
+
+    async def _get_each(self, event_ids: Sequence[str]) -> list[Document | None]:
+        # MongoDB skips query planning for a single `_id`, but not for `$in`.
+        query = {"_id": event_ids[0] if len(event_ids) == 1 else {"$in": list(event_ids)}}
+        cursor = self._rows.find(query, EVENT_PROJECTION, session=mongo.session())
+        rows = {row["_id"]: row for row in await cursor.to_list()}
+        return [rows.get(event_id) for event_id in event_ids]
 
     async def get_many(self, event_ids: Sequence[str]) -> Mapping[str, Event]:
         """Return events by ID, omitting unknown IDs."""
         if not event_ids:
             return {}
-        rows = self._rows.find({"_id": {"$in": list(event_ids)}}, EVENT_PROJECTION).limit(
+        query = {"_id": {"$in": list(event_ids)}}
+        rows = self._rows.find(query, EVENT_PROJECTION, session=mongo.session()).limit(
             len(event_ids)
         )
         return {row["_id"]: documents.event(row) async for row in rows}
@@ -119,12 +129,18 @@ class MongoEvents:
             row["request"] = {"key": request.key, "fingerprint": request.fingerprint}
         await self.index_maintenance.index([row])
         await mongo.insert(self._rows, [row])
+        self._wake_completion(event)
 
     async def save(self, event: Event) -> None:
         """Update a stored event, leaving its prices and popularity unchanged."""
         changed = {**documents.document(event), "changedAt": utc_now()}
         await self.index_maintenance.index([changed])
         await self._rows.update_one({"_id": event.id}, {"$set": changed}, session=mongo.session())
+        self._wake_completion(event)
+
+    def _wake_completion(self, event: Event) -> None:
+        if event.status is Status.PUBLISHED and (completes_at := event.end_date or event.date):
+            mongo.after_commit(partial(self.completion_poller.wake, utc(completes_at)))
 
     async def remove(self, event_id: str) -> None:
         """Delete an event."""
@@ -144,11 +160,6 @@ class MongoEvents:
         await self._rows.bulk_write(updates, session=mongo.session())
         for old_name in {event.creator_name for event in events}:
             await self._term_index.remove_unused_names(documents.name_words(old_name))
-
-    async def mark_ordered(self, event_id: str) -> None:
-        """Record that an event has a confirmed order."""
-        change = {"$set": {"hasOrders": True}}
-        await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 
     async def list_published(self, limit: int) -> Page[Event]:
         """Return published events that are listed, newest first."""
@@ -214,6 +225,14 @@ class MongoEvents:
         rows = self._rows.find(query, {"_id": 1}).sort("date", ASCENDING).limit(limit)
         return [row["_id"] async for row in rows]
 
+    async def _next_completion(self) -> datetime | None:
+        """Return when the next published event completes, if that is before the next poll."""
+        query = filters.due_for_completion(utc_now() + timedelta(seconds=MAX_SECONDS))
+        earliest = {"_id": None, "at": {"$min": filters.COMPLETES_AT}}
+        stages: list[Document] = [{"$match": query}, {"$group": earliest}]
+        rows = await (await self._rows.aggregate(stages)).to_list()
+        return rows[0]["at"] if rows else None
+
     async def change_status(self, event_id: str, old: Status, new: Status) -> Event | None:
         """Change an event's status from `old` to `new`. Return the event, or None if no match."""
         row = await self._rows.find_one_and_update(
@@ -261,10 +280,13 @@ class MongoEvents:
         rows = self._rows.find(query, {"popularity": 1}, session=mongo.session())
         return {row["_id"]: float(row["popularity"]) async for row in rows.limit(len(event_ids))}
 
-    async def set_popularities(self, popularities: Mapping[str, float]) -> None:
-        """Store popularity scores, given by event ID."""
+    async def set_popularities(
+        self, popularities: Mapping[str, float], *, mark_ordered: bool = False
+    ) -> None:
+        """Store popularity scores by event ID. `mark_ordered` also sets `Event.has_orders`."""
+        ordered = {"hasOrders": True} if mark_ordered else {}
         updates = [
-            UpdateOne({"_id": event_id}, {"$set": {"popularity": popularity}})
+            UpdateOne({"_id": event_id}, {"$set": {"popularity": popularity, **ordered}})
             for event_id, popularity in popularities.items()
         ]
         if updates:

@@ -169,15 +169,14 @@ class Sweeper:
         """
         count = 0
         spent: defaultdict[str, float] = defaultdict(float)
-        if await self._lease.claim():
-            for row in await self._intents.stale(self._grace):
-                if spent[row["kind"]] > SECONDS_PER_KIND:
-                    continue
-                if not await self._lease.claim():
-                    break
-                started = time.monotonic()
-                count += await self._recover(row)
-                spent[row["kind"]] += time.monotonic() - started
+        for row in await self._intents.stale(self._grace):
+            if spent[row["kind"]] > SECONDS_PER_KIND:
+                continue
+            if not await self._lease.claim():
+                break
+            started = time.monotonic()
+            count += await self._recover(row)
+            spent[row["kind"]] += time.monotonic() - started
         return count
 
     async def _recover(self, row: Document) -> bool:

@@ -35,8 +35,8 @@ class Lease:
 
     Attributes:
         owner: This process's host name, process ID and a random suffix.
-        is_contested: Whether the lease was acquired, or requested by another process, in the two
-            minutes before the last claim. If so, the service may have several replicas.
+        is_contested: Whether processes competed for the lease in the two minutes before the last
+            claim. If so, the service may have several replicas.
     """
 
     def __init__(self, database: Mongo, name: str, *, term: timedelta = TERM) -> None:
@@ -46,7 +46,8 @@ class Lease:
         self.seconds = term.total_seconds()
         self.owner = f"{socket.gethostname()}:{os.getpid()}:{uuid.uuid4().hex[:12]}"
         is_expired = {"$lt": [{"$ifNull": ["$expiresAt", datetime.fromtimestamp(0, UTC)]}, "$$NOW"]}
-        is_owner = {"$eq": ["$owner", self.owner]}
+        # A new lease has no owner yet, and belongs to the process that creates it.
+        is_owner = {"$eq": [{"$ifNull": ["$owner", self.owner]}, self.owner]}
         may_hold = {"$or": [is_owner, is_expired]}
         expires_at = {"$add": ["$$NOW", int(self.seconds * 1000)]}
         # Check and renew in one atomic update using server time, because host clocks can differ.
@@ -56,21 +57,26 @@ class Lease:
             "contestedAt": {"$cond": [is_owner, "$contestedAt", "$$NOW"]},
         }
         self.is_contested = False
+        self._was_denied = False
 
     async def claim(self) -> bool:
         """Acquire or renew the lease. Return ``False`` if another process holds it."""
+        # Releasing deletes the lease, so a successor has to record the competition again.
+        claim = self._claim | ({"contestedAt": "$$NOW"} if self._was_denied else {})
         try:
             lease = await self._leases.find_one_and_update(
                 {"_id": self._name},
-                [{"$set": self._claim}],
+                [{"$set": claim}],
                 upsert=True,
                 return_document=ReturnDocument.AFTER,
             )
         except DuplicateKeyError:  # Another process created the lease concurrently.
             return False
-        if lease is None or lease["owner"] != self.owner:
+        self._was_denied = lease is None or lease["owner"] != self.owner
+        if lease is None or self._was_denied:
             return False
-        self.is_contested = lease["expiresAt"] - self._term - lease["contestedAt"] < CONTESTED
+        claimed_at = lease["expiresAt"] - self._term
+        self.is_contested = "contestedAt" in lease and claimed_at - lease["contestedAt"] < CONTESTED
         return True
 
     async def release(self) -> None:

@@ -25,7 +25,7 @@ from pymongo.write_concern import WriteConcern
 
 from services.contracts.errors import UnavailableError
 from services.kit import tracing
-from services.kit.runtime import logs, metrics, outages, write_budget
+from services.kit.runtime import metrics, outages, write_budget
 from services.kit.runtime.batching import Batcher
 from services.kit.storage import pymongo_patch
 
@@ -48,7 +48,6 @@ CONFLICT_PAUSE_SECONDS = 0.02
 # A transaction that has been retrying for this long gets a smaller `write_budget`.
 CONTENDED_SECONDS = 1.5
 INDEXING_SECONDS = 600.0
-INDEXES_CHECK_SECONDS = 60.0
 DISK_CHECK_SECONDS = 30.0
 SELECTION_MS = 3_000
 POOL_SIZE = 50
@@ -65,8 +64,6 @@ LOCK: Document = {"$inc": {"locks": 1}}
 FAILURES = (errors.PyMongoError, TimeoutError)
 
 pymongo_patch.apply()
-
-log = logs.get(__name__)
 
 _session: ContextVar[AsyncClientSession | None] = ContextVar("mongo_session", default=None)
 _write_buffer: ContextVar["WriteBuffer | None"] = ContextVar("mongo_write_buffer", default=None)
@@ -200,6 +197,15 @@ async def claim_due(
         [{"$set": {"dueAt": until}}],
         sort=[(field, pymongo.ASCENDING) for field in (*first_by, "dueAt")],
     )
+
+
+async def next_due(
+    collection: Collection, query: Document, field: str = "dueAt"
+) -> datetime | None:
+    """Return the earliest due time of the matching jobs, or ``None`` if there is no such job."""
+    scheduled = {**query, field: {"$exists": True}}
+    row = await collection.find_one(scheduled, {"due": f"${field}"}, sort=[(field, 1)])
+    return None if row is None else row["due"]
 
 
 def group_state() -> Document | None:
@@ -403,15 +409,6 @@ class Mongo:
         with pymongo.timeout(INDEXING_SECONDS):
             for name, models in indexes.items():
                 await self.database[name].create_indexes(list(models))
-
-    async def maintain_indexes(self, indexes: Indexes) -> None:
-        """Re-create dropped indexes every minute, because some queries fail without their index."""
-        while True:
-            await asyncio.sleep(INDEXES_CHECK_SECONDS)
-            try:
-                await self.ensure_indexes(indexes)
-            except FAILURES as error:
-                log.warning("index check failed", error=str(error))
 
     async def watch_disk(self) -> None:
         """Update the free disk space metric every 30 seconds, if MongoDB reports disk usage."""

@@ -28,6 +28,7 @@ from services.notifications.domain import (
     Event,
     ListedKind,
     Notification,
+    new_announcement,
     next_change_email,
     notification,
 )
@@ -35,7 +36,6 @@ from services.notifications.domain import (
 BATCH = 500
 CANCELLED: Final = "event-cancelled"
 FOLLOWER_KINDS: Final[tuple[ListedKind, ...]] = ("new_event", "friend-goes")
-POLL_SECONDS = 0.5
 REMIND_SECONDS = 60.0
 
 
@@ -70,18 +70,19 @@ class AnnouncementUseCases:
         """
         if about and await self.interests.deleted(*about):
             return
-        announcement = Announcement(
-            id=":".join([kind, *about, key]),
-            type=kind,
-            subject_id=subject_id,
-            metadata=metadata,
-            about=about,
-            created_at=self.clock(),
-        )
+        announcement = new_announcement(kind, subject_id, metadata, about, self.clock(), key)
         await self.announcements.insert(announcement)
 
     async def event_changed(self, event_id: str, event: Event, version: int) -> None:
-        """Update the local copy of an event, and announce a new time, place or stricter entry."""
+        """Update the local copy of an event, and announce a new time, place or stricter entry.
+
+        Repeating a call has no effect, because the copy does not change again. Drafts are ignored:
+        publishing a draft sends all its details again.
+        """
+        if event.status != "DRAFT":
+            await self.transaction(lambda: self._update_event(event_id, event, version))
+
+    async def _update_event(self, event_id: str, event: Event, version: int) -> None:
         before = await self.events.get(event_id)
         after = await self.events.put(event_id, event, version)
         if before and after and after.is_unlisted and not before.is_unlisted:
@@ -115,24 +116,7 @@ class AnnouncementUseCases:
         if after is not None:
             # `about` is left empty so that the notification survives the event's deletion.
             await self.announce(
-                CANCELLED, event_id, _cancellation_metadata(event_id, after), key=event_id
-            )
-
-    async def notify_if_cancelled(self, event_id: str, user_id: str) -> None:
-        """Notify a buyer directly if the event is cancelled.
-
-        The announcement misses buyers whose order is confirmed after it or refunded before it.
-        """
-        event = await self.events.get(event_id)
-        if event is not None and event.status == "CANCELLED":
-            # Reuse the announcement's ID as the key, so the buyer is not notified twice.
-            key = f"{CANCELLED}:{event_id}"
-            await self.notifier.notify(
-                CANCELLED,
-                [user_id],
-                _cancellation_metadata(event_id, event),
-                key=key,
-                always_email=True,
+                CANCELLED, event_id, cancellation_metadata(event_id, after), key=event_id
             )
 
     async def event_deleted(self, event_id: str) -> None:
@@ -163,9 +147,7 @@ class AnnouncementUseCases:
 
     async def run(self) -> None:
         """Send the queued bulk notifications in batches, until cancelled."""
-        while True:
-            if not await self.transaction(self.deliver_batch):
-                await asyncio.sleep(POLL_SECONDS)
+        await self.announcements.poller.run(lambda: self.transaction(self.deliver_batch))
 
     async def deliver_batch(self) -> bool:
         """Notify the next batch of users of one announcement. Return False if none is pending."""
@@ -241,7 +223,8 @@ class AnnouncementUseCases:
         await self.notifications.lock("friend-goes")
 
 
-def _cancellation_metadata(event_id: str, event: Event) -> Mapping[str, Any]:
+def cancellation_metadata(event_id: str, event: Event) -> Mapping[str, Any]:
+    """Return the content of the notification that an event was cancelled."""
     return {
         "eventId": event_id,
         "eventName": event.name,

@@ -11,7 +11,6 @@ from functools import partial
 from prometheus_client import Counter
 
 from services.contracts.errors import UnavailableError
-from services.kit import worker_pool
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Blocks
@@ -25,7 +24,6 @@ from services.notifications.application.ports import (
 from services.notifications.application.templates import Item
 from services.notifications.domain import GROUPED, Event, Notification, PushedKind, Recipient
 
-POLL_SECONDS = 2.0
 # Email gets fewer workers because SMTP servers limit the connections per sender.
 WORKERS = {"mail": 4, "push": 16}
 MAX_ITEMS = 500
@@ -57,9 +55,7 @@ class DeliveryWorker:
         for outcome in OUTCOMES:
             # Initialize each series at zero, or Prometheus misses its first increase.
             DELIVERIES.labels(self.sender.channel, outcome)
-        await worker_pool.run(
-            self.send_next, size=WORKERS[self.sender.channel], poll_seconds=POLL_SECONDS
-        )
+        await self.recipients.poller.run(self.send_next, workers=WORKERS[self.sender.channel])
 
     async def send_next(self) -> bool:
         """Process one due delivery. Return False if none was due."""

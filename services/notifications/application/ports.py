@@ -6,6 +6,7 @@ from typing import Protocol
 
 from services.contracts.contact import Contact
 from services.kit.http.paging import Window
+from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Replica
 from services.notifications.domain import (
     Announcement,
@@ -77,8 +78,8 @@ class Notifications(Protocol):
         """
         ...
 
-    async def add_partners(self, user_id: str, other_id: str) -> None:
-        """Record that two users have a conversation."""
+    async def add_partners(self, pairs: Sequence[tuple[str, str]]) -> None:
+        """Record that each pair of users has a conversation, unless an account was deleted."""
         ...
 
     async def are_partners(self, user_id: str, other_id: str) -> bool:
@@ -129,11 +130,13 @@ class Notifications(Protocol):
         """Lock a notification kind, so that concurrent transactions that also lock it retry."""
         ...
 
-    async def delete_by_kind(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
+    async def delete_by_kind(
+        self, kind: Kind, *about: str, user_id: str | None = None, any_of: Collection[str] = ()
+    ) -> None:
         """Delete the notifications of one kind that refer to all the IDs in `about`.
 
-        If `user_id` is given, only that user's notifications are deleted. Large sets finish in the
-        background.
+        If `user_id` is given, only that user's notifications are deleted. If `any_of` is given,
+        they must also refer to one of those IDs. Large sets finish in the background.
         """
         ...
 
@@ -150,6 +153,10 @@ class Interests(Replica[Interest], Protocol):
 
         The result starts after the user ID `after`. A user appears once per like, follow or order.
         """
+        ...
+
+    async def followed(self, user_ids: Collection[str]) -> Collection[str]:
+        """Return the given user IDs that have at least one follower."""
         ...
 
     async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
@@ -194,8 +201,10 @@ class Events(Replica[Event], Protocol):
 class Announcements(Protocol):
     """Queue of announcements, which are notifications being fanned out to many users."""
 
-    async def insert(self, announcement: Announcement) -> None:
-        """Queue an announcement, unless one with the same ID exists."""
+    poller: Poller
+
+    async def insert(self, *announcements: Announcement) -> None:
+        """Queue each announcement, unless one with the same ID exists."""
         ...
 
     async def claim(self) -> Announcement | None:
@@ -206,8 +215,8 @@ class Announcements(Protocol):
         """Save the ID of the last notified user. Pass None to complete the announcement."""
         ...
 
-    async def stop(self, kind: Kind, *about: str) -> None:
-        """Stop sending the bulk notifications of one kind that refer to exactly these IDs.
+    async def stop(self, kind: Kind, event_id: str, user_ids: Collection[str]) -> None:
+        """Stop sending the announcements of one kind about these users and an event.
 
         The announcements stay stored, so they cannot be queued again.
         """
@@ -246,6 +255,8 @@ class ChannelSender(Protocol):
 
 class Recipients(Protocol):
     """Delivery schedule of one channel (email or web push), with an entry per user."""
+
+    poller: Poller
 
     async def claim(self) -> Recipient | None:
         """Lease a recipient whose delivery is due, so that no other worker sends it."""
@@ -335,6 +346,8 @@ class Contacts(Protocol):
 
 class EmailQueue(Protocol):
     """The transactional emails, each stored as a copy of its notification."""
+
+    poller: Poller
 
     async def add(self, notifications: Sequence[Notification]) -> None:
         """Queue an email for each notification that has none yet, in the caller's transaction."""

@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from services.contracts.errors import NotFoundError, UnavailableError
-from services.kit import worker_pool
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.notifications.application import templates
@@ -24,7 +23,6 @@ from services.notifications.domain import Event, Notification
 
 # Each confirmation renders a PDF in ticketing, which must stay responsive during a rush.
 WORKERS = 2
-POLL_SECONDS = 1.0
 MIN_BACKOFF = timedelta(seconds=5)
 MAX_BACKOFF = timedelta(minutes=15)
 MAX_AGE = timedelta(days=3)
@@ -45,7 +43,7 @@ class TransactionalEmails:
 
     async def run(self) -> None:
         """Send due emails until cancelled."""
-        await worker_pool.run(self.send_next, size=WORKERS, poll_seconds=POLL_SECONDS)
+        await self.queue.poller.run(self.send_next, workers=WORKERS)
 
     async def send_next(self) -> bool:
         """Attempt to send one email, and return whether one was due."""

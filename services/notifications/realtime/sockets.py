@@ -489,7 +489,7 @@ class Sockets:
         position of a Socket.IO client that sends no cursor.
         """
         while True:
-            ended = await self._store.ended_sessions()
+            ended = await self._store.ended_sessions() if self._connections else ()
             for socket, connection in self._connections.items():
                 if connection.identity.session in ended:
                     self._schedule_close(socket)

@@ -4,8 +4,9 @@ from collections.abc import Collection, Mapping, Sequence
 from datetime import timedelta
 
 import msgspec
-from pymongo import ASCENDING, IndexModel, ReturnDocument
+from pymongo import ASCENDING, IndexModel, ReturnDocument, UpdateOne
 
+from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
@@ -49,6 +50,11 @@ class MongoInterests(MongoReplica[Interest]):
         query: Document = {"subjectId": subject_id, "active": True, "userId": {"$gt": after}}
         rows = self._rows.find(query, {"userId": 1}, session=mongo.session())
         return [row["userId"] async for row in rows.sort("userId").limit(limit)]
+
+    async def followed(self, user_ids: Collection[str]) -> Collection[str]:
+        """Return the given user IDs that have at least one follower."""
+        query = {"subjectId": {"$in": list(user_ids)}, "active": True}
+        return await self._rows.distinct("subjectId", query, session=mongo.session())
 
     async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
         """Return the user IDs in `among` that have tickets for an event."""
@@ -119,13 +125,17 @@ class MongoAnnouncements:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[ANNOUNCEMENTS]
+        self.poller = Poller()
 
-    async def insert(self, announcement: Announcement) -> None:
-        """Queue an announcement, unless one with the same ID exists."""
-        row = {**to_document(announcement), "pending": True}
-        change = {"$setOnInsert": row}
-        query = {"_id": row.pop("_id")}
-        await self._rows.update_one(query, change, upsert=True, session=mongo.session())
+    async def insert(self, *announcements: Announcement) -> None:
+        """Queue each announcement, unless one with the same ID exists."""
+        rows = [{**to_document(announcement), "pending": True} for announcement in announcements]
+        writes = [
+            UpdateOne({"_id": row["_id"]}, {"$setOnInsert": row}, upsert=True) for row in rows
+        ]
+        if writes:
+            await self._rows.bulk_write(writes, session=mongo.session())
+            mongo.after_commit(self.poller.wake)
 
     async def claim(self) -> Announcement | None:
         """Lock and return the pending announcement that has waited longest, if any."""
@@ -144,12 +154,12 @@ class MongoAnnouncements:
         change = {"$unset": {"pending": ""}} if position is None else progress
         await self._rows.update_one({"_id": announcement.id}, change, session=mongo.session())
 
-    async def stop(self, kind: Kind, *about: str) -> None:
-        """Stop sending the bulk notifications of one kind that refer to exactly these IDs.
+    async def stop(self, kind: Kind, event_id: str, user_ids: Collection[str]) -> None:
+        """Stop sending the announcements of one kind about these users and an event.
 
         The announcements stay stored, so they cannot be queued again.
         """
-        query = {"about": about, "type": kind}
+        query = {"about": {"$in": [[user_id, event_id] for user_id in user_ids]}, "type": kind}
         change = {"$unset": {"pending": ""}}
         await self._rows.update_many(query, change, session=mongo.session())
 

@@ -8,18 +8,22 @@ The `mail` and `push` subdocuments have these scheduling fields:
 - `priority`: the priority of the most urgent pending notification. The lowest is sent first.
 """
 
+from collections.abc import Sequence
 from datetime import datetime, timedelta
+from functools import partial
 
 import msgspec
 from pymongo import IndexModel, ReturnDocument
 
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.poller import Poller
+from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.notifications.domain import (
     MIN_MAIL_INTERVAL,
     PUSHED,
     Channel,
-    Notification,
+    Kind,
     Preferences,
     Recipient,
 )
@@ -28,6 +32,8 @@ RECIPIENTS = "recipients"
 KIND_SETS = ("muted", "mailed", "pushed")
 # A worker's lease on a delivery must outlast all the timeouts of one attempt.
 LEASE = timedelta(minutes=3)
+# Notifications that arrive within this time share one delivery.
+GROUPING_DELAY = timedelta(seconds=1)
 # A fan-out to 100,000 users can take hours, so single-user kinds go first with priority 0.
 PRIORITIES = {
     "event-cancelled": 1,
@@ -55,15 +61,31 @@ class MongoRecipients:
         self._recipients = database[RECIPIENTS]
         self._channel = channel
         self._clock = clock
+        # List every priority so that the index can seek by due time. The priority is missing if a
+        # notification arrived during the previous claim.
+        self._any_priority = {f"{channel}.priority": {"$in": [None, 0, *PRIORITIES.values()]}}
+        self.poller = Poller(self._next_due)
+
+    async def _next_due(self) -> datetime | None:
+        due_times = [
+            await mongo.next_due(self._recipients, self._any_priority, f"{self._channel}.{field}")
+            for field in ("at", "retryAt")
+        ]
+        return min(filter(None, due_times), default=None)
+
+    def wake_for(self, update: Document) -> None:
+        """Wake the workers after the commit, if an update of a recipient schedules a delivery."""
+        if due_at := update.get("$min", {}).get(f"{self._channel}.at"):
+            mongo.after_commit(partial(self.poller.wake, due_at + GROUPING_DELAY))
 
     async def claim(self) -> Recipient | None:
         """Lease a recipient whose delivery is due, so that no other worker sends it."""
         now = self._clock()
         channel = self._channel
-        # List every priority so that the index can seek by due time. The priority is missing if a
-        # notification arrived during the previous claim.
-        priority = {f"{channel}.priority": {"$in": [None, 0, *PRIORITIES.values()]}}
-        due = [{**priority, f"{channel}.{field}": {"$lte": now}} for field in ("at", "retryAt")]
+        due = [
+            {**self._any_priority, f"{channel}.{field}": {"$lte": now}}
+            for field in ("at", "retryAt")
+        ]
         row = await self._recipients.find_one_and_update(
             {
                 "$or": due,
@@ -162,17 +184,18 @@ def skip_backlog_update(document: Document) -> Document:
     )
 
 
-def new_notification_update(
-    document: Document, notification: Notification, now: datetime
-) -> Document:
-    """Return the update that increments a user's sequence number and schedules deliveries."""
+def new_notifications_update(document: Document, kinds: Sequence[Kind], now: datetime) -> Document:
+    """Return the update that advances a user's sequence number and schedules deliveries.
+
+    `kinds` has one entry for each new notification of the user.
+    """
     chosen = preferences(document)
     mailed_at = document.get("mail", {}).get("sentAt")
     due: Document = {}
-    for channel, at in chosen.due(notification.type, now, mailed_at).items():
-        if channel == "mail" or document.get("hasDevices"):
-            due |= {
-                f"{channel}.at": at,
-                f"{channel}.priority": PRIORITIES.get(notification.type, 0),
-            }
-    return {"$inc": {"number": 1}} | ({"$min": due} if due else {})
+    for kind in set(kinds):
+        priority = PRIORITIES.get(kind, 0)
+        for channel, at in chosen.due(kind, now, mailed_at).items():
+            if channel == "mail" or document.get("hasDevices"):
+                due[f"{channel}.at"] = min(at, due.get(f"{channel}.at", at))
+                due[f"{channel}.priority"] = min(priority, due.get(f"{channel}.priority", priority))
+    return {"$inc": {"number": len(kinds)}} | ({"$min": due} if due else {})

@@ -2,9 +2,11 @@
 
 from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
+from functools import partial
 
 from pymongo import IndexModel, UpdateOne
 
+from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
@@ -14,6 +16,8 @@ COLLECTION = "email_queue"
 RETENTION = timedelta(days=30)
 # A worker's lease on an email must outlast all the timeouts of one attempt.
 LEASE = timedelta(minutes=3)
+# Listing both values lets the index seek by due time.
+ANY_PRIORITY: Document = {"isBulk": {"$in": [False, True]}}
 INDEXES: Indexes = {
     COLLECTION: [
         IndexModel(["isBulk", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
@@ -29,6 +33,7 @@ class MongoEmailQueue:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
+        self.poller = Poller(partial(mongo.next_due, self._rows, ANY_PRIORITY))
 
     async def add(self, notifications: Sequence[Notification]) -> None:
         """Queue an email for each notification that has none yet, in the caller's transaction."""
@@ -38,6 +43,7 @@ class MongoEmailQueue:
         ]
         if writes:
             await self._rows.bulk_write(writes, session=mongo.session())
+            mongo.after_commit(self.poller.wake)
 
     async def existing_ids(self, notification_ids: Collection[str]) -> Collection[str]:
         """Return the given notification IDs that have a queued or sent transactional email."""
@@ -46,13 +52,15 @@ class MongoEmailQueue:
     async def claim(self, now: datetime) -> Notification | None:
         """Return the next due email, and hide it from other workers for the length of the lease."""
         # A buyer's tickets must not wait behind an organizer's message to thousands of users.
-        query = {"isBulk": {"$in": [False, True]}}
-        row = await mongo.claim_due(self._rows, query, now, until=now + LEASE, first_by=["isBulk"])
+        row = await mongo.claim_due(
+            self._rows, ANY_PRIORITY, now, until=now + LEASE, first_by=["isBulk"]
+        )
         return None if row is None else from_document(row, Notification)
 
     async def postpone(self, notification_id: str, until: datetime) -> None:
         """Schedule the next attempt to send a queued email."""
         await self._rows.update_one({"_id": notification_id}, {"$set": {"dueAt": until}})
+        self.poller.wake(until)
 
     async def finish(self, notification_id: str) -> None:
         """Mark a queued email as finished, so that it is not attempted again."""

@@ -4,7 +4,6 @@ Each user's counter is incremented in the transaction that inserts the notificat
 numbers therefore commit in order, and a query never sees a number before the lower ones.
 """
 
-import asyncio
 from collections.abc import Collection, Mapping, Sequence
 from datetime import timedelta
 
@@ -14,6 +13,7 @@ from pymongo import ASCENDING, DESCENDING, DeleteOne, IndexModel, ReplaceOne, Up
 
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
@@ -34,7 +34,7 @@ from services.notifications.domain import (
 )
 from services.notifications.storage import delivery_schedule
 from services.notifications.storage.current_names import CurrentNames
-from services.notifications.storage.delivery_schedule import RECIPIENTS
+from services.notifications.storage.delivery_schedule import RECIPIENTS, MongoRecipients
 from services.notifications.storage.subscriptions import MongoSubscriptions
 
 COLLECTION = "notifications"
@@ -51,7 +51,6 @@ BOOKMARK_TTL = timedelta(seconds=30)
 MAX_TOKEN_LIFETIME = timedelta(hours=12)
 BATCH = 1_000
 MAX_ENDED = 100_000
-POLL_SECONDS = 1.0
 # Skips notification kinds that a newer version stored during a rolling update or before a rollback.
 KNOWN_KINDS: Document = {"type": {"$in": sorted(PUSHED | CHAT)}}
 INDEXES: mongo.Indexes = {
@@ -78,12 +77,19 @@ INDEXES: mongo.Indexes = {
 
 
 class MongoNotifications:
-    """Repository of notifications and of each user's notification preferences."""
+    """Repository of notifications and of each user's notification preferences.
 
-    def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
+    `channels` are the delivery schedules whose workers run in this process.
+    """
+
+    def __init__(
+        self, database: Mongo, *, channels: Sequence[MongoRecipients] = (), clock: Clock = utc_now
+    ) -> None:
+        self._channels = channels
         self._rows = database[COLLECTION]
         self._recipients = database[RECIPIENTS]
         self._pending_deletions = database[PENDING_DELETIONS]
+        self._deletion_poller = Poller()
         self._bookmarks = database[BOOKMARKS]
         self._ended = database[ENDED_SESSIONS]
         self._ended_read_at = clock()
@@ -102,9 +108,9 @@ class MongoNotifications:
         existing_ids = set(
             await self._existing_ids([item.id for item in notifications if item.type not in CHAT])
         )
-        recipients = dict(await self._find_recipients([item.user_id for item in notifications]))
+        recipients = dict(await self._find_recipients({item.user_id for item in notifications}))
         numbered = []
-        updates = []
+        kinds_by_user: dict[str, list[Kind]] = {}
         for item in notifications:
             recipient = recipients.setdefault(item.user_id, {})
             if (
@@ -114,8 +120,14 @@ class MongoNotifications:
                 existing_ids.add(item.id)
                 recipient["number"] = recipient.get("number", 0) + 1
                 numbered.append(replace(item, number=recipient["number"]))
-                change = delivery_schedule.new_notification_update(recipient, item, self._clock())
-                updates.append(UpdateOne({"_id": item.user_id}, change, upsert=True))
+                kinds_by_user.setdefault(item.user_id, []).append(item.type)
+        now = self._clock()
+        updates = []
+        for user_id, kinds in kinds_by_user.items():
+            change = delivery_schedule.new_notifications_update(recipients[user_id], kinds, now)
+            for channel in self._channels:
+                channel.wake_for(change)
+            updates.append(UpdateOne({"_id": user_id}, change, upsert=True))
         if numbered:
             # A concurrent increment for the same user causes a write conflict and a retry.
             await self._recipients.bulk_write(updates, session=mongo.session())
@@ -178,13 +190,16 @@ class MongoNotifications:
         self._ended_read_at = now
         return ended
 
-    async def add_partners(self, user_id: str, other_id: str) -> None:
-        """Record that two users have a conversation, unless one of the accounts was deleted."""
-        query = _pair(user_id, other_id)
-        is_known = await self._partners.find_one(query, session=mongo.session()) is not None
-        if not is_known and not await self._tombstones.among([user_id, other_id]):
-            change = {"$set": {"userIds": [user_id, other_id]}}
-            await self._partners.update_one(query, change, upsert=True, session=mongo.session())
+    async def add_partners(self, pairs: Sequence[tuple[str, str]]) -> None:
+        """Record that each pair of users has a conversation, unless an account was deleted."""
+        deleted_ids = await self._tombstones.among([user_id for pair in pairs for user_id in pair])
+        writes = [
+            UpdateOne(_pair(*pair), {"$set": {"userIds": list(pair)}}, upsert=True)
+            for pair in pairs
+            if set(pair).isdisjoint(deleted_ids)
+        ]
+        if writes:
+            await self._partners.bulk_write(writes, session=mongo.session())
 
     async def partners(self, user_id: str) -> Collection[str]:
         """Return the IDs of a user's conversation partners, except where a block applies."""
@@ -321,6 +336,8 @@ class MongoNotifications:
             | delivery_schedule.skip_backlog_update(before)
         ):
             await self._recipients.update_one({"_id": user_id}, due, session=mongo.session())
+            for channel in self._channels:
+                mongo.after_commit(channel.poller.wake)
 
     async def disable_emails(self, user_id: str) -> None:
         """Turn off all optional emails for a user."""
@@ -360,31 +377,43 @@ class MongoNotifications:
             await self._pending_deletions.update_one(
                 rest, {"$set": rest}, upsert=True, session=session
             )
+            mongo.after_commit(self._deletion_poller.wake)
 
     async def lock(self, kind: Kind) -> None:
         """Write a per-kind lock document, so that concurrent transactions conflict and retry."""
         await mongo.increment(self._locks, {kind: {"count": 1}})
 
-    async def delete_by_kind(self, kind: Kind, *about: str, user_id: str | None = None) -> None:
-        """Delete notifications of a kind that refer to all given IDs, optionally for one user."""
-        query: Document = {"about": list(about), "type": kind}
+    async def delete_by_kind(
+        self, kind: Kind, *about: str, user_id: str | None = None, any_of: Collection[str] = ()
+    ) -> None:
+        """Delete notifications of a kind that refer to all given IDs, optionally for one user.
+
+        If `any_of` is given, the notifications must also refer to one of those IDs.
+        """
+        query: Document = {"about": list(about), "anyOf": list(any_of), "type": kind}
         if user_id is not None:
             query["userId"] = user_id
         await self.remove(query)
 
     async def run_pending_deletions(self) -> None:
         """Finish deletions that were too large for one transaction. Runs until cancelled."""
-        while True:
-            async for row in self._pending_deletions.find().limit(BATCH):
-                while await self._delete_batch(row["_id"]):
-                    pass
-                await self._pending_deletions.delete_one(row)
-            await asyncio.sleep(POLL_SECONDS)
+        await self._deletion_poller.run(self._finish_next_deletion)
+
+    async def _finish_next_deletion(self) -> bool:
+        row = await self._pending_deletions.find_one()
+        if row is None:
+            return False
+        while await self._delete_batch(row["_id"]):
+            pass
+        await self._pending_deletions.delete_one(row)
+        return True
 
     async def _delete_batch(self, about: str | Document) -> int:
         session = mongo.session()
         rows = self._rows.find(_deletion_query(about), {"_id": 1}, session=session).limit(BATCH)
         ids = [row["_id"] async for row in rows]
+        if not ids:
+            return 0
         result = await self._rows.delete_many({"_id": {"$in": ids}}, session=session)
         return result.deleted_count
 
@@ -395,9 +424,12 @@ def _pair(user_id: str, other_id: str) -> Document:
 
 def _deletion_query(about: str | Document) -> Document:
     """Build the deletion query for an ID, or for a filter created by `delete_by_kind`."""
-    if not isinstance(about, str):
-        return {**about, "about": {"$all": about["about"]}}
-    return {"$or": [{"about": about}, {"userId": about}]}
+    if isinstance(about, str):
+        return {"$or": [{"about": about}, {"userId": about}]}
+    query = {**about, "about": {"$all": about["about"]}}
+    if any_of := query.pop("anyOf"):
+        query["about"]["$in"] = any_of
+    return query
 
 
 def _list_query(user_id: str, version: ListVersion, *, unread_only: bool = False) -> Document:

@@ -1,5 +1,6 @@
 """Creates the repositories of the notifications service and collects their indexes."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.kit.storage.mongo import Indexes, Mongo
@@ -15,6 +16,7 @@ from services.notifications.storage import (
     subscriptions,
 )
 from services.notifications.storage.audience import MongoAnnouncements, MongoEvents, MongoInterests
+from services.notifications.storage.delivery_schedule import MongoRecipients
 from services.notifications.storage.email_queue import MongoEmailQueue
 from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.subscriptions import MongoSubscriptions
@@ -45,10 +47,10 @@ class Stores:
     transaction: Transaction
 
 
-def mongo_stores(database: Mongo) -> Stores:
+def mongo_stores(database: Mongo, channels: Sequence[MongoRecipients] = ()) -> Stores:
     """Create the MongoDB repositories of the notifications service."""
     return Stores(
-        notifications=MongoNotifications(database),
+        notifications=MongoNotifications(database, channels=channels),
         interests=MongoInterests(database),
         events=MongoEvents(database),
         announcements=MongoAnnouncements(database),

@@ -8,7 +8,6 @@ from msgspec.structs import replace
 
 from services.contracts.errors import UnavailableError
 from services.contracts.messages import DELETED_USER_ID
-from services.kit import worker_pool
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Transaction
@@ -25,7 +24,6 @@ from services.ticketing.domain import buyer_limits, orders
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import SOLD, Due, Order, Payment
 
-POLL_SECONDS = 1.0
 DUE_WORKERS = 4
 
 log = logs.get(__name__)
@@ -142,8 +140,8 @@ class PaymentUseCases:
             due: "hold" to cancel unpaid orders that have expired, or "refund" to send outstanding
                 refunds to the payment provider.
         """
-        work_next = partial(self.process_next_due, due)
-        await worker_pool.run(work_next, size=DUE_WORKERS, poll_seconds=POLL_SECONDS)
+        poller = self.orders.hold_poller if due == "hold" else self.orders.refund_poller
+        await poller.run(partial(self.process_next_due, due), workers=DUE_WORKERS)
 
     async def process_next_due(self, due: Due) -> bool:
         """Cancel one expired unpaid order (`due="hold"`) or send one refund (`due="refund"`).

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Protocol
 
 from services.kit.http.paging import Window
+from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Replica
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.money import PriceRange
@@ -71,6 +72,8 @@ class Rates(Protocol):
 
 class TicketTypes(Protocol):
     """The repository of ticket types and their stock."""
+
+    refund_poller: Poller
 
     async def get(self, type_id: str) -> TicketType | None:
         """Return a ticket type, or None if it does not exist or was withdrawn."""
@@ -149,6 +152,9 @@ class TicketTypes(Protocol):
 
 class Orders(Protocol):
     """The repository of orders. Tickets are stored inside their order."""
+
+    hold_poller: Poller
+    refund_poller: Poller
 
     async def get(self, order_id: str) -> Order | None: ...
     async def find_by_ticket(self, ticket_id: str) -> Order | None: ...
@@ -313,6 +319,8 @@ class Ledger(Protocol):
 
 class WebhookEvents(Protocol):
     """The repository of received Stripe webhook events."""
+
+    poller: Poller
 
     async def add(self, webhook_event: WebhookEvent) -> bool:
         """Store a webhook event. Return False if it is a duplicate."""

@@ -1,6 +1,5 @@
 """Revokes tickets and records the refund that is owed for them."""
 
-import asyncio
 from collections.abc import Collection
 from dataclasses import dataclass
 
@@ -18,7 +17,6 @@ from services.ticketing.domain import orders
 from services.ticketing.domain.orders import SOLD, Order, TicketStatus
 
 BATCH = 50
-POLL_SECONDS = 2.0
 
 
 async def schedule_event_refunds(
@@ -122,10 +120,13 @@ class RefundUseCases:
         return next_version
 
     async def run(self) -> None:
-        """Periodically revoke the tickets of ticket types marked for refund, until cancelled."""
-        while True:
+        """Revoke the tickets of ticket types marked for refund, until cancelled."""
+
+        async def work() -> bool:
             await self.revoke_scheduled()
-            await asyncio.sleep(POLL_SECONDS)
+            return False
+
+        await self.ticket_types.refund_poller.run(work)
 
     async def revoke_scheduled(self) -> None:
         """Revoke all sold tickets of the ticket types that are marked for refund.

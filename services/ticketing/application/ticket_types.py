@@ -19,10 +19,10 @@ from services.contracts.errors import (
     NotFoundError,
     UnavailableError,
 )
-from services.kit import worker_pool
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Replica, Transaction
 from services.ticketing.application.event_replica import get_event, store_event
 from services.ticketing.application.ports import (
@@ -185,7 +185,8 @@ class TicketTypeUseCases:
 
     async def run(self) -> None:
         """Publish `ticket-type.updated` when a price or availability changes, until cancelled."""
-        await worker_pool.run(self.reprice_next, size=1, poll_seconds=POLL_SECONDS)
+        # Sales do not wake this job, because the last tickets can be held and released many times.
+        await Poller(max_seconds=POLL_SECONDS).run(self.reprice_next)
 
     async def reprice_next(self) -> bool:
         """Publish the current price and availability of one ticket type for which they changed.
@@ -193,6 +194,8 @@ class TicketTypeUseCases:
         Returns:
             False if all ticket types are up to date.
         """
+        if await self.ticket_types.next_outdated(self.clock()) is None:
+            return False  # An idle poll needs no transaction.
 
         async def work() -> bool:
             ticket_type = await self.ticket_types.next_outdated(self.clock())

@@ -16,7 +16,6 @@ from services.ticketing.domain.orders import Order, WebhookEvent
 # Webhook events that are processed concurrently share one database transaction.
 WORKERS = 32
 MAX_QUEUED = 1_000
-POLL_SECONDS = 1.0
 UNMATCHED_PAYMENTS = Counter(
     "eventonight_unmatched_payments_total",
     "Payments received for an order ID that is not in the database.",
@@ -58,12 +57,13 @@ class WebhookUseCases:
         async with asyncio.TaskGroup() as group:
             for _ in range(WORKERS):
                 group.create_task(self._run_worker())
-            while True:
-                webhook_event = await self.webhook_events.claim()
-                if webhook_event is None:
-                    await asyncio.sleep(POLL_SECONDS)
-                else:
-                    await self._queue.put(webhook_event)
+            await self.webhook_events.poller.run(self._queue_next_due)
+
+    async def _queue_next_due(self) -> bool:
+        webhook_event = await self.webhook_events.claim()
+        if webhook_event is not None:
+            await self._queue.put(webhook_event)
+        return webhook_event is not None
 
     async def _run_worker(self) -> None:
         while True:

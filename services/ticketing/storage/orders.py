@@ -7,6 +7,7 @@ an order by moving ``dueAt`` into the future, so that other workers skip it.
 from collections.abc import AsyncIterator, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from typing import Any
 
 from pymongo import ASCENDING, DESCENDING, IndexModel
@@ -16,6 +17,7 @@ from services.contracts.errors import ConflictError
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.runtime.batching import Batcher
+from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
@@ -38,6 +40,7 @@ BATCH = 250
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 BY_BUYER = [("userId", ASCENDING), *NEWEST]
 REFUND_DUE: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
+SETTLED: Document = {"status": {"$in": ["COMPLETED", "CANCELLED"]}}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("tickets.id", unique=True),
@@ -63,6 +66,8 @@ class MongoOrders:
         self._unpaid_counts = Batcher(self._count_unpaid, max_size=MAX_BATCHED_CALLS)
         self._last_refunded_event = ""
         self._waiting_buyers: list[tuple[str, str]] = []
+        self.hold_poller = Poller(partial(mongo.next_due, self._rows, {"status": "PENDING"}))
+        self.refund_poller = Poller(partial(mongo.next_due, self._rows, SETTLED))
 
     async def get(self, order_id: str) -> Order | None:
         """Return an order, or None. Concurrent calls outside a transaction share one query."""
@@ -117,6 +122,7 @@ class MongoOrders:
         session = mongo.session()
         if order.refundable_now:
             await self._rows.update_one(query, _update_preserving_claim(order), session=session)
+            mongo.after_commit(self.refund_poller.wake)
         else:
             await self._rows.replace_one(query, _document(order), session=session)
 
@@ -133,6 +139,7 @@ class MongoOrders:
         if unless_extended:
             query["holdExtended"] = None
         result = await self._rows.update_one(query, {"$min": {"heldUntil": until, "dueAt": until}})
+        self.hold_poller.wake(until)
         return result.matched_count == 1
 
     async def extend_hold(self, order_id: str, until: datetime) -> bool:
@@ -153,6 +160,7 @@ class MongoOrders:
         await self._rows.update_many(
             unpaid, {"$set": {"dueAt": IMMEDIATELY}}, session=mongo.session()
         )
+        mongo.after_commit(self.hold_poller.wake)
 
     async def currency(self, event_id: str) -> str | None:
         """Return the currency of an event's orders, ``None`` if it has none."""
@@ -339,6 +347,7 @@ class MongoOrders:
         unpaid = {"userId": user_id, "status": "PENDING"}
         expire_hold = {"$set": {"dueAt": IMMEDIATELY}}
         await self._rows.update_many(unpaid, expire_hold, session=mongo.session())
+        mongo.after_commit(self.hold_poller.wake)
         anonymize = {"$set": {"userId": DELETED_USER_ID, "tickets.$[].attendeeName": ""}}
         return await mongo.update_within_budget(self._rows, {"userId": user_id}, anonymize)
 

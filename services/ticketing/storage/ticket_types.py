@@ -17,6 +17,7 @@ from pymongo import ASCENDING, IndexModel, ReturnDocument
 from services.kit.http.paging import Window
 from services.kit.runtime.batching import Batcher
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
@@ -58,6 +59,7 @@ class MongoTicketTypes:
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
         self._clock = clock
+        self.refund_poller = Poller()
         self._get_batched = Batcher(self._load_batch, max_size=MAX_BATCHED_CALLS)
         self._list_by_event = mongo.SharedRead(self._list_by_events)
 
@@ -196,6 +198,7 @@ class MongoTicketTypes:
         query = {"_id": {"$in": list(type_ids)}}
         change = {"$set": {"scheduledRefund": ticket_status}}
         await self._rows.update_many(query, change, session=mongo.session())
+        mongo.after_commit(self.refund_poller.wake)
 
     async def scheduled_refunds(self) -> Sequence[tuple[TicketType, TicketStatus]]:
         """Return a batch of the ticket types marked for refund, with their tickets' new status."""

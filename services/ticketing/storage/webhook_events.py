@@ -1,11 +1,13 @@
 """Stores the webhook events received from the payment provider."""
 
 from datetime import timedelta
+from functools import partial
 
 from pymongo import IndexModel
 from pymongo.errors import DuplicateKeyError
 
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Mongo
@@ -32,6 +34,7 @@ class MongoWebhookEvents:
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
         self._clock = clock
+        self.poller = Poller(partial(mongo.next_due, self._rows, {}))
 
     async def add(self, webhook_event: WebhookEvent) -> bool:
         """Store a webhook event. Return False if it is a duplicate.

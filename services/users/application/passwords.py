@@ -11,10 +11,10 @@ from services.contracts.errors import (
     UnauthenticatedError,
     UnavailableError,
 )
-from services.kit import worker_pool
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import logs
 from services.kit.runtime.clock import utc_now
+from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Intents
 from services.users import domain
 from services.users.application.models import PASSWORD, PASSWORD_RESET_SECONDS, PasswordChange
@@ -30,7 +30,6 @@ from services.users.domain import User
 
 MAX_WAITING = 1_000
 SENDERS = 4
-POLL_SECONDS = 1.0
 RESET_POLL_SECONDS = 3.0
 
 log = logs.get(__name__)
@@ -55,6 +54,7 @@ class PasswordUseCases:
         self._throttle = throttle
         self._verify_new_accounts = verify_new_accounts
         self._reset_requests = reset_requests
+        self._pending_reset_poller = Poller()
 
     @property
     def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
@@ -197,7 +197,7 @@ class PasswordUseCases:
 
     async def send_resets(self) -> None:
         """Send queued password reset emails with several concurrent workers, until cancelled."""
-        await worker_pool.run(self.send_next_reset, size=SENDERS, poll_seconds=POLL_SECONDS)
+        await self._reset_requests.poller.run(self.send_next_reset, workers=SENDERS)
 
     async def send_next_reset(self) -> bool:
         """Process one queued reset request. Return False if none is due or Keycloak is down."""
@@ -219,6 +219,7 @@ class PasswordUseCases:
         await self._users.add_pending_reset(
             subject, int(utc_now().timestamp()), PASSWORD_RESET_SECONDS
         )
+        self._pending_reset_poller.wake()
         try:
             await self._accounts.send_password_reset(subject)
         except UnavailableError as error:
@@ -229,13 +230,22 @@ class PasswordUseCases:
 
         Keycloak's reset page revokes other sessions only if the user ticks a box.
         """
-        while True:
-            await self.poll_resets_once()
-            await asyncio.sleep(RESET_POLL_SECONDS)
 
-    async def poll_resets_once(self) -> None:
-        """Check the pending password resets, and revoke old sessions if the password changed."""
-        for subject, since in (await self._users.pending_resets()).items():
+        async def work() -> bool:
+            if has_pending := await self.poll_resets_once():
+                await asyncio.sleep(RESET_POLL_SECONDS)
+            return has_pending
+
+        await self._pending_reset_poller.run(work)
+
+    async def poll_resets_once(self) -> bool:
+        """Check the pending password resets, and revoke old sessions if the password changed.
+
+        Returns:
+            False if no reset was pending.
+        """
+        pending_resets = await self._users.pending_resets()
+        for subject, since in pending_resets.items():
             try:
                 changed_at = await self._accounts.password_changed_at(subject)
                 if changed_at >= since:
@@ -243,3 +253,4 @@ class PasswordUseCases:
                     await self._users.remove_pending_reset(subject)
             except UnavailableError as error:
                 log.info("password reset check failed, will retry", error=str(error))
+        return bool(pending_resets)

@@ -5,6 +5,7 @@ from typing import Protocol
 
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.poller import Poller
 from services.users.application.models import (
     AccountRecord,
     Device,
@@ -61,6 +62,8 @@ class Accounts(Protocol):
 
 class ResetRequests(Protocol):
     """The queue of password reset emails. Requests expire if they cannot be sent soon."""
+
+    poller: Poller
 
     async def count(self) -> int: ...
     async def add(self, email: str) -> None: ...

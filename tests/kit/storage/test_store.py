@@ -7,6 +7,7 @@ from contextvars import Context
 from datetime import timedelta
 from functools import partial
 from typing import Any
+from unittest.mock import AsyncMock
 
 import pytest
 from prometheus_client import REGISTRY
@@ -209,6 +210,37 @@ async def test_lease_has_one_holder_until_expiry_or_release(store: Mongo) -> Non
     assert await holder.claim()
 
 
+async def test_lease_is_contested_only_after_processes_compete(store: Mongo) -> None:
+    holder = Lease(store, "x")
+    successor = Lease(store, "x")
+    assert (await holder.claim(), holder.is_contested) == (True, False)
+    assert not await successor.claim()
+    assert (await holder.claim(), holder.is_contested) == (True, True)
+    await holder.release()
+    assert (await successor.claim(), successor.is_contested) == (True, True)
+
+
+async def test_lease_taken_over_from_idle_holder_is_contested(store: Mongo) -> None:
+    assert await Lease(store, "x", term=timedelta(seconds=-1)).claim()
+    successor = Lease(store, "x")
+    assert (await successor.claim(), successor.is_contested) == (True, True)
+
+
+async def test_relay_of_single_replica_backs_off_until_next_commit(
+    store: Mongo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    wait = AsyncMock(side_effect=[False, False, False, False, True, InterruptedError])
+    monkeypatch.setattr(outbox, "_within", wait)
+    with pytest.raises(InterruptedError):
+        await Relay(store, FakePublisher().publish, service="t").run()
+    assert [call.args[0] for call in wait.await_args_list] == [2, 4, 8, 10, 10, 2]
+
+
+async def _contest_relay_lease(store: Mongo) -> None:
+    """Make the next relay assume that its service has several replicas."""
+    await store["leases"].insert_one({"_id": "outbox-relay", "contestedAt": utc_now()})
+
+
 async def test_relay_publishes_in_version_order_not_insert_order(
     store: Mongo,
 ) -> None:
@@ -234,8 +266,13 @@ async def test_relay_leaves_failed_messages_pending_and_publishes_other_keys(sto
     with pytest.raises(ConnectionError):
         await relay.drain()
     assert [key for key, _, _ in publisher.published] == ["good"]
+    depth = partial(
+        REGISTRY.get_sample_value, "eventonight_outbox_pending_messages", {"service": "t"}
+    )
+    assert depth() == 2
     publisher.failing_keys = set()
     await relay.drain()
+    assert depth() == 0
     assert sorted(key for key, _, _ in publisher.published) == ["bad", "bad", "good"]
 
 
@@ -255,6 +292,7 @@ async def test_rolled_back_outbox_message_is_not_published(store: Mongo) -> None
 async def test_two_running_relays_publish_each_message_once(store: Mongo) -> None:
     message_outbox = Outbox(store)
     publisher = FakePublisher()
+    await _contest_relay_lease(store)
     relays = [Relay(store, publisher.publish, service="t") for _ in range(2)]
     tasks = [asyncio.create_task(relay.run()) for relay in relays]
     for version in range(1, 31):
@@ -310,7 +348,7 @@ async def test_busy_relay_reuses_lease_and_releases_it_on_stop(
 ) -> None:
     message_outbox = Outbox(store)
     publisher = FakePublisher()
-    relay = Relay(store, publisher.publish, service="t")
+    relay = Relay(store, publisher.publish, service="t", committed=message_outbox.committed)
     for started in (1, 2):
         running = asyncio.create_task(relay.run())
         for version in range(1, 11):
@@ -321,6 +359,30 @@ async def test_busy_relay_reuses_lease_and_releases_it_on_stop(
         await cancel_and_wait(running)
         assert len(claims) == started
         assert await store["leases"].count_documents({}) == 0
+
+
+async def test_relay_reads_outbox_once_per_commit_before_waiting(
+    store: Mongo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    reads = _counted(monkeypatch, Relay, "drain")
+    message_outbox = Outbox(store)
+    append = partial(message_outbox.append, UserDeleted(id="u"), key="u")
+    versions = []
+
+    async def publish(_: str, body: bytes, /, **__: object) -> None:
+        versions.append(decode(body).version)
+        if len(versions) == 1:
+            await append(version=2)
+
+    await append(version=1)
+    monkeypatch.setattr(Relay, "_wait_for_insert", AsyncMock(side_effect=LookupError("idle")))
+    relay = Relay(
+        store, AsyncMock(side_effect=publish), service="t", committed=message_outbox.committed
+    )
+    with pytest.raises(LookupError, match="idle"):
+        await relay.run()
+    assert versions == [1, 2]
+    assert len(reads) == 2
 
 
 async def _is_published(publisher: FakePublisher, key: str, version: int) -> bool:
@@ -337,6 +399,7 @@ async def test_insert_wakes_relay_after_long_idle_period(
     store = Mongo(mongo_url, service="t")
     publisher = FakePublisher()
     await store.ensure_indexes(outbox.INDEXES)
+    await _contest_relay_lease(store)
     message_outbox = Outbox(store)
     relay = Relay(store, publisher.publish, service="t")
     running = asyncio.create_task(relay.run())
@@ -359,6 +422,7 @@ async def test_relay_reads_change_stream_only_when_idle(
     message_outbox = Outbox(store)
     for version in range(1, 21):
         await message_outbox.append(EventCancelled(event_id="e"), key="e", version=version)
+    await _contest_relay_lease(store)
     reads_when_busy: list[int] = []
 
     async def publish(*_: object, **__: object) -> None:
@@ -393,6 +457,8 @@ async def test_relay_opens_change_stream_only_with_several_replicas(
     store: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(outbox, "POLL_SECONDS", 0.05)
+    monkeypatch.setattr(outbox, "MAX_POLL_SECONDS", 0.05)
+    await _contest_relay_lease(store)
     running = asyncio.create_task(Relay(store, FakePublisher().publish, service="t").run())
     admin = store.database.client.get_database("admin", read_concern=ReadConcern("local"))
 
@@ -606,19 +672,12 @@ async def test_mutex_is_renewed_while_held_and_waiter_times_out(store: Mongo) ->
                 pytest.fail("the mutex was acquired twice")
 
 
-async def test_dropped_index_is_recreated(store: Mongo, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(mongo, "INDEXES_CHECK_SECONDS", 0.05)
-    task = asyncio.create_task(store.maintain_indexes(inbox.INDEXES))
-    (name,) = inbox.INDEXES
-    for _ in range(2):
-        await eventually(lambda: _has_indexes(store, name))
-        await store[name].drop_indexes()
-    await eventually(lambda: _has_indexes(store, name))
-    await cancel_and_wait(task)
-
-
-async def _has_indexes(store: Mongo, collection: str) -> bool:
-    return len(await store[collection].index_information()) > 1
+async def test_sweeper_without_abandoned_intents_claims_no_lease(
+    store: Mongo, claims: list[None]
+) -> None:
+    await Intents(store).open("k", "alive")
+    assert await Sweeper(store, {}).sweep() == 0
+    assert not claims
 
 
 async def test_mutex_lease_does_not_store_plaintext_name(store: Mongo) -> None:
