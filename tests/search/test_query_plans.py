@@ -1,5 +1,6 @@
 """Checks with `explain` that event searches and writes use indexes and examine few keys."""
 
+import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import timedelta
@@ -180,6 +181,22 @@ async def test_price_filter_examines_few_index_keys_even_for_rare_prices(
     search = partial(corpus.events.search, criteria, Window(20, 0), NOW)
     plans = await query_plans(corpus.database, search)
     assert sum(plan.keys for plan in plans) <= MAX_KEYS * 21, plans
+
+
+async def test_distance_search_reads_places_and_events_once(corpus: SearchCorpus) -> None:
+    search = partial(corpus.events.search, Criteria(near=(45.46, 9.19)), Window(10, 0), NOW)
+    assert len(await record_commands(search)) == 2
+
+
+async def test_concurrent_event_reads_share_one_query(corpus: SearchCorpus) -> None:
+    first_id, second_id = (sample.event.id for sample in corpus.samples[:2])
+
+    async def read() -> None:
+        event_ids = (second_id, "unknown", first_id, second_id)
+        events = await asyncio.gather(*map(corpus.events.get, event_ids))
+        assert [event and event.id for event in events] == [second_id, None, first_id, second_id]
+
+    assert len(await record_commands(read)) == 1
 
 
 async def test_typo_stage_does_not_rescan_exact_matches(

@@ -192,6 +192,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     def with_current_status(self, now: datetime) -> "Event":
         """Return a copy of the event with `status` and `ongoing` computed for time `now`."""
+        now = naive(now)
         return replace(self, status=self.status_at(now), ongoing=self.ongoing_at(now))
 
     def ongoing_at(self, now: datetime) -> bool:

@@ -20,8 +20,7 @@ def utc_now() -> datetime:
 
 def instant_text(moment: datetime) -> str:
     """Format an instant as ``YYYY-MM-DDTHH:MM:SS[.mmm]Z``. Naive input is treated as UTC."""
-    aware = moment if moment.tzinfo else moment.replace(tzinfo=UTC)
-    return local_text(aware.astimezone(UTC).replace(tzinfo=None)) + "Z"
+    return local_text(moment.astimezone(UTC) if moment.tzinfo else moment) + "Z"
 
 
 def local_text(moment: datetime) -> str:
