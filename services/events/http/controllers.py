@@ -26,7 +26,7 @@ from services.events.http.schemas import (
 )
 from services.kit.caching.response_cache import cacheable, invalidating
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, AnyRequest, Caller, IdempotencyKey, Visitor
+from services.kit.http.app import BEARER, Caller, IdempotencyKey, Visitor
 from services.kit.http.multipart import file_limit, json_part
 from services.kit.http.schemas import Confirmation
 from services.kit.runtime.clock import utc_now
@@ -125,16 +125,17 @@ class EventController(Controller):
         operation_id="getEvent",
     )
     async def get_event(
-        self, request: AnyRequest, event_id: FromPath[str], visitor: Visitor
+        self,
+        event_id: FromPath[str],
+        visitor: Visitor,
+        events: NamedDependency[EventUseCases],
+        media: NamedDependency[MediaUrl],
     ) -> EventView:
         """Return an event by its ID, or by its current or any earlier slug.
 
         Drafts are visible only to their creator and collaborators. The nil UUID, which public
         reviews of unlisted events refer to, returns a fixed placeholder.
         """
-        # A second injected dependency would make Litestar start a task for each one.
-        events: EventUseCases = request.app.state.dependencies["events"]
-        media: MediaUrl = request.app.state.dependencies["media"]
         if event_id == HIDDEN_EVENT.id:
             return schemas.view(HIDDEN_EVENT, media.url)
         requested_at = utc_now()

@@ -22,7 +22,7 @@ from services.events.http.schemas import FacetValue, SearchPage
 from services.kit.caching.response_cache import cacheable_unless
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import AnyRequest, provide_visitor
+from services.kit.http.app import Visitor
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import local_text
 from services.kit.runtime.exchange_rates import units_per_dollar
@@ -107,7 +107,9 @@ class SearchController(Controller):
     )
     async def search(
         self,
-        request: AnyRequest,
+        visitor: Visitor,
+        search: NamedDependency[SearchEvents],
+        media: NamedDependency[MediaUrl],
         limit: FromQuery[str | None] = None,
         offset: FromQuery[str | None] = None,
         cursor: FromQuery[str | None] = None,
@@ -125,10 +127,6 @@ class SearchController(Controller):
 
         Use `facets` to get the total and the result counts by tag, city, price or date.
         """
-        # A second injected dependency would make Litestar start a task for each one.
-        search: SearchEvents = request.app.state.dependencies["search"]
-        media: MediaUrl = request.app.state.dependencies["media"]
-        visitor = await provide_visitor(request)
         window = _window(limit, offset, cursor)
         names = None if facets is None else search_facets.names(facets)
         result = await search.search(visitor, criteria, window, cursor=cursor or None, facets=names)

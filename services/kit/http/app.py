@@ -413,9 +413,7 @@ def build_app(
         verifier: Verifies access tokens.
         sessions: Checks that callers who modify data are still signed in.
         health: The service's health checks.
-        dependencies: Objects injected into route handlers, by argument name. Litestar starts a task
-            for each dependency of a handler that has more than one. The busiest handlers avoid that
-            cost by reading these objects from ``app.state.dependencies``.
+        dependencies: Objects injected into route handlers, by argument name.
     """
     app = Litestar(
         route_handlers=[*COMMON_ROUTES, _health_route(service, api), *api.routes],
@@ -427,7 +425,6 @@ def build_app(
         request_max_body_size=JSON_BYTES,
         logging_config=None,
     )
-    app.state.dependencies = dependencies
     app.state.verifier = verifier
     app.state.sessions = sessions
     app.state.health = health
