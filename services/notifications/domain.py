@@ -401,3 +401,22 @@ class Announcement(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     about: Collection[str]
     created_at: datetime
     position: str = ""
+
+
+def new_announcement(
+    kind: Kind,
+    subject_id: str,
+    metadata: Mapping[str, Any],
+    about: Collection[str],
+    at: datetime,
+    key: str = "",
+) -> Announcement:
+    """Create an announcement with an ID derived from its kind, `about` and `key`."""
+    return Announcement(
+        id=":".join([kind, *about, key]),
+        type=kind,
+        subject_id=subject_id,
+        metadata=metadata,
+        about=about,
+        created_at=at,
+    )

@@ -23,7 +23,6 @@ from services.contracts.messages import (
     MessageCreated,
     MessageDeleted,
     MessageUpdated,
-    Order,
     OrderConfirmed,
     OrderDisputed,
     OrderRefunded,
@@ -41,12 +40,13 @@ from services.contracts.messages import (
 )
 from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import Erasure
-from services.kit.messaging.consumer import Delivery
+from services.kit.messaging.consumer import Batch, Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.storage.ports import Blocks, Replica
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.notifier import Notifier
+from services.notifications.application.orders import OrderChange, OrderUseCases, order_metadata
 from services.notifications.application.ports import Announcements, Events, Interests, Notifications
 from services.notifications.domain import Event, Interest, Privacy, Profile
 
@@ -57,6 +57,7 @@ class UseCases(NamedTuple):
     notifier: Notifier
     announcements: AnnouncementUseCases
     likes: LikeUseCases
+    orders: OrderUseCases
     notifications: Notifications
     announcement_queue: Announcements
     interests: Interests
@@ -74,7 +75,7 @@ subscriptions = Subscriptions[UseCases]("notifications_queue", owner="notificati
 chat_subscriptions = subscriptions.add_queue("notifications_chat_queue", partitions=4)
 
 
-@subscriptions.on_batch("notifications_likes_queue", LikeCreated, LikeDeleted)
+@subscriptions.add_queue("notifications_likes_queue").on_batch(LikeCreated, LikeDeleted)
 async def _likes_changed(
     use_cases: UseCases, batch: Sequence[tuple[LikeCreated | LikeDeleted, Delivery]]
 ) -> None:
@@ -83,7 +84,7 @@ async def _likes_changed(
 
 @subscriptions.on(FollowCreated)
 async def _followed(use_cases: UseCases, message: FollowCreated, delivery: Delivery) -> None:
-    await _store_interest(use_cases, message.follower_id, message.followed_id, delivery=delivery)
+    await _store_follow(use_cases, message, delivery)
     metadata = {
         "followerId": message.follower_id,
         "followerName": message.follower_name,
@@ -92,32 +93,23 @@ async def _followed(use_cases: UseCases, message: FollowCreated, delivery: Deliv
     await use_cases.notifier.notify("follow", [message.followed_id], metadata, message.follower_id)
 
 
-@subscriptions.on(FollowDeleted)
+@subscriptions.on(FollowDeleted, idempotent=True)
 async def _unfollowed(use_cases: UseCases, message: FollowDeleted, delivery: Delivery) -> None:
-    ids = message.follower_id, message.followed_id
-    await _store_interest(use_cases, *ids, delivery=delivery, active=False)
+    await _store_follow(use_cases, message, delivery)
 
 
-async def _store_interest(
-    use_cases: UseCases,
-    user_id: str,
-    subject_id: str,
-    *,
-    delivery: Delivery,
-    active: bool = True,
-    order_id: str = "",
+async def _store_follow(
+    use_cases: UseCases, message: FollowCreated | FollowDeleted, delivery: Delivery
 ) -> None:
-    """Store a follow or order, which subscribes a user to an account's or event's updates.
-
-    Each order gets a separate record. Nothing is stored for a deleted user or event.
-    """
-    interests = use_cases.interests
-    if not await interests.deleted(user_id, subject_id):
+    """Store whether a user follows an account, unless one of the two was deleted."""
+    ids = message.follower_id, message.followed_id
+    if not await use_cases.interests.deleted(*ids):
         interest = Interest(
-            user_id=user_id, subject_id=subject_id, active=active, is_order=bool(order_id)
+            user_id=message.follower_id,
+            subject_id=message.followed_id,
+            active=isinstance(message, FollowCreated),
         )
-        key = f"{user_id}:{subject_id}:{order_id}" if order_id else f"{user_id}:{subject_id}"
-        await interests.put(key, interest, delivery.version)
+        await use_cases.interests.put_many([(":".join(ids), interest, delivery.version)])
 
 
 @subscriptions.on(BlockCreated, BlockDeleted)
@@ -192,24 +184,19 @@ async def _review_deleted(use_cases: UseCases, message: ReviewDeleted, _: Delive
     await delete_by_kind("review-answered", event_id, user_id=message.user_id)
 
 
-@subscriptions.on(OrderConfirmed)
-async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Delivery) -> None:
-    """Notify the buyer and the organizer, and subscribe the buyer to changes of the event."""
-    await _store_order_interest(use_cases, message, delivery, active=True)
-    metadata = _order_metadata(message)
-    notify = use_cases.notifier.notify
-    # Refer only to the order, so that the confirmation survives the event's deletion.
-    await notify("order-confirmed", [message.user_id], metadata, message.order_id)
-    if message.creator_id and message.creator_id != message.user_id:
-        about = message.event_id, message.order_id
-        await notify("tickets-sold", [message.creator_id], metadata, *about)
+@subscriptions.on_batch(OrderConfirmed, OrderRefunded)
+async def _orders_changed(
+    use_cases: UseCases, batch: Batch[OrderConfirmed | OrderRefunded]
+) -> None:
+    changes = [OrderChange(message, delivery.id, delivery.version) for message, delivery in batch]
+    await use_cases.orders.apply_batch(changes)
 
 
 @subscriptions.on(OrderResendRequested)
 async def _resend_requested(
     use_cases: UseCases, message: OrderResendRequested, delivery: Delivery
 ) -> None:
-    metadata = _order_metadata(message)
+    metadata = order_metadata(message)
     await use_cases.notifier.email("order-confirmed", message.user_id, metadata, key=delivery.id)
 
 
@@ -231,37 +218,14 @@ async def _organizer_message_created(
     )
 
 
-@subscriptions.on(OrderRefunded)
-async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
-    is_partial = message.keeps_tickets and not message.is_whole
-    await _store_order_interest(use_cases, message, delivery, active=is_partial)
-    if not message.keeps_tickets:
-        going = message.user_id, message.event_id
-        await use_cases.announcement_queue.stop("friend-goes", *going)
-        await use_cases.notifications.delete_by_kind("friend-goes", *going)
-    notify = use_cases.notifier.notify
-    metadata = _refund_metadata(message)
-    key = delivery.id
-    await notify("order-refunded", [message.user_id], metadata, message.order_id, key=key)
-    if message.creator_id and message.creator_id != message.user_id:
-        about = message.event_id, message.order_id
-        await notify("tickets-refunded", [message.creator_id], metadata, *about, key=key)
-
-
 @subscriptions.on(OrderRefundFailed)
 async def _refund_failed(
     use_cases: UseCases, message: OrderRefundFailed, delivery: Delivery
 ) -> None:
     user_ids = sorted({message.user_id, message.creator_id or message.user_id})
     await use_cases.notifier.notify(
-        "refund-failed", user_ids, _refund_metadata(message), message.order_id, key=delivery.id
+        "refund-failed", user_ids, order_metadata(message), message.order_id, key=delivery.id
     )
-
-
-def _refund_metadata(message: OrderRefunded | OrderRefundFailed) -> dict[str, object]:
-    if message.amount is None:
-        return {**_order_metadata(message)}
-    return {**_order_metadata(message), "amount": message.amount, "currency": message.currency}
 
 
 @subscriptions.on(OrderRejected)
@@ -269,9 +233,7 @@ async def _rejected(use_cases: UseCases, message: OrderRejected, _: Delivery) ->
     """Notify the buyer of a failed payment. An abandoned checkout needs no notification."""
     if message.payment_failed:
         notify = use_cases.notifier.notify
-        await notify(
-            "payment-failed", [message.user_id], _order_metadata(message), message.order_id
-        )
+        await notify("payment-failed", [message.user_id], order_metadata(message), message.order_id)
 
 
 @subscriptions.on(OrderDisputed)
@@ -279,54 +241,36 @@ async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) ->
     user_ids = sorted({message.user_id, message.creator_id or message.user_id})
     outcome = message.outcome or ""
     notify = use_cases.notifier.notify
-    metadata = _order_metadata(message) | ({"outcome": outcome} if outcome else {})
+    metadata = order_metadata(message) | ({"outcome": outcome} if outcome else {})
     if message.dispute_id:
         metadata["disputeId"] = message.dispute_id
     key = outcome + (message.dispute_id or "")
     await notify("payment-disputed", user_ids, metadata, message.order_id, key=key)
 
 
-def _order_metadata(message: Order) -> dict[str, str]:
-    metadata = {"eventId": message.event_id, "orderId": message.order_id}
-    if message.order_number:
-        metadata["orderNumber"] = message.order_number
-    return {**metadata, "eventName": message.event_name} if message.event_name else metadata
+@subscriptions.on_batch(AttendanceCreated)
+async def _attendance_created(use_cases: UseCases, batch: Batch[AttendanceCreated]) -> None:
+    await use_cases.orders.announce_attendance([message for message, _ in batch])
 
 
-async def _store_order_interest(
-    use_cases: UseCases, message: Order, delivery: Delivery, *, active: bool
-) -> None:
-    ids = message.user_id, message.event_id
-    # Message versions are per order, so each order needs its own interest record.
-    await _store_interest(
-        use_cases, *ids, delivery=delivery, active=active, order_id=message.order_id
-    )
-    await use_cases.announcements.notify_if_cancelled(message.event_id, message.user_id)
+@chat_subscriptions.on_batch(MessageCreated)
+async def _messages_created(use_cases: UseCases, batch: Batch[MessageCreated]) -> None:
+    new_partners = []
+    notifications = []
+    for message, delivery in batch:
+        user_ids = message.receiver_id, message.sender_id
+        # The version is the conversation's revision, which is 1 for its first message.
+        if delivery.version <= 1:
+            new_partners.append(user_ids)
+        about = message.sender_id, message.message_id
+        metadata = _new_message_metadata(message)
+        notifications += use_cases.notifier.create("message", user_ids, metadata, *about)
+    if new_partners:
+        await use_cases.notifications.add_partners(new_partners)
+    await use_cases.notifier.notify_many(notifications)
 
 
-@subscriptions.on(AttendanceCreated)
-async def _attendance_created(use_cases: UseCases, message: AttendanceCreated, _: Delivery) -> None:
-    """Notify a user's followers that the user is going to an event."""
-    # The message may arrive after the user has hidden their attendance.
-    privacy = await use_cases.privacy.get(message.user_id)
-    if privacy is not None and privacy.hides_attendance:
-        return
-    event = await use_cases.events.get(message.event_id)
-    if event is not None and (event.is_over or event.is_unlisted):
-        return
-    metadata = {
-        "eventId": message.event_id,
-        "eventName": message.event_name,
-        "userId": message.user_id,
-        "userName": message.user_name,
-        "userAvatar": message.user_avatar,
-    }
-    about = message.user_id, message.event_id
-    await use_cases.announcements.announce("friend-goes", message.user_id, metadata, *about)
-
-
-@chat_subscriptions.on(MessageCreated)
-async def _message_created(use_cases: UseCases, message: MessageCreated, _: Delivery) -> None:
+def _new_message_metadata(message: MessageCreated) -> dict[str, str]:
     metadata = {
         "conversationId": message.conversation_id,
         "senderId": message.sender_id,
@@ -338,10 +282,7 @@ async def _message_created(use_cases: UseCases, message: MessageCreated, _: Deli
     }
     if message.event_id is not None:
         metadata["eventId"] = message.event_id
-    user_ids = message.receiver_id, message.sender_id
-    about = message.sender_id, message.message_id
-    await use_cases.notifications.add_partners(*user_ids)
-    await use_cases.notifier.notify("message", user_ids, metadata, *about)
+    return metadata
 
 
 @chat_subscriptions.on(MessageUpdated)
@@ -374,7 +315,7 @@ def _message_metadata(message: MessageUpdated | MessageDeleted) -> dict[str, str
     }
 
 
-@subscriptions.on(EventCreated, EventUpdated)
+@subscriptions.on(EventCreated, EventUpdated, idempotent=True)
 async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: Delivery) -> None:
     event = Event(
         status=message.status,
@@ -412,7 +353,7 @@ async def _cancelled(use_cases: UseCases, message: EventCancelled, delivery: Del
     await use_cases.announcements.event_cancelled(message.event_id, delivery.version)
 
 
-@subscriptions.on(EventCompleted)
+@subscriptions.on(EventCompleted, idempotent=True)
 async def _completed(use_cases: UseCases, message: EventCompleted, delivery: Delivery) -> None:
     event = Event(status="COMPLETED")
     await use_cases.events.put(message.event_id, event, delivery.version)
@@ -435,7 +376,7 @@ async def _invited(use_cases: UseCases, message: CollaboratorInvited, _: Deliver
     await use_cases.notifier.notify("collaboration-invited", [message.invitee_id], metadata, *about)
 
 
-@subscriptions.on(UserUpdated)
+@subscriptions.on(UserUpdated, idempotent=True)
 async def _user_updated(use_cases: UseCases, message: UserUpdated, delivery: Delivery) -> None:
     profile = Profile(message.name, message.avatar)
     await use_cases.profiles.put(message.id, profile, delivery.version)

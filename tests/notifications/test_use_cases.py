@@ -518,7 +518,7 @@ async def test_user_deletion_erases_data_and_ignores_late_messages(context: Cont
 async def test_presence_is_hidden_until_users_have_a_conversation(context: Context) -> None:
     await context.consume(like())
     assert not await context.notifications.is_online(ANNA, "club")
-    await context.consume(CHAT_MESSAGE)
+    await context.consume(CHAT_MESSAGE, version=1)
     assert await context.notifications.is_online(ANNA, "club")
 
 
@@ -761,3 +761,18 @@ async def test_late_messages_do_not_promote_cancelled_event(context: Context) ->
     await context.consume(AttendanceCreated(event_id="e", user_id="anna", **names))
     await context.announce()
     assert (await context.notifications.page_v2(as_caller("carla"), None, 9)).items == []
+
+
+async def test_draft_is_not_stored_until_it_is_published(context: Context) -> None:
+    await context.consume(created(status="DRAFT"))
+    assert await context.stores.events.get("e") is None
+    await context.consume(updated("2026-05-09T20:00:00"))
+    assert list(await context.stores.events.starting_between("2026-05-09", "2026-05-10")) == ["e"]
+
+
+async def test_replayed_event_updates_are_not_announced_again(context: Context) -> None:
+    await context.consume(like())
+    for version in (1, 2, 2, 1, 2):
+        await context.consume(updated(f"2026-05-1{version}T20:00:00"), version)
+        await context.announce()
+    assert [push.data["type"] for push in context.sockets.of("anna")] == ["event-changed"]

@@ -30,6 +30,26 @@ class Notifier:
     realtime: Realtime
     clock: Clock = utc_now
 
+    def create(
+        self,
+        kind: Kind,
+        user_ids: Collection[str],
+        metadata: Mapping[str, Any],
+        *about: str,
+        key: str = "",
+    ) -> list[Notification]:
+        """Build a notification for each user, without storing it.
+
+        Args:
+            kind: the notification kind.
+            user_ids: the recipients.
+            metadata: the notification's content.
+            about: IDs of the entities it refers to.
+            key: distinguishes notifications that would otherwise count as duplicates.
+        """
+        now = self.clock()
+        return [notification(kind, user_id, metadata, about, now, key) for user_id in user_ids]
+
     async def notify(
         self,
         kind: Kind,
@@ -37,30 +57,31 @@ class Notifier:
         metadata: Mapping[str, Any],
         *about: str,
         key: str = "",
-        always_email: bool = False,
     ) -> None:
-        """Create and deliver a notification for each user whose account still exists.
+        """Build a notification for each user with `create`, and pass them to `notify_many`."""
+        await self.notify_many(self.create(kind, user_ids, metadata, *about, key=key))
 
-        Args:
-            kind: the notification kind.
-            user_ids: the recipients.
-            metadata: the notification's content.
-            about: IDs of the entities it refers to. If one was deleted, nothing is sent.
-            key: distinguishes notifications that would otherwise count as duplicates.
-            always_email: send a transactional email even if the kind is not transactional.
+    async def notify_many(
+        self,
+        notifications: Sequence[Notification],
+        *,
+        emailed_kinds: Collection[str] = TRANSACTIONAL,
+    ) -> None:
+        """Deliver notifications in order, with a constant number of database commands.
+
+        A notification is dropped if its recipient or an entity that it refers to was deleted.
+        Notifications of the `emailed_kinds` are also queued as transactional emails.
         """
-        deleted_ids = await self.interests.deleted(*user_ids, *about)
-        if any(entity_id in deleted_ids for entity_id in about):
-            return
-        now = self.clock()
-        notifications = [
-            notification(kind, user_id, metadata, about, now, key)
-            for user_id in user_ids
-            if user_id not in deleted_ids and user_id != DELETED_USER_ID
+        ids = {entity_id for item in notifications for entity_id in (item.user_id, *item.about)}
+        deleted_ids = set(await self.interests.deleted(*ids))
+        deliverable = [
+            item
+            for item in notifications
+            if item.user_id != DELETED_USER_ID
+            and deleted_ids.isdisjoint((item.user_id, *item.about))
         ]
-        if always_email or kind in TRANSACTIONAL:
-            await self.email_queue.add(notifications)
-        await self.deliver(notifications)
+        await self.email_queue.add([item for item in deliverable if item.type in emailed_kinds])
+        await self.deliver(deliverable)
 
     async def email(
         self, kind: Kind, user_id: str, metadata: Mapping[str, Any], *, key: str

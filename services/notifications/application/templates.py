@@ -363,7 +363,9 @@ def render_digest(
     open_label = translate(OPEN, language)
     unsubscribe_label = translate(UNSUBSCRIBE_LABEL, language)
     event_ids = {item.metadata.get("eventId") for item in items}
-    if len(event_ids) == 1 and items[0].event is not None:
+    # An invitation can refer to a draft, which has no local copy.
+    has_event_page = items[0].event is not None or items[0].kind == "collaboration-invited"
+    if len(event_ids) == 1 and has_event_page:
         app_url = f"{app_url}{_supported_language(language)}/events/{event_ids.pop()}"
     list_items = "".join(f"<li>{escape(text)}</li>" for text in lines)
     plain = [

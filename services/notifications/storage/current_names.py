@@ -35,7 +35,7 @@ class CurrentNames:
                 if profile := profiles.get(stored.get(f"{role}Id", "")):
                     current |= {f"{role}Name": profile.name, f"{role}Avatar": profile.avatar}
             event = events.get(stored.get("eventId", ""))
-            if event and event.name and event.status != "DRAFT":
+            if event and event.name:
                 current["eventName"] = event.name
             metadata = {key: current.get(key, value) for key, value in stored.items()}
             updated.append(replace(notification, metadata=metadata))

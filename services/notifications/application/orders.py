@@ -1,0 +1,160 @@
+"""Notifies buyers, organizers and followers of ticket sales and refunds.
+
+These messages arrive in bursts, so each method handles a whole batch with bulk reads and writes.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from services.contracts.messages import (
+    AttendanceCreated,
+    Order,
+    OrderConfirmed,
+    OrderRefunded,
+    OrderRefundFailed,
+)
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Replica
+from services.notifications.application.announcements import CANCELLED, cancellation_metadata
+from services.notifications.application.notifier import Notifier
+from services.notifications.application.ports import Announcements, Events, Interests, Notifications
+from services.notifications.domain import (
+    TRANSACTIONAL,
+    Announcement,
+    Event,
+    Interest,
+    Kind,
+    Notification,
+    Privacy,
+    new_announcement,
+)
+
+
+class OrderChange(NamedTuple):
+    """A confirmation or refund, with the ID and version of its message."""
+
+    order: OrderConfirmed | OrderRefunded
+    message_id: str
+    version: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class OrderUseCases:
+    """Processes order and attendance messages inside the caller's transaction."""
+
+    notifications: Notifications
+    announcements: Announcements
+    interests: Interests
+    events: Events
+    privacy: Replica[Privacy]
+    notifier: Notifier
+    clock: Clock = utc_now
+
+    async def apply_batch(self, changes: Sequence[OrderChange]) -> None:
+        """Notify buyers and organizers, and update the buyers' subscriptions to their events."""
+        orders = [change.order for change in changes]
+        await self._store_interests(changes)
+        await self._retract_attendance(orders)
+        events = await self.events.get_many(list({order.event_id for order in orders}))
+        notifications = [
+            item
+            for change in changes
+            for item in self._notifications(change, events.get(change.order.event_id))
+        ]
+        await self.notifier.notify_many(notifications, emailed_kinds=TRANSACTIONAL | {CANCELLED})
+
+    async def _store_interests(self, changes: Sequence[OrderChange]) -> None:
+        deleted_ids = await self.interests.deleted(
+            *{change.order.user_id for change in changes},
+            *{change.order.event_id for change in changes},
+        )
+        copies = []
+        for order, _, version in changes:
+            if order.user_id in deleted_ids or order.event_id in deleted_ids:
+                continue
+            active = isinstance(order, OrderConfirmed) or (
+                order.keeps_tickets and not order.is_whole
+            )
+            interest = Interest(
+                user_id=order.user_id, subject_id=order.event_id, active=active, is_order=True
+            )
+            # Message versions are per order, so each order needs its own interest record.
+            copies.append((f"{order.user_id}:{order.event_id}:{order.order_id}", interest, version))
+        await self.interests.put_many(copies)
+
+    async def _retract_attendance(self, orders: Sequence[Order]) -> None:
+        """Withdraw the attendance notifications about buyers who have no tickets left."""
+        user_ids_by_event = defaultdict(list)
+        for order in orders:
+            if isinstance(order, OrderRefunded) and not order.keeps_tickets:
+                user_ids_by_event[order.event_id].append(order.user_id)
+        for event_id, user_ids in user_ids_by_event.items():
+            await self.announcements.stop("friend-goes", event_id, user_ids)
+            await self.notifications.delete_by_kind("friend-goes", event_id, any_of=user_ids)
+
+    def _notifications(self, change: OrderChange, event: Event | None) -> Iterator[Notification]:
+        order = change.order
+        create = self.notifier.create
+        if event is not None and event.status == "CANCELLED":
+            # The announcement of the cancellation misses orders that are confirmed after it or
+            # refunded before it. Its ID is reused as the key, so no buyer is notified twice.
+            notice = cancellation_metadata(order.event_id, event)
+            yield from create(
+                CANCELLED, [order.user_id], notice, key=f"{CANCELLED}:{order.event_id}"
+            )
+        is_refund = isinstance(order, OrderRefunded)
+        buyer_kind: Kind = "order-refunded" if is_refund else "order-confirmed"
+        organizer_kind: Kind = "tickets-refunded" if is_refund else "tickets-sold"
+        # An order is confirmed once, but it can have several partial refunds.
+        key = change.message_id if is_refund else ""
+        metadata = order_metadata(order)
+        # Refer only to the order, so that the buyer's notification survives the event's deletion.
+        yield from create(buyer_kind, [order.user_id], metadata, order.order_id, key=key)
+        if order.creator_id and order.creator_id != order.user_id:
+            about = order.event_id, order.order_id
+            yield from create(organizer_kind, [order.creator_id], metadata, *about, key=key)
+
+    async def announce_attendance(self, messages: Sequence[AttendanceCreated]) -> None:
+        """Queue a notification for the followers of each user who is going to an event."""
+        user_ids = await self.interests.followed({message.user_id for message in messages})
+        messages = [message for message in messages if message.user_id in user_ids]
+        if not messages:
+            return
+        event_ids = {message.event_id for message in messages}
+        events = await self.events.get_many(list(event_ids))
+        # A message may arrive after the user has hidden their attendance.
+        privacy = await self.privacy.get_many(list(user_ids))
+        excluded_ids = {
+            *await self.interests.deleted(*user_ids, *event_ids),
+            *(user_id for user_id, settings in privacy.items() if settings.hides_attendance),
+            *(event_id for event_id, event in events.items() if event.is_over or event.is_unlisted),
+        }
+        announcements = [self._attendance_announcement(message) for message in messages]
+        await self.announcements.insert(
+            *(item for item in announcements if excluded_ids.isdisjoint(item.about))
+        )
+
+    def _attendance_announcement(self, message: AttendanceCreated) -> Announcement:
+        metadata = {
+            "eventId": message.event_id,
+            "eventName": message.event_name,
+            "userId": message.user_id,
+            "userName": message.user_name,
+            "userAvatar": message.user_avatar,
+        }
+        about = message.user_id, message.event_id
+        return new_announcement("friend-goes", message.user_id, metadata, about, self.clock())
+
+
+def order_metadata(order: Order) -> dict[str, object]:
+    """Return the content of a notification about an order, with the amount of a refund."""
+    metadata: dict[str, object] = {"eventId": order.event_id, "orderId": order.order_id}
+    if order.order_number:
+        metadata["orderNumber"] = order.order_number
+    if order.event_name:
+        metadata["eventName"] = order.event_name
+    if isinstance(order, OrderRefunded | OrderRefundFailed) and order.amount is not None:
+        metadata |= {"amount": order.amount, "currency": order.currency}
+    return metadata
