@@ -2,22 +2,26 @@
 
 import asyncio
 from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import cast
 
 from aio_pika.abc import AbstractIncomingMessage
 
+from in_process.commands import counted
 from services.contracts.topology import Queue
+from services.kit.messaging.backlog import Backlog
 from services.kit.messaging.consumer import Consumer
 
 
 @dataclass
-class _IncomingMessage:
+class IncomingMessage:
     """The attributes of an AMQP message that a consumer uses."""
 
     body: bytes
     message_id: str
-    headers: dict[str, str] = field(default_factory=dict)
+    headers: dict[str, object] = field(default_factory=dict)
     is_acknowledged: bool = False
 
     async def ack(self) -> None:
@@ -25,6 +29,18 @@ class _IncomingMessage:
 
     async def reject(self, *, requeue: bool) -> None:
         del requeue
+
+
+Batches = dict[Consumer, list[IncomingMessage]]
+
+
+async def deliver(consumer: Consumer, messages: Sequence[IncomingMessage]) -> None:
+    """Pass messages to a consumer together. Delayed messages are left unacknowledged."""
+    backlog = Backlog()
+    for message in messages:
+        await consumer.receive(backlog, cast("AbstractIncomingMessage", message))
+    while backlog.next_batch():
+        await consumer.process_next(backlog)
 
 
 class InMemoryBroker:
@@ -37,6 +53,7 @@ class InMemoryBroker:
     def __init__(self) -> None:
         self._bindings: defaultdict[str, list[Consumer]] = defaultdict(list)
         self._locks: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
+        self._held: Batches | None = None
         self.rejected: list[str] = []
 
     def bind(self, queue: Queue, consumer: Consumer) -> None:
@@ -45,13 +62,35 @@ class InMemoryBroker:
 
     async def publish(self, routing_key: str, body: bytes, *, message_id: str, key: str) -> None:
         """Return once every bound consumer has handled the message."""
+        del key
         for consumer in self._bindings[routing_key]:
-            message = _IncomingMessage(body, message_id)
-            # A real queue has a single active consumer, which handles one message at a time.
+            message = IncomingMessage(body, message_id)
+            if self._held is None:
+                await self.deliver_batches({consumer: [message]})
+            else:
+                self._held.setdefault(consumer, []).append(message)
+
+    @contextmanager
+    def holding(self) -> Iterator[Batches]:
+        """Collect the messages published during a block instead of delivering them."""
+        self._held = {}
+        try:
+            yield self._held
+        finally:
+            self._held = None
+
+    async def deliver_batches(self, batches: Batches) -> None:
+        """Pass each consumer its messages together."""
+        for consumer, messages in batches.items():
+            # A real queue has a single active consumer, which handles one batch at a time.
             async with self._locks[consumer.name]:
-                await consumer.handle(cast("AbstractIncomingMessage", message))
-            if not message.is_acknowledged:
-                self.rejected.append(f"{consumer.name}: {routing_key} of {key}")
+                with counted():
+                    await deliver(consumer, messages)
+            self.rejected += [
+                f"{consumer.name}: {message.body!r}"
+                for message in messages
+                if not message.is_acknowledged
+            ]
 
     async def ping(self) -> None:
         pass
