@@ -273,9 +273,9 @@ web-speed: venv web web/speed/node_modules/.stamp ## measure how fast the runnin
 	@$(BIN)/python -m local browser
 	@$(FIND_APP) && cd web && npm run --silent speed -- $(tests)
 
-bench: venv web ## measure performance ratios and fail on a regression [name="live sockets": only those]
+bench: venv web ## measure performance ratios and fail on a regression [name="live sockets": only those] [name=costs against=COMMIT] [breakdown=1]
 	@$(BIN)/python -m local fetch
-	@$(BIN)/python -m benchmarks $(name)
+	@$(BIN)/python -m benchmarks $(name) $(if $(against),--against $(against)) $(if $(breakdown),--breakdown)
 
 .cache/mutmut/.stamp: requirements/mutants.lock
 	@$(PYTHON) -m venv --clear .cache/mutmut

@@ -77,7 +77,7 @@ async def _latency(env: Environment, member: Person, path: str, baseline: Progra
         await env.wait_until_idle(pid)
         for _ in range(ROUNDS + 1):
             latencies = [
-                await _message_latency(env, member, path, (first, second)) for _ in range(MESSAGES)
+                await message_latency(env, member, path, (first, second)) for _ in range(MESSAGES)
             ]
             p50.append(results.quantile(latencies, 0.5))
             p99.append(results.quantile(latencies, 0.99))
@@ -94,7 +94,7 @@ async def _latency(env: Environment, member: Person, path: str, baseline: Progra
     ]
 
 
-async def _message_latency(
+async def message_latency(
     env: Environment, member: Person, path: str, sockets: Sequence[RealtimeClient]
 ) -> float:
     """Send a chat message and return the milliseconds until all sockets have received it."""

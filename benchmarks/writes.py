@@ -37,7 +37,7 @@ WallAndCpuSeconds = tuple[float, float]
 async def measure(env: Environment) -> list[Figure]:
     """Measure event creation throughput for the events service and for the driver baseline."""
     auth = env.organizer.auth
-    requests = _forms(env.organizer.id, auth)
+    requests = draft_requests(env.organizer.id, auth, COMMITS)
     created = json.loads(await http_client.once(env.port("events"), requests[0], 201))
     url = await _prepare_baseline(env, created["eventId"])
     processes.pin(env.pid("events"), processes.SERVER_CORE)
@@ -77,9 +77,9 @@ async def _compare(
     ]
 
 
-def _forms(creator_id: str, auth: dict[str, str]) -> list[bytes]:
+def draft_requests(creator_id: str, auth: dict[str, str], count: int) -> list[bytes]:
     """Build multipart requests that create generated events as drafts."""
-    events = Corpus(datetime.now(UTC).replace(tzinfo=None)).events(COMMITS)
+    events = Corpus(datetime.now(UTC).replace(tzinfo=None)).events(count)
     return [_form(generated.event, creator_id, auth) for generated in events]
 
 

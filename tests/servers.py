@@ -47,12 +47,15 @@ class Servers:
 
     Args:
         parent: where that folder is created. Defaults to the system's temporary directory.
+        checkout: the source tree that provides the services and their queues.
     """
 
-    def __init__(self, parent: Path | None = None) -> None:
+    def __init__(self, parent: Path | None = None, checkout: Path = configuration.ROOT) -> None:
+        self.checkout = checkout
         fetch.fetch_all(print)
         self.folder = Path(tempfile.mkdtemp(prefix="eventonight-test-", dir=parent))
-        setup = configuration.load(ports=ports.free_ports(), state=self.folder)
+        manifest = checkout / configuration.MANIFEST.relative_to(configuration.ROOT)
+        setup = configuration.load(ports=ports.free_ports(), state=self.folder, manifest=manifest)
         self.setup = _without_chat_limits(setup)
         paths = self.setup.paths
         paths.bootstrap_secrets()
@@ -120,7 +123,8 @@ class Servers:
             await self.object_store()
             services = stack.services(self.setup)
             for component in services:
-                self.supervisor.add(component)
+                # `python -m` prefers the working directory to the installed package.
+                self.supervisor.add(dataclasses.replace(component, cwd=self.checkout))
             await self.supervisor.start([component.name for component in services])
             self._serving = True
         return self

@@ -3,9 +3,10 @@
 import asyncio
 import gc
 import os
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from collections.abc import AsyncIterator, Sequence
+from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
+from pathlib import Path
 
 from benchmarks import ROOT
 from benchmarks.measuring import http_client, processes
@@ -27,6 +28,8 @@ class Environment:
     servers: Servers
     client: Client
     organizer: Person
+    # Whether the cost benchmarks list MongoDB commands by service, name and collection.
+    breakdown: bool
 
     async def _renew_organizer_token(self) -> None:
         login = {"username": self.organizer.username, "password": PASSWORD}
@@ -107,19 +110,23 @@ class Environment:
 
 
 @asynccontextmanager
-async def running_environment() -> AsyncIterator[Environment]:
-    """Start the stack, and pin MongoDB, RabbitMQ and the load generator to one CPU core."""
-    servers = Servers()
-    cores = os.sched_getaffinity(0)
-    try:
-        await servers.everything()
+async def running_environments(
+    checkouts: Sequence[Path], *, breakdown: bool
+) -> AsyncIterator[list[Environment]]:
+    """Start a stack per checkout, and pin MongoDB, RabbitMQ and the load generator to one core."""
+    envs = []
+    async with AsyncExitStack() as stack:
+        for checkout in checkouts:
+            servers = Servers(checkout=checkout)
+            stack.push_async_callback(servers.stop)
+            await servers.everything()
+            for name in STORES:
+                processes.pin(servers.supervisor.states[name].pid, processes.load_core())
+            client = await stack.enter_async_context(Client(servers))
+            organizer = await client.register("organization")
+            envs.append(Environment(servers, client, organizer, breakdown))
         # Garbage collection pauses in the load generator would be measured as service latency.
         gc.freeze()
+        stack.callback(os.sched_setaffinity, 0, os.sched_getaffinity(0))
         os.sched_setaffinity(0, {processes.load_core()})
-        for name in STORES:
-            processes.pin(servers.supervisor.states[name].pid, processes.load_core())
-        async with Client(servers) as client:
-            yield Environment(servers, client, await client.register("organization"))
-    finally:
-        os.sched_setaffinity(0, cores)
-        await servers.stop()
+        yield envs

@@ -23,10 +23,18 @@ def load_core() -> int:
 
 def tree(root: int) -> list[int]:
     """Return the IDs of a process and all its descendants."""
+    return _tree(root, _children_by_parent())
+
+
+def _children_by_parent() -> dict[int, list[int]]:
     parents: dict[int, list[int]] = {}
     for entry in Path("/proc").iterdir():
         with suppress(OSError, ValueError):
             parents.setdefault(int(_stat(int(entry.name))[1]), []).append(int(entry.name))
+    return parents
+
+
+def _tree(root: int, parents: Mapping[int, list[int]]) -> list[int]:
     pids = [root]
     for pid in pids:
         pids += parents.get(pid, [])
@@ -35,8 +43,18 @@ def tree(root: int) -> list[int]:
 
 def cpu_seconds(root: int) -> float:
     """Return the CPU seconds used by a process tree, including children that have exited."""
+    return _cpu_seconds(tree(root))
+
+
+def cpu_seconds_by_name(roots: Mapping[str, int]) -> dict[str, float]:
+    """Return the CPU seconds of several process trees, with a single scan of /proc."""
+    parents = _children_by_parent()
+    return {name: _cpu_seconds(_tree(root, parents)) for name, root in roots.items()}
+
+
+def _cpu_seconds(pids: list[int]) -> float:
     total = 0
-    for pid in tree(root):
+    for pid in pids:
         with suppress(OSError):
             total += sum(int(ticks) for ticks in _stat(pid)[11:15])
     return total / TICKS

@@ -52,6 +52,13 @@ class Check(Figure):
     at_most: float = math.inf
 
 
+@dataclass(frozen=True, kw_only=True)
+class Comparison(Figure):
+    """A figure with the values that another commit had in the same rounds. It never fails."""
+
+    other: Sequence[float]
+
+
 def ratios(numerators: Sequence[float], denominators: Sequence[float]) -> list[float]:
     """Return the ratio of each round."""
     return [value / reference for value, reference in zip(numerators, denominators, strict=True)]
@@ -88,13 +95,22 @@ def _evaluate_ratio(ratio: Ratio, recorded: float | None) -> Verdict:
 
 def describe(figure: Figure, verdict: Verdict) -> str:
     """Format a figure as one line: status, label, median, spread and limit."""
-    text = f"{figure.label}: {rounded(figure.median):g} {figure.unit}".rstrip()
-    if len(figure.values) > 1:
-        text += f" ({rounded(min(figure.values)):g} to {rounded(max(figure.values)):g})"
+    text = f"{figure.label}: {_median_and_spread(figure.values, figure.unit)}"
+    if isinstance(figure, Comparison):
+        text += f" | against {_median_and_spread(figure.other, figure.unit)}"
+        if all(figure.other):
+            text += f" | ratio {_median_and_spread(ratios(figure.values, figure.other))}"
     if not verdict.limit:
         return f"       {text}"
     status = "ok" if verdict.passed else "FAIL"
     return f"  {status:4} {text} [{verdict.limit}]"
+
+
+def _median_and_spread(values: Sequence[float], unit: str = "") -> str:
+    text = f"{rounded(statistics.median(values)):g} {unit}".rstrip()
+    if len(values) > 1:
+        text += f" ({rounded(min(values)):g} to {rounded(max(values)):g})"
+    return text
 
 
 def rounded(value: float) -> float:
