@@ -45,7 +45,7 @@ spec:
       deadLetter:
         exchange: eventonight.dlx
         strategy: at-least-once
-    - name: events_likes_queue
+    - name: events_popularity_queue
       owner: events
       partitions: 1
       deliveryLimit: 10
@@ -131,12 +131,6 @@ spec:
       routingKey: ticket-type.deleted
     - exchange: eventonight
       queue: events-service-queue
-      routingKey: payments.order.confirmed
-    - exchange: eventonight
-      queue: events-service-queue
-      routingKey: payments.order.refunded
-    - exchange: eventonight
-      queue: events-service-queue
       routingKey: interactions.follow.created
     - exchange: eventonight
       queue: events-service-queue
@@ -160,11 +154,17 @@ spec:
       queue: events-service-queue
       routingKey: event.deleted
     - exchange: eventonight
-      queue: events_likes_queue
+      queue: events_popularity_queue
       routingKey: interactions.like.created
     - exchange: eventonight
-      queue: events_likes_queue
+      queue: events_popularity_queue
       routingKey: interactions.like.deleted
+    - exchange: eventonight
+      queue: events_popularity_queue
+      routingKey: payments.order.confirmed
+    - exchange: eventonight
+      queue: events_popularity_queue
+      routingKey: payments.order.refunded
     - exchange: eventonight
       queue: media_queue
       routingKey: user.deleted
@@ -296,13 +296,13 @@ spec:
       routingKey: payments.order.confirmed
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: payments.order.refunded
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: payments.order.resend-requested
     - exchange: eventonight
       queue: notifications_queue
       routingKey: organizer-message.created
-    - exchange: eventonight
-      queue: notifications_queue
-      routingKey: payments.order.refunded
     - exchange: eventonight
       queue: notifications_queue
       routingKey: payments.order.refund-failed
@@ -368,8 +368,8 @@ spec:
     - name: events
       permissions:
         configure: ^$
-        write: ^(eventonight|(events\-service\-queue|events_likes_queue)\.dlq)$
-        read: ^(events\-service\-queue|events_likes_queue)(\.\d+)?$
+        write: ^(eventonight|(events\-service\-queue|events_popularity_queue)\.dlq)$
+        read: ^(events\-service\-queue|events_popularity_queue)(\.\d+)?$
       secretRef:
         name: events-rabbitmq
     - name: media

@@ -22,7 +22,7 @@ from services.contracts.messages import (
     UserUpdated,
 )
 from services.kit.erasure import Erasure
-from services.kit.messaging.consumer import Delivery
+from services.kit.messaging.consumer import Batch, Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.storage.ports import Blocks, Replica
 
@@ -39,7 +39,7 @@ class UseCases(NamedTuple):
 subscriptions = Subscriptions[UseCases]("chat_queue", owner="chat")
 
 
-@subscriptions.on(UserCreated, UserUpdated)
+@subscriptions.on(UserCreated, UserUpdated, idempotent=True)
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
     user = User(
         role=message.role,
@@ -56,7 +56,7 @@ async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) 
     await use_cases.erasure.user_deleted(message.id)
 
 
-@subscriptions.on(BlockCreated, BlockDeleted)
+@subscriptions.on(BlockCreated, BlockDeleted, idempotent=True)
 async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery) -> None:
     active = isinstance(message, BlockCreated)
     await use_cases.blocks.set_block(
@@ -64,35 +64,39 @@ async def _block_changed(use_cases: UseCases, message: Block, delivery: Delivery
     )
 
 
-@subscriptions.on(FollowCreated, FollowDeleted)
-async def _follow_changed(use_cases: UseCases, message: Follow, delivery: Delivery) -> None:
-    contact = Contact(
-        organization_id=message.followed_id,
-        user_id=message.follower_id,
-        kind="follower",
-        active=isinstance(message, FollowCreated),
-    )
-    await use_cases.contacts.record(contact, delivery.version)
-
-
-@subscriptions.on(OrderConfirmed)
-async def _order_confirmed(
-    use_cases: UseCases, message: OrderConfirmed, delivery: Delivery
-) -> None:
-    if message.creator_id:
+@subscriptions.on_batch(FollowCreated, FollowDeleted, idempotent=True)
+async def _follows_changed(use_cases: UseCases, batch: Batch[Follow]) -> None:
+    contacts = []
+    for message, delivery in batch:
         contact = Contact(
-            organization_id=message.creator_id,
-            user_id=message.user_id,
-            kind="buyer",
-            order_id=message.order_id,
+            organization_id=message.followed_id,
+            user_id=message.follower_id,
+            kind="follower",
+            active=isinstance(message, FollowCreated),
         )
-        await use_cases.contacts.record(contact, delivery.version)
+        contacts.append((contact, delivery.version))
+    await use_cases.contacts.record(contacts)
 
 
-@subscriptions.on(OrderRefunded)
+@subscriptions.on_batch(OrderConfirmed, idempotent=True)
+async def _orders_confirmed(use_cases: UseCases, batch: Batch[OrderConfirmed]) -> None:
+    contacts = []
+    for message, delivery in batch:
+        if message.creator_id:
+            contact = Contact(
+                organization_id=message.creator_id,
+                user_id=message.user_id,
+                kind="buyer",
+                order_id=message.order_id,
+            )
+            contacts.append((contact, delivery.version))
+    await use_cases.contacts.record(contacts)
+
+
+@subscriptions.on(OrderRefunded, idempotent=True)
 async def _order_refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     # Returning free tickets deactivates the contact. Paying buyers stay contacts, because they may
     # need to ask about the refund.
     is_free_return = message.is_whole and message.amount == 0
     if is_free_return and (contact := await use_cases.contacts.get(message.order_id)):
-        await use_cases.contacts.record(replace(contact, active=False), delivery.version)
+        await use_cases.contacts.record([(replace(contact, active=False), delivery.version)])

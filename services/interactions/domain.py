@@ -31,6 +31,15 @@ class RelationEntry(NamedTuple):
     created_at: datetime
 
 
+class NewEntry(NamedTuple):
+    """A user to add to a relation, such as an event's attendance, with their privacy settings."""
+
+    user_id: str
+    created_at: datetime
+    hidden: bool = False
+    opted_in: bool = False
+
+
 class ReviewFilter(NamedTuple):
     """Selects the reviews whose `field` equals `value`, optionally with a specific rating."""
 

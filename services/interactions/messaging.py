@@ -24,7 +24,7 @@ from services.interactions.application.insights import InsightUseCases
 from services.interactions.domain import Event, User
 from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import Erasure
-from services.kit.messaging.consumer import Delivery
+from services.kit.messaging.consumer import Batch, Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Replica
@@ -45,7 +45,7 @@ subscriptions = Subscriptions[UseCases]("interactions_queue", owner="interaction
 STATUS = {EventCancelled: "CANCELLED", EventCompleted: "COMPLETED"}
 
 
-@subscriptions.on(UserCreated, UserUpdated)
+@subscriptions.on(UserCreated, UserUpdated, idempotent=True)
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
     user = User(
         role=message.role, username=message.username, name=message.name, avatar=message.avatar
@@ -58,7 +58,7 @@ async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) 
     await use_cases.erasure.user_deleted(message.id)
 
 
-@subscriptions.on(EventCreated)
+@subscriptions.on(EventCreated, idempotent=True)
 async def _event_created(use_cases: UseCases, message: EventCreated, delivery: Delivery) -> None:
     event = Event(
         creator_id=message.creator_id,
@@ -71,7 +71,7 @@ async def _event_created(use_cases: UseCases, message: EventCreated, delivery: D
     await use_cases.insights.event_changed(message.event_id, event, delivery.version)
 
 
-@subscriptions.on(EventUpdated)
+@subscriptions.on(EventUpdated, idempotent=True)
 async def _event_updated(use_cases: UseCases, message: EventUpdated, delivery: Delivery) -> None:
     collaborator_ids = tuple(message.collaborator_ids or ())
     event = Event(
@@ -88,7 +88,7 @@ def _start(message: EventDetails) -> datetime | None:
     return datetime.fromisoformat(message.date).replace(tzinfo=UTC) if message.date else None
 
 
-@subscriptions.on(EventPublished)
+@subscriptions.on(EventPublished, idempotent=True)
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
     event = Event(
         creator_id=message.creator_id,
@@ -99,7 +99,7 @@ async def _published(use_cases: UseCases, message: EventPublished, delivery: Del
     await use_cases.insights.event_changed(message.event_id, event, delivery.version)
 
 
-@subscriptions.on(EventCancelled, EventCompleted)
+@subscriptions.on(EventCancelled, EventCompleted, idempotent=True)
 async def _ended(use_cases: UseCases, message: EventRef, delivery: Delivery) -> None:
     cancelled_at = (
         parse_instant(delivery.occurred_at) if isinstance(message, EventCancelled) else None
@@ -113,14 +113,17 @@ async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery
     await use_cases.event_erasure.run_pass(message.event_id)
 
 
-@subscriptions.on(OrderConfirmed, grouped=True)
-async def _ordered(use_cases: UseCases, message: OrderConfirmed, delivery: Delivery) -> None:
-    at = delivery.occurred_at
-    await use_cases.attendance.record_order(message.event_id, message.user_id, at)
+@subscriptions.on_batch(OrderConfirmed, idempotent=True)
+async def _orders_confirmed(use_cases: UseCases, batch: Batch[OrderConfirmed]) -> None:
+    buyers_by_event: dict[str, dict[str, datetime]] = {}
+    for message, delivery in batch:
+        at = parse_instant(delivery.occurred_at)
+        buyers = buyers_by_event.setdefault(message.event_id, {})
+        buyers[message.user_id] = max(at, buyers.get(message.user_id, at))
+    for event_id, buyers in buyers_by_event.items():
+        await use_cases.attendance.record_orders(event_id, buyers)
 
 
-# Refunds use their own transaction. A transaction shared with orders defers its inserts, so a
-# refund would not see the attendance that it must delete.
 @subscriptions.on(OrderRefunded)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
     if not message.keeps_tickets:

@@ -7,7 +7,6 @@ from services.contracts.messages import (
     EventCompleted,
     EventCreated,
     EventDeleted,
-    EventDetails,
     EventPublished,
     EventRef,
     EventUpdated,
@@ -37,7 +36,7 @@ class UseCases(NamedTuple):
 subscriptions = Subscriptions[UseCases]("ticketing_queue", owner="ticketing")
 
 
-@subscriptions.on(UserCreated, UserUpdated)
+@subscriptions.on(UserCreated, UserUpdated, idempotent=True)
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
     user = User(language=message.language, name=message.name, username=message.username)
     await use_cases.users.put(message.id, user, delivery.version)
@@ -48,8 +47,15 @@ async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) 
     await use_cases.erasure.user_deleted(message.id)
 
 
-@subscriptions.on(EventCreated, EventUpdated)
-async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: Delivery) -> None:
+@subscriptions.on(EventCreated, idempotent=True)
+async def _event_created(use_cases: UseCases, message: EventCreated, delivery: Delivery) -> None:
+    await use_cases.events.apply_creation(
+        message.event_id, events.from_message(message), delivery.version
+    )
+
+
+@subscriptions.on(EventUpdated)
+async def _event_updated(use_cases: UseCases, message: EventUpdated, delivery: Delivery) -> None:
     await use_cases.events.apply_change(
         message.event_id, events.from_message(message), delivery.version
     )

@@ -12,6 +12,7 @@ from services.contracts.errors import ConflictError
 from services.interactions.domain import (
     Day,
     Event,
+    NewEntry,
     Ratings,
     RelationEntry,
     Review,
@@ -42,22 +43,26 @@ class Relation(Generic[Name]):
         return f"{target}:{user_id}" in self._rows
 
     async def add(
-        self,
-        target: str,
-        user_id: str,
-        at: datetime,
-        *,
-        hidden: bool = False,
-        create_target: bool = False,
-        opted_in: bool = False,
+        self, target: str, user_id: str, at: datetime, *, hidden: bool = False
     ) -> int | None:
-        revision = await self._count(target, 1, create_target=create_target)
+        revision = await self._count(target, 1)
         if revision is not None:
             if f"{target}:{user_id}" in self._rows:
                 raise ConflictError("this relation already exists", code="no-change")
             self._rows[f"{target}:{user_id}"] = target, user_id, at, hidden
-            self._opted_in[user_id] = opted_in
+            self._opted_in[user_id] = False
         return revision
+
+    async def add_missing(
+        self, target: str, entries: Sequence[NewEntry]
+    ) -> tuple[Sequence[NewEntry], int | None]:
+        await self._targets.put(target, Event(), 0)
+        added = [entry for entry in entries if not await self.exists(target, entry.user_id)]
+        revision = None
+        for entry in added:
+            revision = await self.add(target, entry.user_id, entry.created_at, hidden=entry.hidden)
+            self._opted_in[entry.user_id] = entry.opted_in
+        return added, revision
 
     async def touch(self, target: str) -> int | None:
         return await self._count(target, 0)
@@ -69,9 +74,7 @@ class Relation(Generic[Name]):
         del self._rows[key]
         return await self._count(target, -1)
 
-    async def _count(self, target: str, by: int, *, create_target: bool = False) -> int | None:
-        if create_target:
-            await self._targets.put(target, Event(), 0)
+    async def _count(self, target: str, by: int) -> int | None:
         document = await self._targets.get(target)
         if document is None:
             return None
@@ -262,10 +265,13 @@ class PurchaseTimes:
     def __init__(self, database: Database) -> None:
         self._rows: Table[tuple[datetime, bool]] = Table(database)
 
-    async def record(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
-        key = f"{event_id}:{user_id}"
-        self._rows[key] = max((at, refund), self._rows.get(key, (at, refund)))
-        return not self._rows[key][1]
+    async def record(
+        self, event_id: str, times: Mapping[str, datetime], *, refund: bool
+    ) -> Sequence[str]:
+        for user_id, at in times.items():
+            key = f"{event_id}:{user_id}"
+            self._rows[key] = max((at, refund), self._rows.get(key, (at, refund)))
+        return [user_id for user_id in times if not self._rows[f"{event_id}:{user_id}"][1]]
 
     async def erase_user(self, user_id: str) -> None:
         for key in [key for key in self._rows if key.endswith(f":{user_id}")]:
@@ -294,3 +300,5 @@ class Privacy:
                 shows_future_attendance=shows_future,
             )
         return user is not None
+
+    async def lock(self, user_ids: Sequence[str]) -> None: ...

@@ -3,7 +3,7 @@
 import asyncio
 import random
 from collections import Counter
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 from functools import partial
@@ -17,19 +17,18 @@ from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from fakes import SingleMemberGroups
 from fault_injection import run_with_concurrent_write
 from services.contracts.errors import ConflictError, RefusedError
-from services.contracts.messages import DELETED_USER_ID, Message, OrderConfirmed, encode
+from services.contracts.messages import DELETED_USER_ID, decode
 from services.contracts.personal_data import Item
-from services.interactions import messaging
 from services.interactions.app import build_use_cases
+from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.reviews import ReviewContent
 from services.interactions.domain import Event, User, check_visible
 from services.interactions.storage.stores import INDEXES, Stores, mongo_stores
 from services.kit import database_context
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.messaging.inbox import Inbox
 from services.kit.messaging.outbox import Outbox
-from services.kit.runtime.clock import Clock, instant_text, utc_now
+from services.kit.runtime.clock import Clock, instant_text, parse_instant, utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 
@@ -104,18 +103,34 @@ async def test_concurrent_duplicate_likes_store_one_like(
     assert await database["outbox"].count_documents({}) == 1
 
 
-class Incoming:
-    """Fake of an incoming AMQP message."""
+async def record_order(
+    attendance: AttendanceUseCases, event_id: str, user_id: str, at: str
+) -> None:
+    await attendance.record_orders(event_id, {user_id: parse_instant(at)})
 
-    headers: Mapping[str, Any] = {}
-    message_id = None
 
-    def __init__(self, message: Message, number: int) -> None:
-        ids = {"id": f"m{number}", "key": f"o{number}", "version": 1}
-        self.body = encode(message, occurred_at=instant_text(utc_now()), **ids)  # type: ignore[arg-type]
-
-    async def ack(self) -> None:
-        """Ignore the acknowledgement."""
+async def test_repeated_batch_of_orders_adds_and_announces_each_new_buyer_once(
+    replicas: list[Stores], database: Mongo
+) -> None:
+    stores = replicas[0]
+    attendance = build_use_cases(stores).attendance
+    public, hidden, returning, refunded, deleted = user_ids = USER_IDS[:5]
+    now = utc_now()
+    await stores.events.put("e", Event(status="PUBLISHED"), 9)
+    await attendance.record_orders("e", {returning: now})
+    await attendance.record_refund("e", refunded, instant_text(now + timedelta(seconds=1)))
+    await stores.users.delete(deleted)
+    for user_id in user_ids:
+        await stores.privacy.set_visibility(
+            user_id, likes=False, attendance=user_id == hidden, shows_future=True
+        )
+    for _ in range(2):
+        await attendance.record_orders("e", dict.fromkeys(user_ids, now))
+    assert set(await stores.attendance.users("e", ALL)) == {public, returning}
+    assert check_visible(await stores.events.get("e")).participants == 3
+    assert await counted_days(stores) == [{"participants": 3}]
+    announced = [decode(row["body"]).payload.user_id async for row in database["outbox"].find()]
+    assert announced == [public]
 
 
 async def test_concurrent_follows_reviews_and_orders_share_transactions(
@@ -131,33 +146,21 @@ async def test_concurrent_follows_reviews_and_orders_share_transactions(
         return await commit(work)
 
     for user_id in USER_IDS:
-        await build_use_cases(replicas[0]).attendance.record_order(
-            "e", user_id, instant_text(utc_now())
+        await record_order(
+            build_use_cases(replicas[0]).attendance, "e", user_id, instant_text(utc_now())
         )
     monkeypatch.setattr(database, "transaction", counting_commit)
     stores = build_stores(database)
     follows = build_use_cases(stores).follows
     reviews = build_use_cases(stores).reviews
     attendance = build_use_cases(stores).attendance
-    insights = build_use_cases(stores).insights
     event = Event(creator_id="club", status="PUBLISHED", name="Nuova")
     await stores.events.put("next", event, 1)
-    (consumer, *_) = messaging.subscriptions.consumers(
-        messaging.UseCases(stores.events, stores.users, attendance, insights, None, None),  # type: ignore[arg-type]
-        None,  # type: ignore[arg-type]
-        inbox=Inbox(database),
-        transaction=database.transaction,
-        group_commit=stores.transactions.grouped,
-    )
-    orders = [
-        OrderConfirmed(order_id=f"o{n}", user_id=user_id, event_id="next")
-        for n, user_id in enumerate(USER_IDS)
-    ]
     content = ReviewContent(4, "Notte", None)
     await asyncio.gather(
         *(follows.follow(as_caller(user_id), user_id, "club") for user_id in USER_IDS),
         *(reviews.create(as_caller(user_id), "e", user_id, content) for user_id in USER_IDS),
-        *(consumer.handle(Incoming(order, n)) for n, order in enumerate(orders)),  # type: ignore[arg-type]
+        *(attendance.record_orders("next", {user_id: utc_now()}) for user_id in USER_IDS),
     )
     number = len(USER_IDS)
     assert commits < number / 2
@@ -214,7 +217,7 @@ async def test_rating_counts_track_review_edits_and_deletions(replicas: list[Sto
     attendance = build_use_cases(replicas[0]).attendance
     now = instant_text(utc_now())
     for number, user_id in enumerate(USER_IDS[:5], 1):
-        await attendance.record_order("e", user_id, now)
+        await record_order(attendance, "e", user_id, now)
         await reviews.create(as_caller(user_id), "e", user_id, ReviewContent(number, "Notte", None))
     await reviews.edit(as_caller("u0"), "e", "u0", ReviewContent(5, None, None))
     await reviews.remove(as_caller("u1"), "e", "u1")
@@ -270,7 +273,7 @@ async def test_daily_counts_add_up_to_totals_after_random_actions(replicas: list
 
     async def act(user_id: str) -> None:
         attendance = build_use_cases(replicas[0]).attendance
-        await attendance.record_order("e", user_id, instant_text(some_day()))
+        await record_order(attendance, "e", user_id, instant_text(some_day()))
         for _ in range(12):
             await attempt(random.choice(actions(random.choice(replicas), user_id, some_day))())  # noqa: S311
 
@@ -296,11 +299,11 @@ async def test_orders_arriving_before_event_are_credited_to_its_creator(
     attendance = build_use_cases(stores).attendance
     insights = build_use_cases(stores).insights
     for user_id in USER_IDS[:3]:
-        await attendance.record_order("new", user_id, "2026-05-01T23:59:59.999Z")
+        await record_order(attendance, "new", user_id, "2026-05-01T23:59:59.999Z")
     event = Event(creator_id="club", status="PUBLISHED", name="Nuova")
     for version in (1, 2):
         await stores.transactions.single(partial(insights.event_changed, "new", event, version))
-    await attendance.record_order("new", "u3", "2026-05-02T00:00:00Z")
+    await record_order(attendance, "new", "u3", "2026-05-02T00:00:00Z")
     assert await counted_days(stores) == [{"participants": 3}, {"participants": 1}]
     await stores.events.put("draft", Event(creator_id="club", status="DRAFT", name="Bozza"), 1)
     results, total = await stores.insights.events("club", ALL)
@@ -318,7 +321,7 @@ async def test_order_after_refund_keeps_attendance_in_any_arrival_order(
     attendance = build_use_cases(replicas[0]).attendance
     stored = replicas[0].attendance
     for second in arrivals:
-        handle = attendance.record_refund if second == 1 else attendance.record_order
+        handle = attendance.record_refund if second == 1 else partial(record_order, attendance)
         await handle("e", "u1", f"2026-05-01T20:00:0{second}Z")
     assert await stored.exists("e", "u1")
     await attendance.record_refund("e", "u1", "2026-05-01T20:00:03Z")
@@ -332,7 +335,7 @@ async def test_final_refund_removes_attendance_in_any_arrival_order(
     await replicas[0].events.put("e", Event(status="PUBLISHED"), 9)
     attendance = build_use_cases(replicas[0]).attendance
     for second in arrivals:
-        handle = attendance.record_refund if second == 2 else attendance.record_order
+        handle = attendance.record_refund if second == 2 else partial(record_order, attendance)
         await handle("e", "u1", f"2026-05-01T20:00:0{second}Z")
     assert not await replicas[0].attendance.exists("e", "u1")
     assert check_visible(await replicas[0].events.get("e")).participants == 0
@@ -346,7 +349,7 @@ async def test_concurrent_order_and_refund_leave_no_attendance(
     for name in USER_IDS[:8]:
         await asyncio.gather(
             replicas[0].transactions.single(
-                partial(first.record_order, "e", name, "2026-05-01T20:00:00Z")
+                partial(record_order, first, "e", name, "2026-05-01T20:00:00Z")
             ),
             replicas[1].transactions.single(
                 partial(other.record_refund, "e", name, "2026-05-01T20:00:01Z")
@@ -359,7 +362,7 @@ async def test_erased_buyer_leaves_no_purchase_times(
     replicas: list[Stores], database: Mongo
 ) -> None:
     attendance = build_use_cases(replicas[0]).attendance
-    await attendance.record_order("e", "u1", "2026-05-01T20:00:00Z")
+    await record_order(attendance, "e", "u1", "2026-05-01T20:00:00Z")
     await database.transaction(lambda: build_use_cases(replicas[0]).user_data.erase("u1"))
     await attendance.record_refund("e", "u1", "2026-05-01T20:00:01Z")
     assert await database["purchase_times"].count_documents({}) == 0
@@ -370,8 +373,8 @@ async def test_statistics_read_at_most_three_documents(
 ) -> None:
     reviews = build_use_cases(replicas[0]).reviews
     for user_id in USER_IDS[:5]:
-        await build_use_cases(replicas[0]).attendance.record_order(
-            "e", user_id, instant_text(utc_now())
+        await record_order(
+            build_use_cases(replicas[0]).attendance, "e", user_id, instant_text(utc_now())
         )
         await reviews.create(as_caller(user_id), "e", user_id, ReviewContent(5, "Notte", None))
     RECORDER.commands.clear()
@@ -394,7 +397,7 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
     data = build_use_cases(stores).user_data
     anna = as_caller("u1")
     club = as_caller("club")
-    await attendance.record_order("e", "u1", instant_text(utc_now()))
+    await record_order(attendance, "e", "u1", instant_text(utc_now()))
     RECORDER.commands.clear()
     RECORDER.on = True
     await likes.like(anna, "e")
@@ -474,7 +477,7 @@ async def test_attendance_racing_with_privacy_change_is_hidden(
     privacy = build_use_cases(replicas[1]).privacy
     hiding = privacy.change(as_caller("u0"), "u0", likes=False, attendance=True)
     confirm = partial(
-        build_use_cases(replicas[0]).attendance.record_order, "e", "u0", instant_text(utc_now())
+        record_order, build_use_cases(replicas[0]).attendance, "e", "u0", instant_text(utc_now())
     )
     await run_with_concurrent_write(database, confirm, by=hiding)
     assert await replicas[0].attendance.count_hidden("e") == 1

@@ -23,6 +23,7 @@ from services.contracts.messages import (
     EventCompleted,
     EventCreated,
     EventDeleted,
+    EventPublished,
     EventUpdated,
     LikeCreated,
     Message,
@@ -408,6 +409,11 @@ async def test_participation_filter_returns_matching_events(
     assert ([item.event_id for item in items], total, hidden) == (expected, len(expected), 0)
 
 
+async def test_draft_is_not_replicated(context: Context) -> None:
+    await context.consume(EventUpdated(event_id="plan", status="DRAFT", name="Nuova"), 2)
+    assert await context.stores.events.get("plan") is None
+
+
 async def test_out_of_order_event_messages_converge(context: Context) -> None:
     messages: list[tuple[Message, int]] = [
         (EventCompleted(event_id="e"), 3),
@@ -416,6 +422,7 @@ async def test_out_of_order_event_messages_converge(context: Context) -> None:
             2,
         ),
         (EventCreated(event_id="e", creator_id="club", status="DRAFT", name="Vecchia"), 1),
+        (EventPublished(event_id="e", creator_id="club", creator_name="", name="Nuova"), 2),
     ]
     await context.bought("e", "anna")
     for message, version in messages:

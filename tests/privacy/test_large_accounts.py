@@ -51,7 +51,7 @@ async def of_interactions(data: Any) -> Mapping[str, int]:
     for other_id in MANY:
         await review(data, other_id, "anna", DELETED_ID)
         await data.likes.add(other_id, DELETED_ID, NOW)
-        await data.follows.add(DELETED_ID, other_id, NOW, create_target=True)
+        await data.follows.add_missing(DELETED_ID, [interactions.NewEntry(other_id, NOW)])
     for other_id in SOME:
         await review(data, other_id, DELETED_ID, "club")
         await review(data, f"helped {other_id}", "anna", "club", DELETED_ID)
@@ -189,8 +189,8 @@ async def test_likes_of_deleted_event_are_erased_in_several_passes(
     event_erasure: ChunkedJob = wired[EVENT_ERASURE]
     data: Any = erasure.data
     like: dict[str, Callable[[str], Awaitable[object]]] = {
-        "interactions": lambda other_id: data.likes.add(
-            DELETED_ID, other_id, NOW, create_target=True
+        "interactions": lambda other_id: data.likes.add_missing(
+            DELETED_ID, [interactions.NewEntry(other_id, NOW)]
         ),
         "events": lambda other_id: data.relations.put(
             Relation(RelationKind.LIKE, other_id, DELETED_ID, since=NOW), 1

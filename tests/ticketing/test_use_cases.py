@@ -1242,3 +1242,17 @@ async def test_price_limit_applies_to_create_and_update(context: Context) -> Non
     for attempt in (context.sell("VIP", price=9_000), update):
         with pytest.raises(InvalidError, match="price: expected"):
             await attempt
+
+
+async def test_replayed_draft_restores_neither_deleted_creator_nor_deleted_event(
+    context: Context,
+) -> None:
+    created = EventCreated(event_id="draft", creator_id="band", status="DRAFT")
+    await context.consume(UserDeleted(id="band"))
+    await context.consume(created)
+    draft = await context.events.events.get("draft")
+    assert draft is not None
+    assert not draft.is_organizer("band")
+    await context.consume(EventDeleted(event_id="draft"))
+    await context.consume(created)
+    assert await context.events.events.get("draft") is None

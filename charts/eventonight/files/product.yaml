@@ -49,7 +49,7 @@ messaging:
     deadLetter:
       exchange: eventonight.dlx
       strategy: at-least-once
-  - name: events_likes_queue
+  - name: events_popularity_queue
     owner: events
     partitions: 1
     deliveryLimit: 10
@@ -135,12 +135,6 @@ messaging:
     routingKey: ticket-type.deleted
   - exchange: eventonight
     queue: events-service-queue
-    routingKey: payments.order.confirmed
-  - exchange: eventonight
-    queue: events-service-queue
-    routingKey: payments.order.refunded
-  - exchange: eventonight
-    queue: events-service-queue
     routingKey: interactions.follow.created
   - exchange: eventonight
     queue: events-service-queue
@@ -164,11 +158,17 @@ messaging:
     queue: events-service-queue
     routingKey: event.deleted
   - exchange: eventonight
-    queue: events_likes_queue
+    queue: events_popularity_queue
     routingKey: interactions.like.created
   - exchange: eventonight
-    queue: events_likes_queue
+    queue: events_popularity_queue
     routingKey: interactions.like.deleted
+  - exchange: eventonight
+    queue: events_popularity_queue
+    routingKey: payments.order.confirmed
+  - exchange: eventonight
+    queue: events_popularity_queue
+    routingKey: payments.order.refunded
   - exchange: eventonight
     queue: media_queue
     routingKey: user.deleted
@@ -300,13 +300,13 @@ messaging:
     routingKey: payments.order.confirmed
   - exchange: eventonight
     queue: notifications_queue
+    routingKey: payments.order.refunded
+  - exchange: eventonight
+    queue: notifications_queue
     routingKey: payments.order.resend-requested
   - exchange: eventonight
     queue: notifications_queue
     routingKey: organizer-message.created
-  - exchange: eventonight
-    queue: notifications_queue
-    routingKey: payments.order.refunded
   - exchange: eventonight
     queue: notifications_queue
     routingKey: payments.order.refund-failed
@@ -372,8 +372,8 @@ messaging:
   - name: events
     permissions:
       configure: ^$
-      write: ^(eventonight|(events\-service\-queue|events_likes_queue)\.dlq)$
-      read: ^(events\-service\-queue|events_likes_queue)(\.\d+)?$
+      write: ^(eventonight|(events\-service\-queue|events_popularity_queue)\.dlq)$
+      read: ^(events\-service\-queue|events_popularity_queue)(\.\d+)?$
     secretRef:
       name: events-rabbitmq
   - name: media

@@ -1,10 +1,9 @@
 """Creating, reading, changing and deleting events, and their posters."""
 
-import asyncio
 import hashlib
 import secrets
 import uuid
-from collections.abc import Awaitable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property, partial
@@ -112,15 +111,10 @@ class EventUseCases:
         request = None if key is None else _keyed_request(creator_id, key, values, poster)
         if existing := await self._find_by_request(request):
             return _created(existing, poster)
-        event = self._build_event(creator_id, await self.profiles.get(creator_id), values)
+        event = self._build_event(creator_id, await self._get_creator(creator_id), values)
         poster_error = None
         await self._check_invitees(creator_id, event.invited_ids)
-        # Check the account concurrently with the insert. Doing both in sequence took 10% longer.
-        account_checked = asyncio.create_task(self._check_account(creator_id))
-        # Retrieve the task's exception, or asyncio logs it when the insert fails first.
-        account_checked.add_done_callback(lambda task: task.cancelled() or task.exception())
         if poster:
-            await account_checked
             try:
                 await self._restrict_draft_poster(event)
                 event = replace(
@@ -128,7 +122,7 @@ class EventUseCases:
                 )
             except UnavailableError as error:
                 poster_error = error.message
-        stored = await self._insert(event, request, account_checked)
+        stored = await self._insert(event, request)
         return _created(stored, poster, poster_error)
 
     async def _find_by_request(self, request: KeyedRequest | None) -> Event | None:
@@ -140,9 +134,12 @@ class EventUseCases:
             raise KeyReusedError(message, field=idempotency.HEADER)
         return event
 
-    async def _check_account(self, creator_id: str) -> None:
-        if await self.profiles.is_deleted(creator_id):
+    async def _get_creator(self, creator_id: str) -> Profile | None:
+        """Return the creator's profile, or None if it is not replicated yet."""
+        creator = await self.profiles.get(creator_id)
+        if creator is None and await self.profiles.is_deleted(creator_id):
             raise ForbiddenError("creatorId: this account was deleted")
+        return creator
 
     def _build_event(self, creator_id: str, creator: Profile | None, values: EventValues) -> Event:
         now = self.clock()
@@ -200,9 +197,7 @@ class EventUseCases:
             for invitee_id in invitee_ids
         ]
 
-    async def _insert(
-        self, event: Event, request: KeyedRequest | None, account_checked: Awaitable[None]
-    ) -> Event:
+    async def _insert(self, event: Event, request: KeyedRequest | None) -> Event:
         async def work() -> Event:
             # If two requests race with one idempotency key, the loser retries and returns here.
             if existing := await self._find_by_request(request):
@@ -216,7 +211,6 @@ class EventUseCases:
             await self.outbox.append(*outgoing, key=event.id, version=event.version)
             if event.poster is not None:
                 await self.poster.finish(event.id)
-            await account_checked
             return event
 
         return await self.group_commit(work)

@@ -1,7 +1,8 @@
 """Tracks event attendance. A confirmed order makes its buyer a participant."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 
 import msgspec
 
@@ -10,11 +11,13 @@ from services.interactions import domain
 from services.interactions.application.ports import (
     Attendance,
     Follows,
+    Privacy,
     PurchaseTimes,
     Reviews,
 )
+from services.interactions.application.transactions import Transactions
 from services.interactions.application.user_lists import UserPage, is_self, load_users, require_user
-from services.interactions.domain import Event, User
+from services.interactions.domain import Event, NewEntry, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import parse_instant
@@ -64,42 +67,56 @@ class AttendanceUseCases:
     follows: Follows
     reviews: Reviews
     purchase_times: PurchaseTimes
+    privacy: Privacy
     outbox: Outbox
+    transactions: Transactions
 
-    async def record_order(self, event_id: str, user_id: str, at: str) -> None:
-        """Record a buyer as a participant, unless a later refund was already processed.
+    async def record_orders(self, event_id: str, buyers: Mapping[str, datetime]) -> None:
+        """Record buyers as participants, except those whose later refund was already processed.
 
-        If the event is upcoming and listed, and the buyer shows future attendance, publish
-        `AttendanceCreated`. Further orders for the same event have no effect.
+        Repeated calls and a participant's further orders have no effect.
+
+        Args:
+            event_id: the event that the orders are for.
+            buyers: the time of each buyer's latest order, by user ID.
         """
-        when = parse_instant(at)
-        if (
-            await self._is_deleted(event_id, user_id)
-            or not await self.purchase_times.record(event_id, user_id, when, refund=False)
-            or await self.attendance.exists(event_id, user_id)
-        ):
+        await self.transactions.grouped(lambda: self._add_participants(event_id, buyers))
+
+    async def _add_participants(self, event_id: str, buyers: Mapping[str, datetime]) -> None:
+        deleted_ids = await self.users.deleted(event_id, *buyers)
+        buyers = {user_id: at for user_id, at in buyers.items() if user_id not in deleted_ids}
+        if event_id in deleted_ids or not buyers:
             return
-        # Write to the user's document, so that a concurrent privacy change conflicts and retries.
-        await self.follows.touch(user_id)
-        user = await self.users.get(user_id)
-        hidden = user is not None and user.hides_attendance
-        opted_in = user is not None and user.shows_future_attendance
-        revision = await self.attendance.add(
-            event_id, user_id, when, hidden=hidden, create_target=True, opted_in=opted_in
-        )
+        holder_ids = await self.purchase_times.record(event_id, buyers, refund=False)
+        if not holder_ids:
+            return
+        await self.privacy.lock(holder_ids)
+        users = dict.fromkeys(holder_ids, User()) | dict(await self.users.get_many(holder_ids))
+        entries = [
+            NewEntry(user_id, buyers[user_id], user.hides_attendance, user.shows_future_attendance)
+            for user_id, user in users.items()
+        ]
+        added, revision = await self.attendance.add_missing(event_id, entries)
+        public_ids = [entry.user_id for entry in added if entry.opted_in and not entry.hidden]
+        if public_ids and revision is not None:
+            await self._announce(event_id, {key: users[key] for key in public_ids}, revision)
+
+    async def _announce(self, event_id: str, users: Mapping[str, User], revision: int) -> None:
+        """Publish `AttendanceCreated` for each user if the event is upcoming and listed."""
         event = await self.events.get(event_id)
-        if user is None or hidden or not opted_in or revision is None:
-            return
         if event is None or event.status != "PUBLISHED" or event.is_unlisted:
             return
-        message = AttendanceCreated(
-            event_id=event_id,
-            event_name=event.name or "",
-            user_id=user_id,
-            user_name=user.name,
-            user_avatar=user.avatar,
-        )
-        await self.outbox.append(message, key=event_id, version=revision)
+        messages = [
+            AttendanceCreated(
+                event_id=event_id,
+                event_name=event.name or "",
+                user_id=user_id,
+                user_name=user.name,
+                user_avatar=user.avatar,
+            )
+            for user_id, user in users.items()
+        ]
+        await self.outbox.append(*messages, key=event_id, version=revision)
 
     async def record_refund(self, event_id: str, user_id: str, at: str) -> None:
         """Remove a refunded buyer's attendance, unless a later order was already processed.
@@ -107,16 +124,15 @@ class AttendanceUseCases:
         A refund after the event's start leaves the attendance, so the buyer can still write a
         review.
         """
-        if await self._is_deleted(event_id, user_id):
+        if await self.users.deleted(event_id, user_id):
             return
         event = await self.events.get(event_id)
         if event is not None and event.had_started_by(parse_instant(at)):
             return  # An organizer must not be able to prevent a review with a refund.
-        if not await self.purchase_times.record(event_id, user_id, parse_instant(at), refund=True):
+        if not await self.purchase_times.record(
+            event_id, {user_id: parse_instant(at)}, refund=True
+        ):
             await self.attendance.remove(event_id, user_id)
-
-    async def _is_deleted(self, event_id: str, user_id: str) -> bool:
-        return await self.events.is_deleted(event_id) or await self.users.is_deleted(user_id)
 
     async def list_for_event(
         self, visitor: Identity | None, event_id: str, window: Window

@@ -10,8 +10,9 @@ from services.contracts.messages import DELETED_USER_ID
 from services.interactions.application.ports import (
     Insights,
 )
+from services.interactions.application.transactions import Transactions
 from services.interactions.application.user_lists import require_user
-from services.interactions.domain import Day, Event, User
+from services.interactions.domain import DRAFT, Day, Event, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Replica
@@ -26,13 +27,21 @@ class InsightUseCases:
     events: Replica[Event]
     users: Replica[User]
     insights: Insights
+    transactions: Transactions
 
     async def event_changed(self, event_id: str, event: Event, version: int) -> None:
-        """Update the local copy of an event.
+        """Update the local copy of an event. This is idempotent.
+
+        Drafts are not stored, because users cannot interact with them. The messages that announce
+        a draft's publication contain all required fields.
 
         Likes and attendance recorded before the creator was known are added to the creator's daily
         statistics.
         """
+        if event.status != DRAFT:
+            await self.transactions.single(lambda: self._store_event(event_id, event, version))
+
+    async def _store_event(self, event_id: str, event: Event, version: int) -> None:
         collaborator_ids = event.collaborator_ids
         # A delayed message may refer to accounts that have since been deleted.
         deleted_ids = await self.users.deleted(

@@ -4,7 +4,15 @@ from collections.abc import Collection, Mapping, Sequence
 from datetime import date, datetime
 from typing import Literal, Protocol, TypeVar
 
-from services.interactions.domain import Day, Event, Ratings, RelationEntry, Review, ReviewFilter
+from services.interactions.domain import (
+    Day,
+    Event,
+    NewEntry,
+    Ratings,
+    RelationEntry,
+    Review,
+    ReviewFilter,
+)
 from services.kit.http.paging import Window
 
 Name_co = TypeVar("Name_co", bound=str, covariant=True)
@@ -24,22 +32,24 @@ class Relation(Protocol[Name_co]):
 
     async def exists(self, target: str, user_id: str) -> bool: ...
     async def add(
-        self,
-        target: str,
-        user_id: str,
-        at: datetime,
-        *,
-        hidden: bool = False,
-        create_target: bool = False,
-        opted_in: bool = False,
+        self, target: str, user_id: str, at: datetime, *, hidden: bool = False
     ) -> int | None:
         """Store a like, attendance, follow or block, and return the target's new revision.
 
         The target is the liked or attended event, or the followed or blocked user. Return None if
         the target does not exist.
+        """
+        ...
 
-        Set `create_target` if the pair can arrive before its target. Set `opted_in` if the user
-        agreed to appear in lists that require an opt-in.
+    async def add_missing(
+        self, target: str, entries: Sequence[NewEntry]
+    ) -> tuple[Sequence[NewEntry], int | None]:
+        """Store the entries that an event or user does not have yet. `entries` must not be empty.
+
+        An unknown target is created, because an order can arrive before its event.
+
+        Returns:
+            The added entries, and the target's new revision or None if nothing was added.
         """
         ...
 
@@ -208,8 +218,10 @@ class Insights(Protocol):
 class PurchaseTimes(Protocol):
     """Stores the latest order confirmation and full refund time per buyer and event."""
 
-    async def record(self, event_id: str, user_id: str, at: datetime, *, refund: bool) -> bool:
-        """Record a confirmation or refund time. Return whether the buyer still has tickets."""
+    async def record(
+        self, event_id: str, times: Mapping[str, datetime], *, refund: bool
+    ) -> Sequence[str]:
+        """Record confirmation or refund times by user ID. Return the IDs that have tickets."""
         ...
 
     async def erase_user(self, user_id: str) -> None: ...
@@ -227,4 +239,8 @@ class Privacy(Protocol):
         `likes` and `attendance` are True to hide that activity. `shows_future` is True to show
         attendance at upcoming events.
         """
+        ...
+
+    async def lock(self, user_ids: Sequence[str]) -> None:
+        """Make concurrent changes of these users' settings conflict with this transaction."""
         ...

@@ -53,7 +53,8 @@ class MongoInsights:
         This applies only while the local copy of the event has no creator, such as when an order
         arrives before the event itself.
         """
-        query = {"_id": event_id, "creatorId": None}
+        # An event has a revision only after its first interaction.
+        query = {"_id": event_id, "creatorId": None, "revision": {"$exists": True}}
         if await self._events.find_one(query, {"_id": 1}, session=mongo.session()):
             await self._count_event(event_id, creator_id, 1)
 

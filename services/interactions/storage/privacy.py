@@ -1,5 +1,7 @@
 """Stores users' privacy settings."""
 
+from collections.abc import Sequence
+
 from services.interactions.storage.relations import USERS
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
@@ -28,3 +30,8 @@ class MongoPrivacy:
         }
         result = await self._users.update_one({"_id": user_id}, change, session=mongo.session())
         return result.matched_count == 1
+
+    async def lock(self, user_ids: Sequence[str]) -> None:
+        """Make concurrent changes of these users' settings conflict with this transaction."""
+        query = {"_id": {"$in": list(user_ids)}}
+        await self._users.update_many(query, mongo.LOCK, session=mongo.session())

@@ -8,11 +8,11 @@ from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Generic, TypeVar
 
-from pymongo import ASCENDING, DESCENDING, IndexModel
+from pymongo import ASCENDING, DESCENDING, IndexModel, UpdateOne
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts.errors import ConflictError
-from services.interactions.domain import RelationEntry
+from services.interactions.domain import NewEntry, RelationEntry
 from services.interactions.storage import daily_counts, target_counters
 from services.interactions.storage.daily_counts import DAILY_COUNTS, Change
 from services.kit.http.paging import Window
@@ -66,14 +66,7 @@ class MongoRelation(Generic[Name]):
         return [pair in existing for pair in pairs]
 
     async def add(
-        self,
-        target: str,
-        user_id: str,
-        at: datetime,
-        *,
-        hidden: bool = False,
-        create_target: bool = False,
-        opted_in: bool = False,
+        self, target: str, user_id: str, at: datetime, *, hidden: bool = False
     ) -> int | None:
         """Store a like, attendance, follow or block, and return the target's new revision.
 
@@ -83,16 +76,35 @@ class MongoRelation(Generic[Name]):
         Raises:
             ConflictError: the pair exists. A group commit reruns the call alone to raise this.
         """
-        revision = await self._count(target, 1, at, upsert=create_target)
+        revision = await self._count(target, 1, [at])
         if revision is not None:
-            row = {"target": target, "userId": user_id, "createdAt": at, "hidden": hidden}
-            if opted_in:
-                row["optedIn"] = True
+            row = _document(target, NewEntry(user_id, at, hidden))
             try:
-                await mongo.insert(self._rows, [{"_id": _id(target, user_id), **row}])
+                await mongo.insert(self._rows, [row])
             except DuplicateKeyError as error:
                 raise ConflictError("this relation already exists", code="no-change") from error
         return revision
+
+    async def add_missing(
+        self, target: str, entries: Sequence[NewEntry]
+    ) -> tuple[Sequence[NewEntry], int | None]:
+        """Store the entries that an event or user does not have yet. `entries` must not be empty.
+
+        An unknown target is created, because an order can arrive before its event.
+
+        Returns:
+            The added entries, and the target's new revision or None if nothing was added.
+        """
+        rows = [_document(target, entry) for entry in entries]
+        writes = [
+            UpdateOne({"_id": row["_id"]}, {"$setOnInsert": row}, upsert=True) for row in rows
+        ]
+        result = await self._rows.bulk_write(writes, session=mongo.session())
+        added = [entries[index] for index in result.upserted_ids or ()]
+        if not added:
+            return [], None
+        times = [entry.created_at for entry in added]
+        return added, await self._count(target, 1, times, upsert=True)
 
     async def remove(self, target: str, user_id: str) -> int | None:
         """Delete a like, attendance, follow or block, and return the target's new revision.
@@ -102,7 +114,7 @@ class MongoRelation(Generic[Name]):
         """
         query = {"_id": _id(target, user_id)}
         row = await self._rows.find_one_and_delete(query, session=mongo.session())
-        return None if row is None else await self._count(target, -1, row["createdAt"])
+        return None if row is None else await self._count(target, -1, [row["createdAt"]])
 
     async def touch(self, target: str) -> int | None:
         """Increment and return the revision of an event or user, or None if it is unknown.
@@ -112,15 +124,15 @@ class MongoRelation(Generic[Name]):
         return await self._count(target, 0)
 
     async def _count(
-        self, target: str, by: int, at: datetime | None = None, *, upsert: bool = False
+        self, target: str, by: int, times: Sequence[datetime] = (), *, upsert: bool = False
     ) -> int | None:
-        row = await target_counters.count(self._targets, target, {self._counter: by}, upsert=upsert)
+        """Add `by` to the total and the daily count for each time. Return the new revision."""
+        counts = {self._counter: by * len(times)}
+        row = await target_counters.count(self._targets, target, counts, upsert=upsert)
         if row is None:
             return None
-        if at is not None:
-            await daily_counts.count(
-                self._days, [Change(row.get(self._owner), at, self._counter, by)]
-            )
+        changes = [Change(row.get(self._owner), at, self._counter, by) for at in times]
+        await daily_counts.count(self._days, changes)
         return int(row["revision"])
 
     async def users(
@@ -222,3 +234,14 @@ class MongoRelation(Generic[Name]):
 
 def _id(target: str, user_id: str) -> str:
     return f"{target}:{user_id}"
+
+
+def _document(target: str, entry: NewEntry) -> Document:
+    return {
+        "_id": _id(target, entry.user_id),
+        "target": target,
+        "userId": entry.user_id,
+        "createdAt": entry.created_at,
+        "hidden": entry.hidden,
+        "optedIn": entry.opted_in,
+    }

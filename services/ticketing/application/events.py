@@ -40,6 +40,17 @@ class EventUseCases:
 
         await self.transaction(work)
 
+    async def apply_creation(self, event_id: str, event: Event, version: int) -> None:
+        """Store a new event. A new draft affects no sale, so it needs no transaction."""
+        if event.status != "DRAFT":
+            await self.transaction(lambda: self.apply_change(event_id, event, version))
+            return
+        deleted_ids = await self.events.deleted(
+            event_id, event.creator_id, *(event.collaborator_ids or ())
+        )
+        if event_id not in deleted_ids:
+            await self.events.put_many([(event_id, event.without(deleted_ids), version)])
+
     async def apply_change(self, event_id: str, event: Event, version: int) -> None:
         """Update the local copy of an event, and open or close its sale to match its status.
 

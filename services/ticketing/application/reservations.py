@@ -87,14 +87,14 @@ class Reservations:
             UnauthenticatedError: the buyer has been signed out.
         """
         event = await self._get_event_on_sale(ticket_types)
-        if await self.users.is_deleted(purchase.user_id):
+        buyer = await self.users.get(purchase.user_id)
+        if buyer is None and await self.users.is_deleted(purchase.user_id):
             raise NotFoundError("userId: no such user")
-        buyer = await self.users.get(purchase.user_id) or User()
         order = purchase.to_order(
             order_id,
             ticket_types,
             event_title=event.title,
-            language=buyer.language,
+            language=(buyer or User()).language,
             now=self.clock(),
         )
         purchase.check_total(order)
