@@ -99,7 +99,8 @@ async def test_price_and_sold_out_follow_ticket_sales(backend: Backend) -> None:
     await backend.sell(
         organizer, event_id, type="Late", price=20, saleStart=f"{local_date(days=2)}Z"
     )
-    await wait_for(backend, event_id, priceFrom={"amount": 20, "currency": "EUR"}, soldOut=None)
+    upcoming = {"amount": 20, "currency": "EUR", "upcoming": True}
+    await wait_for(backend, event_id, priceFrom=upcoming, soldOut=None)
 
 
 async def test_feed_with_city_has_only_events_of_that_city(backend: Backend) -> None:

@@ -96,13 +96,18 @@ async def test_structured_data_has_offer_organizer_and_performers(site: httpx.As
     data = await structured_data(site)
     assert data["description"] == "Three rooms all night Listen"
     assert (data["offers"]["price"], data["offers"]["priceCurrency"]) == (12.5, "EUR")
+    assert data["offers"]["availability"] == "https://schema.org/InStock"
     assert data["organizer"]["name"] == "Luna"
     assert data["performer"] == [{"@type": "PerformingGroup", "name": "Mara Volt"}]
 
 
 @pytest.mark.parametrize(
     ("change", "availability"),
-    [({"soldOut": True}, "https://schema.org/SoldOut"), ({"status": "CANCELLED"}, None)],
+    [
+        ({"soldOut": True}, "https://schema.org/SoldOut"),
+        ({"status": "CANCELLED"}, None),
+        ({"priceFrom": {"amount": 20, "currency": "EUR", "upcoming": True}}, None),
+    ],
 )
 async def test_unavailable_tickets_are_not_offered(
     site: httpx.AsyncClient, event: dict[str, Any], change: dict[str, Any], availability: str | None

@@ -150,10 +150,14 @@ class NamedView(View, frozen=True, kw_only=True):
 
 
 class PriceView(View, frozen=True, kw_only=True):
-    """A ticket price in major units of an ISO 4217 currency."""
+    """A ticket price in major units of an ISO 4217 currency.
+
+    `upcoming` is present and true only until the ticket goes on sale.
+    """
 
     amount: float
     currency: str
+    upcoming: bool | None = None
 
 
 class EventView(View, frozen=True, kw_only=True):
@@ -393,7 +397,8 @@ def _price_from(event: Event) -> PriceView | None:
     offer = offers.cheapest(event.offers)
     if offer is None or event.status in {Status.CANCELLED, Status.COMPLETED}:
         return None
-    return PriceView(amount=offer.amount, currency=offer.currency)
+    is_upcoming = offer.availability is offers.Availability.UPCOMING
+    return PriceView(amount=offer.amount, currency=offer.currency, upcoming=is_upcoming or None)
 
 
 def _poster_url(event: Event, media: str) -> str:

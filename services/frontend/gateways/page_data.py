@@ -55,10 +55,11 @@ class Act(msgspec.Struct, frozen=True):
 
 
 class Price(msgspec.Struct, frozen=True):
-    """A ticket price in major units."""
+    """A ticket price in major units. `upcoming` is true until the ticket goes on sale."""
 
     amount: float
     currency: str
+    upcoming: bool = False
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -247,6 +248,9 @@ def _offer(event: Event, url: str) -> Mapping[str, Any] | None:
     if event.sold_out:
         return {**offer, "availability": "https://schema.org/SoldOut"}
     if price := event.price_from:
+        if price.upcoming:
+            # PreOrder and PreSale would also mean that the ticket can be ordered now.
+            del offer["availability"]
         return {**offer, "price": price.amount, "priceCurrency": price.currency}
     return {**offer, "price": 0} if event.is_free else None
 
