@@ -6,7 +6,7 @@ import { formatMoney } from "@/kit/money";
 /** Returns `From €15`, `Free` or `Sold out`, or an empty string if no tickets are on offer. */
 export function priceLabel(event: Event): string {
   if (event.status !== "PUBLISHED" && !event.ongoing) return "";
-  if (event.soldOut) return t("card.soldOut");
+  if (event.soldOut) return t("ticketing.soldOut");
   const { priceFrom } = event;
   if (!priceFrom) return event.isFree ? t("event.free") : "";
   if (priceFrom.amount === 0) return t("event.free");

@@ -1,5 +1,5 @@
 /** Formats and parses amounts of money. */
-import { locale } from "@/kit/language";
+import { locale, t } from "@/kit/language";
 
 /** Formats an amount with its currency, omitting zero cents: `€15`, `15,50 €`. */
 export function formatMoney(amount: number, currency: string): string {
@@ -14,12 +14,9 @@ export function formatMoney(amount: number, currency: string): string {
   }).format(amount);
 }
 
-/** Formats a number for an input field in the current locale, such as `15,5`. */
-export function formatAmount(amount: number): string {
-  return new Intl.NumberFormat(locale.value, {
-    maximumFractionDigits: 3,
-    useGrouping: false,
-  }).format(amount);
+/** Formats a price, or returns `Free` if it is zero. */
+export function formatPrice({ amount, currency }: { amount: number; currency: string }): string {
+  return amount ? formatMoney(amount, currency) : t("ticketing.free");
 }
 
 /**

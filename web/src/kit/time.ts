@@ -102,9 +102,8 @@ export function formatTime(text: string): string {
 }
 
 /** Formats a timestamp in the user's time zone. */
-export function formatDateTime(text: string, withDay = true): string {
-  const formatter = getFormatter({ dateStyle: withDay ? "medium" : undefined, timeStyle: "short" });
-  return formatter.format(parseUtc(text));
+export function formatDateTime(text: string): string {
+  return getFormatter({ dateStyle: "medium", timeStyle: "short" }).format(parseUtc(text));
 }
 
 /** Formats a relative time such as `5 minutes ago`, or the date if it is over a week from now. */

@@ -1,7 +1,7 @@
 /** The current availability and price of ticket types, and their labels. */
 import { shallowRef, triggerRef, watch, watchEffect } from "vue";
 import { t } from "@/kit/language";
-import { formatMoney } from "@/kit/money";
+import { formatMoney, formatPrice } from "@/kit/money";
 import { parseUtc, formatDateTime } from "@/kit/time";
 import { useTicketTypes } from "@/ticketing/queries";
 import type { TicketType } from "@/ticketing/types";
@@ -98,7 +98,7 @@ export function offerNotes(type: TicketType, now = clock.value()): string[] {
 
 /** Formats the current price of a ticket type. */
 export function priceLabel(type: TicketType): string {
-  return type.price ? formatMoney(type.price, type.currency) : t("ticketing.free");
+  return formatPrice({ amount: type.price, currency: type.currency });
 }
 
 /** Returns a ticket type's display name. Only the built-in `STANDARD` type is translated. */

@@ -120,3 +120,7 @@ export async function fetchTickets(eventId?: string): Promise<Ticket[]> {
 export function fetchOrder(orderId: string): Promise<Order> {
   return body(ticketing.GET("/orders/{order_id}", { params: { path: { order_id: orderId } } }));
 }
+
+export function useOrder(id: string) {
+  return useQuery({ key: ["ticketing", "orders", id], query: () => fetchOrder(id), staleTime: 0 });
+}

@@ -25,9 +25,7 @@ const selected = computed(() =>
 <template>
   <QueryResult :query="query">
     <EmptyNotice v-if="!events.length" :text="t('eventFilter.empty')">
-      <RouterLink :to="{ name: 'newEvent' }" class="button main">{{
-        t("eventFilter.create")
-      }}</RouterLink>
+      <RouterLink :to="{ name: 'newEvent' }" class="button main">{{ t("nav.publish") }}</RouterLink>
     </EmptyNotice>
     <div v-else class="stack">
       <EventSelect

@@ -56,7 +56,7 @@ const hasReviews = computed(
               <span v-if="event.ongoing && !notice" class="chip ongoing">{{
                 t("event.ongoing")
               }}</span>
-              <span v-if="event.soldOut && !notice" class="chip">{{ t("event.soldOut") }}</span>
+              <span v-if="event.soldOut && !notice" class="chip">{{ t("ticketing.soldOut") }}</span>
               <span v-else-if="event.isFree && !notice" class="chip">{{ t("event.free") }}</span>
               <span v-if="event.minimumAge" class="chip">{{ event.minimumAge }}+</span>
               <span v-if="event.unlisted" class="chip">{{ t("event.unlisted") }}</span>

@@ -6,7 +6,6 @@ import { uniqueItems } from "@/api/pagination";
 import type { components } from "@/api/types/interactions";
 import { userId } from "@/users/session";
 
-export type Person = components["schemas"]["PersonView"];
 type Page = components["schemas"]["PersonList"];
 type PageParams = { limit: number; offset: number };
 

@@ -15,18 +15,22 @@ const fromPrice = computed(() =>
     ? t("ticketing.from", { price: priceLabel(cheapest.value) })
     : priceLabel(cheapest.value),
 );
+// In several languages, the usual label means "buy tickets".
+const label = computed(() =>
+  t(cheapest.value.price ? "ticketing.get" : "ticketing.getWithoutPaying"),
+);
 const checkout = computed(() => ({ name: "checkout", params: { id: eventId } }));
 </script>
 
 <template>
   <p class="wide">
-    <RouterLink :to="checkout" class="button main">{{ t("ticketing.get") }}</RouterLink>
+    <RouterLink :to="checkout" class="button main">{{ label }}</RouterLink>
   </p>
   <!-- As the last element of the page, the sticky bar never hides the end of the content. -->
   <Teleport defer to="#content">
     <p class="row apart edge">
       <span class="strong number">{{ fromPrice }}</span>
-      <RouterLink :to="checkout" class="button main">{{ t("ticketing.get") }}</RouterLink>
+      <RouterLink :to="checkout" class="button main">{{ label }}</RouterLink>
     </p>
   </Teleport>
 </template>

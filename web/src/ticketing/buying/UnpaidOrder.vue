@@ -5,7 +5,7 @@
 import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { computed, onScopeDispose, ref, useTemplateRef, watch } from "vue";
 import { t } from "@/kit/language";
-import { formatDateTime } from "@/kit/time";
+import { formatTime } from "@/kit/time";
 import { announce, showToast } from "@/kit/toasts";
 import { checkoutErrorMessage } from "@/ticketing/buying/errors";
 import {
@@ -33,7 +33,7 @@ const minutesLeft = computed(() => Math.ceil(((hold.value?.until ?? 0) - now.val
 const isExpired = computed(() => minutesLeft.value <= 0);
 const isExpiring = computed(() => !isExpired.value && minutesLeft.value <= WARN_MINUTES);
 const status = computed(() => data.value?.status.value);
-const until = computed(() => formatDateTime(new Date(hold.value?.until ?? 0).toISOString(), false));
+const until = computed(() => formatTime(new Date(hold.value?.until ?? 0).toISOString()));
 
 const cache = useQueryCache();
 const notice = useTemplateRef("notice");

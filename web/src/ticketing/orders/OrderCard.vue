@@ -2,7 +2,7 @@
 /** An order in the buyer's order list. The whole card links to the order. */
 import { useEvent } from "@/events/queries";
 import { t } from "@/kit/language";
-import { formatMoney } from "@/kit/money";
+import { formatPrice } from "@/kit/money";
 import { imageUrl } from "@/kit/pictures";
 import { formatDateTime } from "@/kit/time";
 import { orderStatus } from "@/ticketing/orders/orders";
@@ -25,11 +25,7 @@ const { data: event } = useEvent(() => order.eventId);
       <p class="row apart strong">
         <span>
           {{ t("orders.ticketCount", { count: order.ticketIds.length }) }} ·
-          {{
-            order.total.amount
-              ? formatMoney(order.total.amount, order.total.currency)
-              : t("ticketing.free")
-          }}
+          {{ formatPrice(order.total) }}
         </span>
         <span :class="order.owed ? 'failed' : order.status.value.toLowerCase()">
           {{ orderStatus(order) }}

@@ -1,21 +1,16 @@
 /** Loads the order in the URL for its buyer. */
-import { useQuery } from "@pinia/colada";
 import { watchEffect } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { ApiError } from "@/api/errors";
 import { useEvent } from "@/events/queries";
-import { fetchOrder } from "@/ticketing/queries";
+import { useOrder } from "@/ticketing/queries";
 import { userId } from "@/users/session";
 
 /** Queries the order and its event. The seller, who gets the same links, goes to the workspace. */
 export function useOwnOrder() {
   const id = String(useRoute().params.id);
   const router = useRouter();
-  const query = useQuery({
-    key: ["ticketing", "orders", id],
-    query: () => fetchOrder(id),
-    staleTime: 0,
-  });
+  const query = useOrder(id);
   const { data: event } = useEvent(() => query.data.value?.eventId ?? "");
 
   watchEffect(() => {

@@ -1,15 +1,12 @@
 <script setup lang="ts">
 /** An order's tickets with their prices, its total and any refund. */
 import { t } from "@/kit/language";
-import { formatMoney } from "@/kit/money";
+import { formatPrice } from "@/kit/money";
 import { typeName } from "@/ticketing/offers";
 import { ticketStatusLabel } from "@/ticketing/ticketStatus";
 import type { Order } from "@/ticketing/types";
 
 const { order } = defineProps<{ order: Order }>();
-
-const format = ({ amount, currency }: Order["total"]) =>
-  amount ? formatMoney(amount, currency) : t("ticketing.free");
 </script>
 
 <template>
@@ -22,15 +19,15 @@ const format = ({ amount, currency }: Order["total"]) =>
           {{ [ticket.attendeeName, ticketStatusLabel(ticket)].filter(Boolean).join(" · ") }}
         </p>
       </div>
-      <p class="number">{{ format(ticket.price) }}</p>
+      <p class="number">{{ formatPrice(ticket.price) }}</p>
     </div>
     <p class="row apart strong total">
       <span>{{ t("checkout.total") }}</span>
-      <span class="number">{{ format(order.total) }}</span>
+      <span class="number">{{ formatPrice(order.total) }}</span>
     </p>
     <p v-if="order.refunded" class="row apart">
       <span>{{ t("orders.status.refunded") }}</span>
-      <span class="number">{{ format(order.refunded) }}</span>
+      <span class="number">{{ formatPrice(order.refunded) }}</span>
     </p>
   </section>
 </template>

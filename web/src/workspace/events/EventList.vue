@@ -30,7 +30,7 @@ function statusText(event: Event): string {
     event.ongoing && t("event.ongoing"),
     event.status === "CANCELLED" && t("event.cancelled"),
     event.soldOut && t("ticketing.soldOut"),
-    event.unlisted && t("workspace.unlisted"),
+    event.unlisted && t("event.unlisted"),
     event.creatorId !== userId.value && t("workspace.coHost"),
   ];
   return labels.filter(Boolean).join(" · ");

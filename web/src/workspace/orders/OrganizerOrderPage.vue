@@ -1,6 +1,5 @@
 <script setup lang="ts">
 /** One order, with the actions of the event's creator. */
-import { useQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { useRoute } from "vue-router";
 import QueryResult from "@/kit/components/QueryResult.vue";
@@ -9,7 +8,7 @@ import { formatMoney } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
 import { typeName } from "@/ticketing/offers";
 import { useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
-import { fetchOrder } from "@/ticketing/queries";
+import { useOrder } from "@/ticketing/queries";
 import { ticketStatusLabel } from "@/ticketing/ticketStatus";
 import type { Order } from "@/ticketing/types";
 import OrderRefund from "@/workspace/orders/OrderRefund.vue";
@@ -18,11 +17,7 @@ import { useResendTickets } from "@/workspace/orders/queries";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const id = String(useRoute().params.id);
-const query = useQuery({
-  key: ["ticketing", "orders", id],
-  query: () => fetchOrder(id),
-  staleTime: 0,
-});
+const query = useOrder(id);
 const order = query.data;
 const canResend = computed(
   () =>
@@ -35,7 +30,7 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
 </script>
 
 <template>
-  <WorkspaceLayout :title="t('orders.heading', { number: order?.orderNumber ?? '' })">
+  <WorkspaceLayout :title="t('ticketing.order', { number: order?.orderNumber ?? '' })">
     <template v-if="order" #actions>
       <button v-if="canResend" type="button" class="button" @click="resend(id)">
         {{ t("orders.resend") }}
@@ -93,7 +88,7 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
           </li>
         </ul>
         <p class="row apart strong">
-          {{ t("orders.orderTotal") }} <span class="number">{{ format(data.total) }}</span>
+          {{ t("checkout.total") }} <span class="number">{{ format(data.total) }}</span>
         </p>
         <p v-if="data.refunded" class="row apart">
           {{ t("orders.status.refunded") }} <span class="number">{{ format(data.refunded) }}</span>
