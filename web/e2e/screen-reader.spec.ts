@@ -62,12 +62,12 @@ test("the event page presents details, actions and tickets in that order", async
 });
 
 test("a dialog has a name, a close button and its own live region", async ({ page }) => {
-  await visit(page, "member", "notifications");
-  await page.getByRole("button", { name: "Notification settings" }).press("Enter");
-  const dialog = page.getByRole("dialog", { name: "Notification settings" });
+  await visit(page, "member", "settings/data");
+  await page.getByRole("button", { name: "Delete account" }).press("Enter");
+  const dialog = page.getByRole("dialog", { name: "Delete account" });
   await expect(dialog).toMatchAriaSnapshot(`
-    - dialog "Notification settings":
-      - heading "Notification settings" [level=2]
+    - dialog "Delete account":
+      - heading "Delete account" [level=2]
       - button "Close"
       - status
   `);

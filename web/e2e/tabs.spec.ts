@@ -65,7 +65,7 @@ test("a stale tab does not unmute notifications muted in another tab", async () 
     page.getByRole("row").nth(row).getByRole("checkbox").first();
   for (const page of pages) {
     await page.goto("/en/notifications");
-    await page.getByRole("button", { name: "Notification settings" }).click();
+    await page.getByRole("link", { name: "Notification settings" }).click();
     await expect(checkbox(page, 2)).toBeChecked();
   }
   for (const [index, page] of pages.entries()) {
