@@ -23,7 +23,7 @@ from services.ticketing.domain.orders import (
 from services.ticketing.domain.ticket_types import TicketType
 
 MAX_ATTENDEE_NAME = 200
-# Lets a client name the confirmation page of an order that does not exist yet.
+# In a success URL, this placeholder is replaced with the ID of the new order.
 ORDER_ID_PLACEHOLDER = "{ORDER_ID}"
 
 

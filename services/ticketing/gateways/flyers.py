@@ -23,7 +23,7 @@ log = logs.get(__name__)
 
 @dataclass(frozen=True, kw_only=True)
 class HttpFlyers:
-    """Reads flyers from the media service, whatever host their public URL names."""
+    """Reads flyers from the media service. The host of their public URL is ignored."""
 
     media_url: str
     client: httpx.AsyncClient
