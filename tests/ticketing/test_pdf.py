@@ -282,6 +282,14 @@ async def test_ticket_with_unusable_flyer_is_printed_without_it(
     assert zxingcpp.read_barcodes(page.render(scale=2).to_pil())
 
 
+@pytest.mark.parametrize("image_format", ["JPEG", "PNG"])
+async def test_ticket_with_truncated_flyer_is_printed(image_format: str) -> None:
+    buffer = io.BytesIO()
+    Image.effect_noise((64, 90), 90).save(buffer, image_format)
+    page = await print_with_flyer(httpx.Response(200, content=buffer.getvalue()[:2_000]))
+    assert zxingcpp.read_barcodes(page.render(scale=2).to_pil())
+
+
 def cpu_seconds() -> float:
     used = resource.getrusage(resource.RUSAGE_SELF)
     return used.ru_utime + used.ru_stime

@@ -380,8 +380,9 @@ class TicketUseCases:
         """Return the print data for tickets of one buyer and event, and the buyer's language."""
         order, _ = tickets[0]
         event = await self.events.get(order.event_id) or Event(title=order.checkout.title)
-        user = await self.users.get(order.user_id) or User()
-        seller = await self.users.get(event.creator_id) or User()
+        users = await self.users.get_many([order.user_id, event.creator_id])
+        user = users.get(order.user_id, User())
+        seller = users.get(event.creator_id, User())
         printable = [
             PrintableTicket(
                 order=order,

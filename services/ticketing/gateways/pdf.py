@@ -4,7 +4,7 @@ import base64
 import io
 import json
 import unicodedata
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
@@ -92,7 +92,9 @@ def _flyer_svg(flyer: bytes) -> str:
         with Image.open(io.BytesIO(flyer), formats=["JPEG", "PNG"]) as image:
             if image.width * image.height > MAX_FLYER_PIXELS:
                 return ""
-            image.load()
+            # Typst fails on a damaged PNG, but it embeds a JPEG without decoding it.
+            if image.format == "PNG":
+                image.load()
             size = f'width="{image.width}" height="{image.height}"'
             url = f"data:{image.get_format_mimetype()};base64,{base64.b64encode(flyer).decode()}"
     except OSError:
@@ -102,12 +104,18 @@ def _flyer_svg(flyer: bytes) -> str:
 
 def _compile(compiler: typst.Compiler, data: str, flyer: str) -> bytes:
     # PDF/UA forbids missing glyphs, so retry without emoji and then without rare characters.
-    for text in (data, _without_symbols(data), _without_rare_characters(data)):
+    for text in _text_variants(data):
         with suppress(typst.TypstError):
             return _bytes(
                 compiler.compile(sys_inputs={"data": text, "flyer": flyer}, pdf_standards="ua-1")
             )
     return _bytes(compiler.compile(sys_inputs={"data": data, "flyer": flyer}))
+
+
+def _text_variants(text: str) -> Iterator[str]:
+    yield text
+    yield _without_symbols(text)
+    yield _without_rare_characters(text)
 
 
 def _evict() -> None:
