@@ -395,6 +395,7 @@ async def test_smtp_over_tls_requires_trusted_certificate_and_valid_login(
         with pytest.raises(UnavailableError):  # The certificate's CA is not trusted yet.
             await right.send("anna@example.com", content, unsubscribe_url="http://n.localhost/stop")
         monkeypatch.setenv("SSL_CERT_FILE", str(authority.file))
+        right = mailer(port, **options, smtp_password=LOGIN[1])
         wrong = mailer(port, **options, smtp_password="x")
         with pytest.raises(UnavailableError):
             await wrong.send("anna@example.com", content, unsubscribe_url="http://n.localhost/stop")

@@ -46,6 +46,8 @@ class SmtpMailer:
         self._login = settings.smtp_username, settings.smtp_password
         self._sender = settings.mail_sender
         self._sender_name = settings.mail_sender_name
+        # Loading the CA certificates takes more CPU time than sending an email, so do it once.
+        self._tls_context = None if self._encryption == "None" else ssl.create_default_context()
 
     async def send(
         self,
@@ -107,7 +109,7 @@ class SmtpMailer:
     def _submit(self, message: EmailMessage) -> None:
         with self._connect() as server:
             if self._encryption == "StartTLS":
-                server.starttls(context=ssl.create_default_context())
+                server.starttls(context=self._tls_context)
             if self._login[0]:
                 server.login(*self._login)
             try:
@@ -119,9 +121,8 @@ class SmtpMailer:
 
     def _connect(self) -> smtplib.SMTP:
         if self._encryption == "TLS":
-            context = ssl.create_default_context()
             return smtplib.SMTP_SSL(
-                self._host, self._port, timeout=TIMEOUT_SECONDS, context=context
+                self._host, self._port, timeout=TIMEOUT_SECONDS, context=self._tls_context
             )
         return smtplib.SMTP(self._host, self._port, timeout=TIMEOUT_SECONDS)
 
