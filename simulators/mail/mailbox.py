@@ -44,7 +44,7 @@ class Mailbox:
         """Store an email and delete the oldest ones beyond `MAX_MAILS`."""
         name = f"{time.time_ns():020d}-{uuid.uuid4().hex[:8]}.eml"
         (self._folder / name).write_bytes(content)
-        for old in sorted(self._folder.glob("*.eml"))[:-MAX_MAILS]:
+        for old in sorted(self._folder.glob("*.eml"), key=lambda path: path.name)[:-MAX_MAILS]:
             old.unlink(missing_ok=True)
 
     def newest(self, *, to: str = "", limit: int = 50) -> list[Mail]:
