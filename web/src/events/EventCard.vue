@@ -26,7 +26,7 @@ const {
 }>();
 const title = computed(() => event.title || t("event.untitled"));
 const price = computed(() => priceLabel(event));
-const genres = useGenres();
+const { genres } = useGenres();
 /** The first music genre, or the first tag of an event without one, such as a dinner. */
 const genre = computed(() => {
   if (!genres.value) return undefined;

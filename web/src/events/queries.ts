@@ -1,9 +1,10 @@
 /** Queries for events. */
-import { useInfiniteQuery, useQuery } from "@pinia/colada";
+import { defineQuery, useInfiniteQuery, useQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, events } from "@/api/client";
 import { takeEmbeddedResponse } from "@/api/embeddedResponses";
 import type { components, paths } from "@/api/types/events";
+import { useIsPainted } from "@/kit/frames";
 
 export type Event = components["schemas"]["EventView"];
 /** The available values of each search filter, with the number of matching events. */
@@ -60,17 +61,21 @@ export function useTags() {
   });
 }
 
-/** Returns the tags that are music genres, or `undefined` while they load. */
-export function useGenres() {
+/** Provides the music genres, or `undefined` while they load. All cards share this one query. */
+export const useGenres = defineQuery(() => {
   const { data } = useTags();
-  return computed(() => data.value?.find(({ category }) => category === "MusicStyle")?.tags);
-}
+  const genres = computed(
+    () => data.value?.find(({ category }) => category === "MusicStyle")?.tags,
+  );
+  return { genres };
+});
 
 /** Returns the names of the cities that have events. */
 export function useCities() {
   const { data } = useQuery({
     key: ["events", "cities"],
     query: () => body(events.GET("/search", { params: { query: { facets: "cities", limit: 1 } } })),
+    enabled: useIsPainted(),
     staleTime: Infinity,
   });
   return computed(() => data.value?.facets?.cities?.map(({ value }) => value) ?? []);

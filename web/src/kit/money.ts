@@ -1,17 +1,25 @@
 /** Formats and parses amounts of money. */
 import { locale, t } from "@/kit/language";
 
+// Every event card shows a price, and creating a formatter is slow.
+const formatters = new Map<string, Intl.NumberFormat>();
+
 /** Formats an amount with its currency, omitting zero cents: `€15`, `15,50 €`. */
 export function formatMoney(amount: number, currency: string): string {
-  return new Intl.NumberFormat(locale.value, {
-    style: "currency",
-    currency,
-    // By default, browsers round HUF and IDR to whole units, but both are charged with two
-    // decimals.
-    minimumFractionDigits: 2,
-    maximumFractionDigits: 2,
-    trailingZeroDisplay: "stripIfInteger",
-  }).format(amount);
+  const key = `${locale.value} ${currency}`;
+  const formatter =
+    formatters.get(key) ??
+    new Intl.NumberFormat(locale.value, {
+      style: "currency",
+      currency,
+      // By default, browsers round HUF and IDR to whole units, but both are charged with two
+      // decimals.
+      minimumFractionDigits: 2,
+      maximumFractionDigits: 2,
+      trailingZeroDisplay: "stripIfInteger",
+    });
+  formatters.set(key, formatter);
+  return formatter.format(amount);
 }
 
 /** Formats a price, or returns `Free` if it is zero. */

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The content of the event page: flyer, tickets, line-up, venue, organizer and reviews. */
-import { computed } from "vue";
+import { computed, useTemplateRef } from "vue";
 import { exploreRoute } from "@/events/city";
 import EventDescription from "@/events/description/EventDescription.vue";
 import EntryRules from "@/events/details/EntryRules.vue";
@@ -26,6 +26,8 @@ const { event } = defineProps<{ event: Event }>();
 
 usePageView(() => event);
 
+// The organizers are rendered last. Until then, the end of the page may be in the viewport.
+const organizers = useTemplateRef("organizers");
 const title = computed(() => event.title || t("event.untitled"));
 const notice = computed(() => {
   if (event.status === "CANCELLED") return t("event.cancelledNotice");
@@ -93,15 +95,13 @@ const hasReviews = computed(
               <EventVenue v-if="event.location" :event="event" />
               <FriendsGoing v-if="event.status !== 'DRAFT'" :event-id="event.eventId" />
               <EventReviews v-if="hasReviews" :event="event" />
-              <EventOrganizers :event="event" />
+              <EventOrganizers ref="organizers" :event="event" />
             </DeferredContent>
           </DeferredContent>
         </DeferredContent>
       </div>
     </article>
-    <DeferredContent>
-      <MoreEvents v-if="event.organizer" :event="event" :organizer="event.organizer" />
-    </DeferredContent>
+    <MoreEvents v-if="event.organizer && organizers" :event="event" :organizer="event.organizer" />
   </div>
 </template>
 

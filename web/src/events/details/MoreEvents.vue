@@ -1,9 +1,10 @@
 <script setup lang="ts">
-/** The next events of the same organizer. */
-import { computed } from "vue";
+/** The next events of the same organizer. They load when the user scrolls near them. */
+import { computed, useTemplateRef } from "vue";
 import EventCard from "@/events/EventCard.vue";
 import { useSearch, type Event } from "@/events/queries";
 import { t } from "@/kit/language";
+import { useHasBeenVisible } from "@/kit/viewport";
 
 const COUNT = 4;
 
@@ -12,13 +13,17 @@ const { event, organizer } = defineProps<{
   organizer: NonNullable<Event["organizer"]>;
 }>();
 
-const { data } = useSearch(() => ({
-  organizationId: organizer.userId,
-  status: ["PUBLISHED"],
-  sortBy: "date",
-  sortOrder: "asc",
-  limit: COUNT + 1,
-}));
+const isNear = useHasBeenVisible(useTemplateRef("anchor"), "50%");
+const { data } = useSearch(
+  () => ({
+    organizationId: organizer.userId,
+    status: ["PUBLISHED"],
+    sortBy: "date",
+    sortOrder: "asc",
+    limit: COUNT + 1,
+  }),
+  () => isNear.value,
+);
 const others = computed(() =>
   data.value?.pages[0]?.items
     .filter(({ eventId, unlisted }) => !unlisted && eventId !== event.eventId)
@@ -39,4 +44,5 @@ const title = computed(() => t("event.moreFrom", { name: organizer.name }));
       <li v-for="other in others" :key="other.eventId"><EventCard :event="other" /></li>
     </ul>
   </section>
+  <div v-else-if="!data" ref="anchor" />
 </template>

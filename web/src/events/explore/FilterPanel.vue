@@ -14,7 +14,7 @@ const TIME_FILTERS = ["now", "tonight", "weekend"] as const;
 
 const router = useRouter();
 const { query, activeFilters, toggleFilter } = useFilters();
-const genres = useGenres();
+const { genres } = useGenres();
 
 const groups = computed(() => {
   const tags = genres.value ? withSelected("tags") : [];

@@ -7,6 +7,7 @@ import { city } from "@/events/city";
 import { distribute } from "@/events/home/distribute";
 import { useSearch, type Event, type Filters } from "@/events/queries";
 import { quoteListValue } from "@/events/search";
+import { useIsPainted } from "@/kit/frames";
 import { isOrganization, userId } from "@/users/session";
 
 export type ShelfEvent = Event & { reasons?: components["schemas"]["ReasonView"][] };
@@ -15,8 +16,11 @@ export type ShelfEvent = Event & { reasons?: components["schemas"]["ReasonView"]
 const ROW_LENGTH = 5;
 const FEED_SIZE = 20;
 
-function useCitySearch(filters: Filters) {
-  return useSearch(() => ({ ...filters, cities: city.value ? [quoteListValue(city.value)] : [] }));
+function useCitySearch(filters: Filters, enabled?: () => boolean) {
+  return useSearch(
+    () => ({ ...filters, cities: city.value ? [quoteListValue(city.value)] : [] }),
+    enabled,
+  );
 }
 
 /** Returns the first page of a search. A failed search is empty, so it blocks no other row. */
@@ -42,11 +46,13 @@ function useFeed() {
 /** Returns the events of each row (`undefined` while loading), and the first failed search. */
 export function useShelves() {
   const feed = useFeed();
+  // The lower rows must not compete with the first flyer for the network.
+  const isPainted = useIsPainted();
   const searches = {
     tonight: useCitySearch({ when: "tonight" }),
-    popular: useCitySearch({ other: "popular" }),
-    upcoming: useCitySearch({ other: "upcoming" }),
-    newest: useCitySearch({ other: "recently_added" }),
+    popular: useCitySearch({ other: "popular" }, () => isPainted.value),
+    upcoming: useCitySearch({ other: "upcoming" }, () => isPainted.value),
+    newest: useCitySearch({ other: "recently_added" }, () => isPainted.value),
   };
   const shelves = computed(() => {
     // "Tonight" chooses before "For you", because users expect it to be complete.
