@@ -37,8 +37,8 @@ if TYPE_CHECKING:  # Services without a database do not import PyMongo.
 __all__ = ["Batch", "BatchHandler", "Consumer", "Delivery", "Handler"]
 
 MAX_BATCH_SIZE = 100
-# After this time, a batch commits what it has handled, so that slow handlers release their locks.
-MAX_BATCH_SECONDS = 0.25
+# After this time, a batch calls no more handlers and commits, so that other writers get its locks.
+MAX_BATCH_SECONDS = 0.05
 MAX_ATTEMPTS = 10
 PROBE_SECONDS = 5.0
 MAX_ATTEMPT_SECONDS = 60.0
@@ -192,7 +192,9 @@ class Consumer:
                     self._attempt(batch) if batch[1:] else self._attempt_alone(batch[0])
                 )
             except DuplicateMessageError as error:
-                duplicates = [received for received in batch if received.delivery.id in error.args]
+                duplicates = [
+                    received for received in batch if received.delivery.id in error.message_ids
+                ]
                 await self._acknowledge(backlog, duplicates, "duplicate")
             except Exception as error:  # noqa: BLE001 - logged, and the messages are retried
                 await self._handle_failure(backlog, batch, error)
@@ -250,28 +252,22 @@ class Consumer:
         """Handle and record the leading messages of a batch, and return them.
 
         Raises:
-            DuplicateMessageError: Some messages were processed before. None was handled now.
+            DuplicateMessageError: Some messages were processed before. The batch was rolled back.
         """
         async with asyncio.timeout(MAX_ATTEMPT_SECONDS):
             if self._inbox is None or all(map(self._is_idempotent, batch)):
-                return await self._dispatch(batch)
+                return await self._dispatch(batch, MAX_BATCH_SECONDS)
             if self._transaction is not None:
+                # A long transaction keeps losing write conflicts, so a retry calls one handler.
+                seconds = iter([MAX_BATCH_SECONDS])
                 return await self._transaction(
-                    partial(self._claim_and_dispatch, self._inbox, batch)
+                    lambda: self._dispatch(batch, next(seconds, 0), self._inbox)
                 )
             if duplicates := await self._inbox.seen(*self._inbox_ids(batch)):
-                raise DuplicateMessageError(*duplicates)
-            handled = await self._dispatch(batch)
+                raise DuplicateMessageError(duplicates)
+            handled = await self._dispatch(batch, MAX_BATCH_SECONDS)
             await self._inbox.claim(*self._inbox_ids(handled))
             return handled
-
-    async def _claim_and_dispatch(
-        self, inbox: "Inbox", batch: Sequence[Received]
-    ) -> Sequence[Received]:
-        await inbox.claim(*self._inbox_ids(batch))
-        handled = await self._dispatch(batch)
-        await inbox.release(*self._inbox_ids(batch[len(handled) :]))
-        return handled
 
     def _is_idempotent(self, received: Received) -> bool:
         return type(received.payload) in self._idempotent
@@ -284,10 +280,15 @@ class Consumer:
             if received.delivery.id and not self._is_idempotent(received)
         ]
 
-    async def _dispatch(self, batch: Sequence[Received]) -> Sequence[Received]:
-        """Call the handlers in order until the batch's time is up. Return the handled messages."""
+    async def _dispatch(
+        self, batch: Sequence[Received], seconds: float, inbox: "Inbox | None" = None
+    ) -> Sequence[Received]:
+        """Call at least one handler, and more until the time is up. Return the handled messages.
+
+        If an inbox is given, each message is claimed before its handler runs.
+        """
         now = asyncio.get_running_loop().time
-        deadline = now() + MAX_BATCH_SECONDS
+        deadline = now() + seconds
         handled: list[Received] = []
         # Consecutive messages with the same batch handler form a group. Other messages stay alone.
         for _, members in groupby(
@@ -296,12 +297,14 @@ class Consumer:
             group = list(members)
             first = group[0]
             with self._context(first):
+                if inbox is not None:
+                    await inbox.claim(*self._inbox_ids(group))
                 if handler := self._batch_handler(first):
                     await handler([(received.payload, received.delivery) for received in group])
                 else:
                     await self._handlers[type(first.payload)](first.payload, first.delivery)
             handled += group
-            if now() > deadline:
+            if now() >= deadline:
                 break
         return handled
 

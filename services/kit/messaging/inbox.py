@@ -54,9 +54,4 @@ class Inbox:
             if not failures or failures[0]["code"] != DUPLICATE_KEY:
                 raise
             await mongo.wait_until_replicated(self._rows, message_ids[failures[0]["index"]])
-            raise DuplicateMessageError(*await self.seen(*message_ids)) from error
-
-    async def release(self, *message_ids: str) -> None:
-        """Undo the current transaction's claim of messages that it did not handle."""
-        if message_ids:
-            await self._rows.delete_many({"_id": {"$in": message_ids}}, session=mongo.session())
+            raise DuplicateMessageError(await self.seen(*message_ids)) from error

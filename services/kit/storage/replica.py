@@ -6,6 +6,7 @@ that no newer version has set, and a tombstone prevents a deleted record from be
 
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
+from functools import partial
 from operator import itemgetter
 from typing import Generic, Protocol, TypeVar, cast
 
@@ -66,16 +67,18 @@ class MongoReplica(Generic[T]):
         Returns:
             The stored record, or ``None`` if it was deleted.
         """
-        if await self._tombstones.contains(key):
-            return None
-        row = await self._rows.find_one_and_update(
+        update = partial(
+            self._rows.find_one_and_update,
             {"_id": key},
             _versioned_update(value, version),
-            upsert=True,
             return_document=ReturnDocument.AFTER,
             session=mongo.session(),
         )
-        return msgspec.convert(row, self._kind)
+        # Without a transaction, a single upsert could re-create a record that was just deleted.
+        row = await update()
+        if row is None and not await self._tombstones.contains(key):
+            row = await update(upsert=True)
+        return None if row is None else msgspec.convert(row, self._kind)
 
     async def put_many(self, copies: Sequence[tuple[str, T, int]]) -> None:
         """Store (ID, record, version) tuples like `put`, in one bulk write.

@@ -6,6 +6,7 @@ from typing import TypeVar, cast
 
 import pytest
 from aio_pika.abc import AbstractIncomingMessage
+from pymongo.errors import OperationFailure
 
 from in_process.broker import IncomingMessage, deliver
 from services.contracts.messages import EventCompleted, EventDeleted, Message, UserDeleted, encode
@@ -34,6 +35,7 @@ class Recorder:
     def __init__(self, database: Mongo) -> None:
         self._database = database
         self.failures: dict[str, int] = {}
+        self.error: Exception = RuntimeError("a bug")
         self.transactions = 0
         subscriptions = Subscriptions[Recorder]("q", owner="t")
         subscriptions.on_batch(UserDeleted)(Recorder._store)
@@ -60,13 +62,16 @@ class Recorder:
         for message_id in message_ids:
             if self.failures.get(message_id):
                 self.failures[message_id] -= 1
-                raise RuntimeError(message_id)
+                raise self.error
 
 
 @pytest.fixture
-def recorder(database: Mongo, monkeypatch: pytest.MonkeyPatch) -> Recorder:
+async def recorder(database: Mongo, monkeypatch: pytest.MonkeyPatch) -> Recorder:
     # A slow machine must not split the batches.
     monkeypatch.setattr(consumer, "MAX_BATCH_SECONDS", 60)
+    # Creating a collection inside a transaction can cause a retry, which shortens the batch.
+    for name in ("inbox", "calls"):
+        await database.database.create_collection(name)
     return Recorder(database)
 
 
@@ -119,6 +124,16 @@ async def test_slow_batch_commits_early_and_loses_no_message(
     await deliver(recorder.consumer, messages("a1 b1 c1", SINGLE))
     assert await recorder.calls() == ["a1", "b1", "c1"]
     assert recorder.transactions == 3
+
+
+async def test_batch_is_retried_with_one_handler_call_after_write_conflict(
+    recorder: Recorder,
+) -> None:
+    recorder.failures = {"c1": 1}
+    recorder.error = OperationFailure("write conflict", mongo.WRITE_CONFLICT)
+    await deliver(recorder.consumer, [*messages("a1 b1"), *messages("c1 d1", SINGLE)])
+    assert await recorder.calls() == ["a1 b1", "c1", "d1"]
+    assert recorder.transactions == 2
 
 
 async def test_failing_message_delays_only_its_own_key(
