@@ -59,6 +59,7 @@ async def measure(env: Environment) -> list[Figure]:
             privacy=MongoReplica(database, PRIVACY_SETTINGS, Privacy),
             cursors=Cursors(lambda: "secret"),
         )
+        await feed.profiles.put(USER, Profile(MEMBER, "Member"), 1)
         variants = {
             name: partial(_median_latency, operation)
             for name, operation in _operations(database, feed).items()

@@ -626,7 +626,7 @@ spec:
                           maximum: 7
                           default: 3
                         deliveryLimit:
-                          description: Delivery attempts before a message is dead-lettered.
+                          description: Interrupted deliveries before a message is dead-lettered.
                           type: integer
                           minimum: 1
                           maximum: 1000

@@ -61,6 +61,7 @@ async def _scenario(env: Environment) -> AsyncIterator[dict[str, Round]]:
         yield {
             "GET event, cache hit": partial(hits, f"/{event_id}"),
             "GET event, cache miss": partial(misses, by_id, EVENT_MISSES),
+            "GET event, cache miss, one client": partial(misses, by_id, EVENT_MISSES, clients=1),
             "upcoming, cache hit": partial(hits, UPCOMING),
             "upcoming, cache miss": partial(misses, itertools.repeat(UPCOMING), SEARCHES),
             "search by price, never cached": partial(misses, by_price, SEARCHES),
@@ -96,9 +97,12 @@ async def _hits(env: Environment, meter: Meter, path: str) -> Sample:
     return await _cost(env, meter, [http_client.request("GET", path, {})] * HITS)
 
 
-async def _misses(env: Environment, meter: Meter, paths: Iterator[str], count: int) -> Sample:
+async def _misses(
+    env: Environment, meter: Meter, paths: Iterator[str], count: int, clients: int = CONCURRENCY
+) -> Sample:
     unique_paths = [f"{next(paths)}&n={uuid.uuid4().hex}" for _ in range(count)]
-    return await _cost(env, meter, [http_client.request("GET", path, {}) for path in unique_paths])
+    requests = [http_client.request("GET", path, {}) for path in unique_paths]
+    return await _cost(env, meter, requests, clients)
 
 
 async def _new_feeds(env: Environment, meter: Meter, members: Sequence[Person]) -> Sample:
@@ -120,8 +124,10 @@ def _feed_requests(members: Iterable[Person]) -> list[bytes]:
     return [http_client.request("GET", "/feed?limit=20", member.auth) for member in members]
 
 
-async def _cost(env: Environment, meter: Meter, requests: Sequence[bytes]) -> Sample:
-    async with http_client.connections(env.port("events"), CONCURRENCY) as pool:
+async def _cost(
+    env: Environment, meter: Meter, requests: Sequence[bytes], clients: int = CONCURRENCY
+) -> Sample:
+    async with http_client.connections(env.port("events"), clients) as pool:
         start = await meter.snapshot()
         seconds = await http_client.send_all(pool, requests, 200)
         end = await meter.snapshot()

@@ -29,6 +29,11 @@ class Message(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     routing_key: ClassVar[str]
 
+    @property
+    def is_draft_edit(self) -> bool:
+        """Whether the message reports an edit of a draft, which changes no public response."""
+        return False
+
 
 class UserProfile(Message, frozen=True, kw_only=True, rename="camel"):
     """A user's complete profile, from which other services build their local copies."""
@@ -104,6 +109,11 @@ class EventUpdated(EventDetails, frozen=True, kw_only=True, rename="camel"):
     """An event's details were updated."""
 
     routing_key: ClassVar[str] = "event.updated"
+
+    @property
+    def is_draft_edit(self) -> bool:
+        """Whether the event is still a draft."""
+        return self.status == "DRAFT"
 
 
 class EventPublished(Message, frozen=True, kw_only=True, rename="camel"):

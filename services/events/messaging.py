@@ -63,17 +63,9 @@ popularity_subscriptions = subscriptions.add_queue("events_popularity_queue")
 @subscriptions.on(UserCreated, UserUpdated)
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
     profile = Profile(message.role, message.name, tuple(message.interests or ()))
-    is_renamed = message.role == ORGANIZATION and not await _has_name(
-        use_cases, message.id, message.name
-    )
     await use_cases.profiles.put(message.id, profile, delivery.version)
-    if is_renamed:
+    if message.role == ORGANIZATION:
         await use_cases.renaming.run_pass(message.id)
-
-
-async def _has_name(use_cases: UseCases, user_id: str, name: str) -> bool:
-    profile = await use_cases.profiles.get(user_id)
-    return profile is not None and profile.name == name
 
 
 @subscriptions.on(UserDeleted)
@@ -178,7 +170,8 @@ async def _privacy_updated(
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, _: Delivery) -> None:
     # The creator's profile may have arrived or changed while the event was being created.
-    if not await _has_name(use_cases, message.creator_id, message.creator_name):
+    profile = await use_cases.profiles.get(message.creator_id)
+    if profile is None or profile.name != message.creator_name:
         await use_cases.renaming.run_pass(message.creator_id)
     await use_cases.feed.invalidate(message.creator_id)
 

@@ -1,7 +1,7 @@
 """In-memory fakes of the storage and gateways of the events service."""
 
 from collections.abc import AsyncIterator, Mapping, Sequence
-from datetime import UTC, datetime
+from datetime import datetime
 from typing import NamedTuple
 
 import msgspec
@@ -372,6 +372,7 @@ class Feeds:
 
     def __init__(self, database: Database, events: Events) -> None:
         self._feeds: Table[Feed] = Table(database)
+        self._versions: Table[int] = Table(database)
         self._events = events
 
     async def candidates(
@@ -388,9 +389,10 @@ class Feeds:
         entries: Sequence[Entry],
         *,
         city: str | None = None,
+        version: int = 0,
     ) -> str:
         feed_id = str(len(self._feeds))
-        self._feeds[feed_id] = Feed(user_id, origin, city, now, entries)
+        self._feeds[feed_id] = Feed(version, user_id, origin, city, now, entries)
         return feed_id
 
     async def latest(
@@ -401,12 +403,14 @@ class Feeds:
         limit: int,
         *,
         city: str | None = None,
+        version: int = 0,
     ) -> tuple[str, Sequence[Entry]] | None:
         fresh = [
             feed_id
             for feed_id, stored in self._feeds.items()
             if (stored.user_id, stored.origin, stored.city) == (user_id, origin, city)
             and stored.created_at > since
+            and stored.version == version
         ]
         return (fresh[-1], self._feeds[fresh[-1]].entries[:limit]) if fresh else None
 
@@ -415,9 +419,11 @@ class Feeds:
         return None if feed is None else feed.entries[start : start + limit]
 
     async def invalidate(self, *user_ids: str) -> None:
-        for feed_id, stored in list(self._feeds.items()):
-            if stored.user_id in user_ids:
-                self._feeds[feed_id] = stored._replace(created_at=datetime.min.replace(tzinfo=UTC))
+        for user_id in user_ids:
+            self._versions[user_id] = await self.version(user_id) + 1
+
+    async def version(self, user_id: str) -> int:
+        return self._versions.get(user_id, 0)
 
     async def erase(self, user_id: str) -> None:
         for feed_id, stored in list(self._feeds.items()):
@@ -428,6 +434,7 @@ class Feeds:
 class Feed(NamedTuple):
     """A feed stored in the fake feed store."""
 
+    version: int
     user_id: str
     origin: Position | None
     city: str | None

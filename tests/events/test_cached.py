@@ -17,7 +17,7 @@ def hits() -> float | None:
     return REGISTRY.get_sample_value("eventonight_response_cache_requests_total", labels)
 
 
-async def test_like_sale_and_new_draft_invalidate_only_lists_by_popularity(
+async def test_like_sale_and_draft_invalidate_only_lists_by_popularity(
     backend: Backend,
 ) -> None:
     organizer = await backend.register("organization")
@@ -45,7 +45,8 @@ async def test_like_sale_and_new_draft_invalidate_only_lists_by_popularity(
 
     await eventually(lambda: are_cached(popular, *unaffected))
     assert not await is_most_popular()
-    await backend.create_event(organizer, status="DRAFT")
+    draft_id = await backend.create_event(organizer, status="DRAFT")
+    await update(backend, organizer, draft_id, title="Autosaved", status="DRAFT")
     await backend.buy(fan, ticket_type_id)
     await backend.interactions("POST", f"/events/{event_id}/likes", headers=fan.auth)
     await backend.drain()

@@ -80,9 +80,11 @@ async def test_feeds_can_be_invalidated_and_erasure_removes_user_from_feeds_and_
 ) -> None:
     feeds = MongoFeeds(database)
     reason = Reason(code=ReasonCode.FRIENDS_GOING, user_ids=("bea",))
+    await database["profiles"].insert_one({"_id": "anna"})
 
     async def latest(origin: tuple[float, float] | None = None) -> str | None:
-        feed = await feeds.latest("anna", origin, NOW - timedelta(minutes=1), 1)
+        version = await feeds.version("anna")
+        feed = await feeds.latest("anna", origin, NOW - timedelta(minutes=1), 1, version=version)
         assert feed is None or feed[1] == [Entry("e", (reason,))]
         return feed and feed[0]
 
@@ -93,7 +95,10 @@ async def test_feeds_can_be_invalidated_and_erasure_removes_user_from_feeds_and_
     assert await feeds.entries(feed_id, 2, 1) == []
     await feeds.invalidate("anna")
     assert await latest() is None
-    feed_id = await feeds.store("anna", None, NOW, [Entry("e", (reason,))])
+    # A build that started before the invalidation finishes after it.
+    await feeds.store("anna", None, NOW, [], version=0)
+    assert await latest() is None
+    feed_id = await feeds.store("anna", None, NOW, [Entry("e", (reason,))], version=1)
     assert await latest() == feed_id
     await feeds.erase("bea")
     assert await feeds.entries(feed_id, 0, 1) is None

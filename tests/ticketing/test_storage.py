@@ -539,7 +539,10 @@ async def test_idle_jobs_claim_new_refund_and_expired_hold(
     replicas: list[Replica], monkeypatch: pytest.MonkeyPatch, writer: int
 ) -> None:
     # The writing replica must not need a poll.
-    monkeypatch.setattr("services.kit.runtime.poller.MIN_SECONDS", 0.01 if writer else 10)
+    seconds = 0.1 if writer else 3_600
+    monkeypatch.setattr("services.kit.runtime.poller.MIN_SECONDS", seconds)
+    for poller in (replicas[0].orders.hold_poller, replicas[0].orders.refund_poller):
+        monkeypatch.setattr(poller, "_max_seconds", seconds)
     replica = replicas[writer]
     ticket_type = await sell(replica)
     unpaid = await replica.buy(ticket_type.id, "anna")
@@ -558,7 +561,7 @@ async def test_idle_jobs_claim_new_refund_and_expired_hold(
         asyncio.create_task(replicas[0].orders.refund_poller.run(partial(claim, "refund"))),
     ]
     try:
-        async with asyncio.timeout(9):
+        async with asyncio.timeout(60):
             await replica.refunds.refund(as_caller("club"), paid.id, None)
             assert await due_ids.get() == paid.id
             await replica.orders.shorten_hold(unpaid.id, utc_now())

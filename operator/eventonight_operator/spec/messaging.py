@@ -78,7 +78,10 @@ class Queue(Camel, frozen=True, kw_only=True, rename="camel"):
         ),
     ] = 3
     delivery_limit: Annotated[
-        int, Meta(ge=1, le=1000, description="Interrupted deliveries before a message is dead-lettered.")
+        int,
+        Meta(
+            ge=1, le=1000, description="Interrupted deliveries before a message is dead-lettered."
+        ),
     ] = 10
     max_length: Annotated[
         int,

@@ -95,11 +95,13 @@ class FeedUseCases:
             feed_id, start = msgspec.json.decode(position, type=tuple[str, int])
             entries = await self.feeds.entries(feed_id, start, limit + 1)
         else:
+            # Read the version first, so that an invalidation during the build is not lost.
+            version = await self.feeds.version(user_id)
             fresh = await self.feeds.latest(
-                user_id, origin, self.clock() - FRESH_FOR, limit + 1, city=city
+                user_id, origin, self.clock() - FRESH_FOR, limit + 1, city=city, version=version
             )
             feed_id, entries = fresh or await self._build_feed(
-                user_id, origin, city, muted, limit + 1
+                user_id, origin, city, muted, limit + 1, version=version
             )
             start = 0
         if entries is None:
@@ -186,7 +188,14 @@ class FeedUseCases:
         }
 
     async def _build_feed(
-        self, user_id: str, origin: Position | None, city: str | None, muted: Muted, limit: int
+        self,
+        user_id: str,
+        origin: Position | None,
+        city: str | None,
+        muted: Muted,
+        limit: int,
+        *,
+        version: int,
     ) -> tuple[str, Sequence[Entry]]:
         """Rank and store a new feed. Return its ID and its first `limit` entries."""
         await self._check_not_deleted(user_id)
@@ -198,7 +207,8 @@ class FeedUseCases:
             near = await self.events.search(criteria, MAX_NEAR, now)
             events = [*events, *near.items]
         entries = ranked(events, replace(signals, popular=popular), now)[:MAX_ENTRIES]
-        return await self.feeds.store(user_id, origin, now, entries, city=city), entries[:limit]
+        feed_id = await self.feeds.store(user_id, origin, now, entries, city=city, version=version)
+        return feed_id, entries[:limit]
 
     async def _load_signals(
         self, user_id: str, origin: Position | None, city: str | None, muted: Muted

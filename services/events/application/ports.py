@@ -162,6 +162,7 @@ class Feeds(Protocol):
         entries: Sequence[Entry],
         *,
         city: str | None = None,
+        version: int = 0,
     ) -> str: ...
     async def latest(
         self,
@@ -171,6 +172,7 @@ class Feeds(Protocol):
         limit: int,
         *,
         city: str | None = None,
+        version: int = 0,
     ) -> tuple[str, Sequence[Entry]] | None: ...
     async def entries(self, feed_id: str, start: int, limit: int) -> Sequence[Entry] | None:
         """Return a slice of a stored feed, or None if the feed has expired."""
@@ -178,6 +180,10 @@ class Feeds(Protocol):
 
     async def invalidate(self, *user_ids: str) -> None:
         """Mark the users' feeds as stale, so the next first-page request rebuilds them."""
+        ...
+
+    async def version(self, user_id: str) -> int:
+        """Return how often a user's feeds have been invalidated."""
         ...
 
     async def erase(self, user_id: str) -> None: ...

@@ -53,6 +53,8 @@ def cache_list_response(changes_at: datetime | None, *, by_popularity: bool) -> 
 def _changed_sources(change: DocumentChange) -> list[str]:
     if change.inserted.get("status") == Status.DRAFT:
         return []
+    if "draftVersion" in (change.updated_fields or ()):
+        return []
     # Likes and orders write these fields, which are not part of any response.
     if change.updates_only("popularity", "hasOrders"):
         return [POPULARITY]

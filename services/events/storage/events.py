@@ -134,6 +134,9 @@ class MongoEvents:
     async def save(self, event: Event) -> None:
         """Update a stored event, leaving its prices and popularity unchanged."""
         changed = {**documents.document(event), "changedAt": utc_now()}
+        if event.status is Status.DRAFT:
+            # A change stream reports only changed fields. This one identifies the edit of a draft.
+            changed["draftVersion"] = event.version
         await self.index_maintenance.index([changed])
         await self._rows.update_one({"_id": event.id}, {"$set": changed}, session=mongo.session())
         self._wake_completion(event)

@@ -14,7 +14,7 @@ from services.events.domain.distance import Position
 from services.events.domain.event import HALF_LIFE_SECONDS, Event
 from services.events.domain.feed import Entry, FeedSignals, Muted
 from services.events.storage import documents
-from services.events.storage.events import COLLECTION
+from services.events.storage.events import COLLECTION, PROFILES
 from services.events.storage.search import filters
 from services.kit.runtime import write_budget
 from services.kit.storage import mongo
@@ -59,6 +59,7 @@ class MongoFeeds:
     def __init__(self, database: Mongo) -> None:
         self._feeds = database[FEEDS]
         self._events = database[COLLECTION]
+        self._profiles = database[PROFILES]
 
     async def candidates(
         self, signals: FeedSignals, now: datetime
@@ -126,6 +127,7 @@ class MongoFeeds:
         entries: Sequence[Entry],
         *,
         city: str | None = None,
+        version: int = 0,
     ) -> str:
         """Store a feed and return its ID. Only a user's 20 newest feeds are retained."""
         feed_id = uuid.uuid4().hex
@@ -137,7 +139,7 @@ class MongoFeeds:
         }
         row = {"_id": feed_id, "userId": user_id, "createdAt": now, "origin": origin, "city": city}
         row |= {"mentionedUserIds": sorted(mentioned_ids), "entries": msgspec.to_builtins(entries)}
-        await self._feeds.insert_one(row)
+        await self._feeds.insert_one({**row, "version": version})
         await mongo.trim_to_newest(self._feeds, {"userId": user_id}, "createdAt", MAX_PER_USER)
         return feed_id
 
@@ -149,14 +151,15 @@ class MongoFeeds:
         limit: int,
         *,
         city: str | None = None,
+        version: int = 0,
     ) -> tuple[str, Sequence[Entry]] | None:
-        """Return the ID and first entries of a user's newest valid feed built after `since`."""
+        """Return the ID and first entries of the newest feed of a `version` built after `since`."""
         query = {
             "userId": user_id,
             "createdAt": {"$gt": since},
             "origin": origin,
             "city": city,
-            "outdated": None,
+            "version": version,
         }
         projection = {"entries": {"$slice": [0, limit]}}
         row = await self._feeds.find_one(query, projection, sort=[("createdAt", DESCENDING)])
@@ -172,9 +175,15 @@ class MongoFeeds:
 
     async def invalidate(self, *user_ids: str) -> None:
         """Mark the users' feeds as stale, so the next first-page request rebuilds them."""
-        query = {"userId": {"$in": user_ids}}
-        change = {"$set": {"outdated": True}}
-        await self._feeds.update_many(query, change, session=mongo.session())
+        change = {"$inc": {"feedVersion": 1}}
+        await self._profiles.update_many(
+            {"_id": {"$in": user_ids}}, change, session=mongo.session()
+        )
+
+    async def version(self, user_id: str) -> int:
+        """Return how often a user's feeds have been invalidated."""
+        row = await self._profiles.find_one({"_id": user_id}, {"feedVersion": 1})
+        return int((row or {}).get("feedVersion", 0))
 
     async def erase(self, user_id: str) -> None:
         """Delete a user's feeds and feeds that mention the user, up to the write budget."""

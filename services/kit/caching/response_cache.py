@@ -43,7 +43,7 @@ MAX_BODY_BYTES: Final = MAX_BYTES // 32
 CHANGE_HISTORY_SECONDS: Final = 10.0
 # How long a request waits for the response to a concurrent request before it runs the route itself.
 SHARED_WAIT_SECONDS: Final = 1.0
-# Sentinel document ID that records an invalidation of the whole cache.
+# Sentinel source that records an invalidation of the whole cache.
 EVERYTHING: Final = object()
 AUTHORIZATION: Final = b"authorization"
 IF_NONE_MATCH: Final = b"if-none-match"

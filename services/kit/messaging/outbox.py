@@ -116,7 +116,7 @@ class Outbox:
         ]
         await mongo.insert(self._rows, rows)
         mongo.after_commit(self.committed.set)
-        if self._changed is not None:
+        if self._changed is not None and not all(message.is_draft_edit for message in messages):
             changed_ids = {key, *(getattr(message, "event_id", key) for message in messages)}
             changed_ids.update(message.routing_key for message in messages)
             mongo.after_commit(functools.partial(self._changed, changed_ids))

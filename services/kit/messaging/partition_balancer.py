@@ -2,7 +2,7 @@
 
 RabbitMQ keeps the first consumer of a partition active, so new replicas would stay on standby
 forever. A replica with more than its fair share therefore releases the surplus partitions between
-two messages, and reconnects as a standby.
+two batches, and reconnects as a standby.
 """
 
 import asyncio

@@ -51,7 +51,7 @@ DURATION = Histogram(
 )
 CACHED = Counter(
     "eventonight_response_cache_requests_total",
-    "Response cache lookups by outcome: hit, miss.",
+    "Response cache lookups by outcome: hit (cached or shared with a concurrent miss), miss.",
     ["service", "outcome"],
 )
 OUTBOX_DEPTH = Gauge(
@@ -69,7 +69,7 @@ PUBLISHED = Counter(
 )
 CONSUMED = Counter(
     "eventonight_messages_consumed_total",
-    "Consumed messages by outcome: done, duplicate, retried, requeued, dead_lettered.",
+    "Consumed messages by outcome: done, duplicate, retried, failed, dead_lettered.",
     ["service", "queue", "outcome"],
 )
 DELIVERY = Histogram(
@@ -85,7 +85,7 @@ DEAD_LETTERS = Gauge(
 )
 QUEUE_MESSAGES_READY = Gauge(
     "eventonight_queue_messages_ready",
-    "Messages waiting for delivery to a consumer.",
+    "Unprocessed messages, including those that this replica has prefetched.",
     ["service", "queue"],
 )
 SOCKETS = Gauge("eventonight_sockets", "Socket.IO clients connected to this replica.", ["service"])

@@ -39,7 +39,10 @@ class Poller:
         self._wake_at: datetime | None = None
 
     def wake(self, at: datetime | None = None) -> None:
-        """Start a worker immediately, or at the given time. A time requires `next_due`."""
+        """Start a worker immediately, or at the given time. A time requires `next_due`.
+
+        Only the earliest time is remembered. The poll after it finds any later work.
+        """
         at = at or utc_now()
         # Later work needs no wake-up, because a poll finds it before it is due.
         if _seconds_until(at) < self._max_seconds:

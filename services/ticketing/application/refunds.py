@@ -124,7 +124,7 @@ class RefundUseCases:
 
         async def work() -> bool:
             await self.revoke_scheduled()
-            return False
+            return False  # One call processes the whole backlog.
 
         await self.ticket_types.refund_poller.run(work)
 
