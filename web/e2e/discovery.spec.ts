@@ -29,3 +29,14 @@ test("the filter sheet on a phone filters by date", async ({ page }) => {
   await expect(page.getByRole("dialog")).toBeHidden();
   await expect(page.getByRole("link", { name: title })).toBeVisible();
 });
+
+test("an event page loads more events of its organizer after scrolling", async ({ page }) => {
+  // Every organization in the demo has several upcoming events.
+  const response = await page.request.get("/api/events/search?other=popular&limit=1");
+  const { slug, organizer } = (await response.json()).items[0];
+  await page.setViewportSize({ width: 390, height: 700 });
+  await page.goto(`/en/events/${slug}`);
+  await page.getByRole("link", { name: organizer.name }).last().scrollIntoViewIfNeeded();
+  const more = page.getByRole("region", { name: `More from ${organizer.name}` });
+  await expect(more.getByRole("article").first()).toBeVisible();
+});

@@ -105,6 +105,8 @@ function toggle(kind: Kind | "message", channel: Channel): void {
 th,
 td {
   padding-inline: 0.25rem;
+  overflow-wrap: anywhere;
+  hyphens: auto;
 }
 
 tbody th {
@@ -115,6 +117,6 @@ tbody th {
   inline-size: 3.5rem;
   font-size: var(--step--1);
   text-align: center;
-  white-space: nowrap;
+  min-inline-size: 3.5rem;
 }
 </style>
