@@ -46,7 +46,9 @@ async def test_like_sale_and_draft_invalidate_only_lists_by_popularity(
     await eventually(lambda: are_cached(popular, *unaffected))
     assert not await is_most_popular()
     draft_id = await backend.create_event(organizer, status="DRAFT")
-    await update(backend, organizer, draft_id, title="Autosaved", status="DRAFT")
+    edit = {"title": "Autosaved", "status": "DRAFT"}
+    response = await backend.events("PUT", f"/{draft_id}", json=edit, headers=organizer.auth)
+    response.raise_for_status()
     await backend.buy(fan, ticket_type_id)
     await backend.interactions("POST", f"/events/{event_id}/likes", headers=fan.auth)
     await backend.drain()

@@ -166,6 +166,7 @@ async def test_message_reaches_each_current_holder_once(backend: Backend, sale: 
     assert (await sale.send("key")).status_code == 409
     await sale.order(holder)
     await sale.order(holder)
+    await backend.drain()
 
     first, second = await asyncio.gather(sale.send("key"), sale.send("key"))
     assert first.json() == second.json()

@@ -233,10 +233,10 @@ class Relay:
     async def _publish_all(self, pending: Iterable[Document]) -> None:
         window = asyncio.Semaphore(IN_FLIGHT)
         confirmed = _ConfirmationMarker(self._mark)
-        chains = [
-            self._publish_in_order(list(rows), window, confirmed)
-            for _, rows in itertools.groupby(pending, key=lambda row: row["key"])
-        ]
+        by_key = [list(rows) for _, rows in itertools.groupby(pending, key=lambda row: row["key"])]
+        # Start with the oldest keys, so that a message rarely overtakes an earlier one.
+        by_key.sort(key=lambda rows: rows[0]["_id"])
+        chains = [self._publish_in_order(rows, window, confirmed) for rows in by_key]
         try:
             outcomes = await asyncio.gather(*chains, return_exceptions=True)
         finally:

@@ -1,5 +1,6 @@
 """Stores queued bulk notifications, and the follows, likes, orders and events they need."""
 
+import asyncio
 from collections.abc import Collection, Mapping, Sequence
 from datetime import timedelta
 
@@ -15,6 +16,9 @@ from services.notifications.domain import Announcement, Event, Interest, Kind
 
 INTERESTS = "interests"
 EVENTS = "events"
+# Messages are ordered only per key. This delay lets a slightly late order or follow arrive before
+# an announcement selects its recipients.
+FAN_OUT_DELAY_SECONDS = 0.5
 ANNOUNCEMENTS = "announcements"
 # Query limit, well above the number of follows and likes of any real user.
 MAX_SUBJECTS = 10_000
@@ -135,7 +139,8 @@ class MongoAnnouncements:
         ]
         if writes:
             await self._rows.bulk_write(writes, session=mongo.session())
-            mongo.after_commit(self.poller.wake)
+            call_later = asyncio.get_running_loop().call_later
+            mongo.after_commit(lambda: call_later(FAN_OUT_DELAY_SECONDS, self.poller.wake))
 
     async def claim(self) -> Announcement | None:
         """Lock and return the pending announcement that has waited longest, if any."""

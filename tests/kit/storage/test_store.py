@@ -256,6 +256,14 @@ async def test_relay_publishes_in_version_order_not_insert_order(
     assert await store["outbox"].count_documents({"body": {"$exists": False}}) == 5
 
 
+async def test_relay_publishes_oldest_key_first(store: Mongo) -> None:
+    publisher = FakePublisher()
+    for key in "cab":
+        await Outbox(store).append(EventCancelled(event_id=key), key=key, version=1)
+    await Relay(store, publisher.publish, service="t").drain()
+    assert [key for key, _, _ in publisher.published] == ["c", "a", "b"]
+
+
 async def test_relay_leaves_failed_messages_pending_and_publishes_other_keys(store: Mongo) -> None:
     message_outbox = Outbox(store)
     publisher = FakePublisher()
