@@ -55,7 +55,9 @@ def run_template(profile: str = "default", /, **values: Any) -> subprocess.Compl
 
 def render(profile: str = "default", /, **values: Any) -> list[Object]:
     """Return the rendered objects."""
-    return [manifest for manifest in yaml.safe_load_all(text(profile, **values)) if manifest]
+    # The pure Python loader takes longer than Helm does.
+    manifests = yaml.load_all(text(profile, **values), yaml.CSafeLoader)
+    return [manifest for manifest in manifests if manifest]
 
 
 def find_all(objects: list[Object], kind: str, name: str | None = None) -> list[Object]:
