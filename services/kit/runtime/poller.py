@@ -1,4 +1,4 @@
-"""Runs a background job when it has work, and polls less often while it has none (ADR 61)."""
+"""Runs a background job when it has work, and polls less often while it has none (ADR 60)."""
 
 import asyncio
 from collections.abc import Awaitable, Callable
