@@ -162,7 +162,6 @@ async def test_registration_produces_one_trace_across_services(
             ("events", "consumer"),
             ("events", "client"),
         )
-    by_id = {span.id: span for span in spans}
     (server,) = [span for span in spans if span.kind == "server"]
     assert (server.name, server.attributes["http.response.status_code"]) == ("POST /register", 201)
     assert server.parent == header.split("-")[2]
@@ -182,8 +181,8 @@ async def test_registration_produces_one_trace_across_services(
     consumed = {span.service: span for span in spans if span.kind == "consumer"}
     assert {span.parent for span in consumed.values()} == {sent.id}
     assert {span.attributes["eventonight.outcome"] for span in consumed.values()} == {"done"}
-    effect = [span for span in spans if span.name == "insert profiles" and span.service == "events"]
-    assert [by_id[span.parent] for span in effect] == [consumed["events"]]
+    writes = [span for span in spans if span.name == "findAndModify profiles"]
+    assert {span.parent for span in writes if span.service == "events"} == {consumed["events"].id}
     assert not [span for span in spans if span.failed]
     request = [line for line in traced.lines("users") if line.get("route") == "/register"]
     assert [(line["trace_id"], line["span_id"]) for line in request] == [(trace, server.id)]
