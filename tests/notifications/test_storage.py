@@ -22,7 +22,6 @@ from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import utc_now
-from services.kit.runtime.poller import Poller
 from services.kit.storage.mongo import Mongo
 from services.notifications.app import UseCases, build_use_cases
 from services.notifications.application import announcements
@@ -163,12 +162,19 @@ async def test_stored_work_wakes_its_job_and_has_due_time(database: Mongo) -> No
     await database["recipients"].update_one({"_id": "anna"}, {"$set": {"hasDevices": True}})
     item = notification("like", "anna", {}, (), utc_now())
     assert await push._next_due() is None
-    with patch.object(Poller, "wake", autospec=True) as wake:
+    is_announced = asyncio.Event()
+    with (
+        patch.object(push.poller, "wake") as wake_push,
+        patch.object(stores.email_queue.poller, "wake") as wake_emails,
+        patch.object(stores.announcements.poller, "wake", is_announced.set),
+    ):
         await stores.notifications.append([item])
         await stores.email_queue.add([item])
         await stores.announcements.insert(announcement("e"))
-    woken = [call.args[0] for call in wake.call_args_list]
-    assert woken == [push.poller, stores.email_queue.poller, stores.announcements.poller]
+        assert not is_announced.is_set()
+        await asyncio.wait_for(is_announced.wait(), 20)
+    wake_push.assert_called_once()
+    wake_emails.assert_called_once()
     due_at = await push._next_due()
     assert due_at is not None
     assert item.created_at <= due_at <= utc_now()
