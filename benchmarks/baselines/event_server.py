@@ -11,6 +11,7 @@ import msgspec
 
 from benchmarks.baselines import listener
 from services.contracts import nights
+from services.events.domain import slugs
 from services.events.storage.search.index_scan import EVENT_PROJECTION
 from services.kit.storage.mongo import Document, Mongo
 
@@ -61,6 +62,8 @@ def _view(row: Document) -> Document:
         "nightOf": str(nights.night_of(date, row["timeZone"])),
         "timeZone": row["timeZone"],
         "location": place,
+        "slug": slugs.build(row["title"], row["slugCode"]),
+        "organizer": {"userId": row["creatorId"], "name": row["creatorName"]},
     }
 
 
