@@ -316,7 +316,7 @@ class ResponseCache:
         return until is not None and until <= self._clock()
 
     def _is_current(self, public: Public, started_at: float) -> bool:
-        """Return whether a response's sources are unchanged since the request began."""
+        """Return whether a response is fresh: it was not invalidated after `started_at`."""
         if (
             not self.is_up_to_date
             or asyncio.get_running_loop().time() - started_at > CHANGE_HISTORY_SECONDS
