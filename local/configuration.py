@@ -20,6 +20,8 @@ from local.state.stack_paths import StackPaths
 
 ROOT = Path(__file__).resolve().parent.parent
 MANIFEST = ROOT / "manifests" / "local.yaml"
+# The tests of the launcher run it with a modified copy of the manifest.
+STACK_MANIFEST = Path(os.environ.get("ETN_MANIFEST") or MANIFEST)
 STATE = Path(os.environ.get("ETN_STATE") or ROOT / ".local")
 
 
@@ -32,7 +34,7 @@ class StackConfig:
 
 
 def load(
-    *, ports: Ports | None = None, state: Path = STATE, manifest: Path = MANIFEST
+    *, ports: Ports | None = None, state: Path = STATE, manifest: Path = STACK_MANIFEST
 ) -> StackConfig:
     """Load the manifest and apply the stack's ports and the saved `make up` options.
 

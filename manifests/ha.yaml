@@ -491,3 +491,8 @@ spec:
   payments:
     provider: stripe
     secretRef: {name: stripe}
+    payouts: {mode: connect, delayDays: 3}
+    fee:
+      percent: "2.5"
+      fixed: {EUR: "0.37"}
+    currencies: [EUR]

@@ -473,3 +473,8 @@ spec:
     provider: simulated
     url: http://127.0.0.1:8090
     secretRef: {name: payments}
+    payouts: {mode: connect, delayDays: 0}
+    fee:
+      percent: "2.5"
+      fixed: {EUR: "0.37", USD: "0.37"}
+    currencies: [USD, EUR, GBP]

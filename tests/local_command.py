@@ -13,6 +13,7 @@ from typing import Any
 
 import httpx
 
+import stack_manifest
 from eventonight_operator.runtime import ca_bundles
 from local import configuration, ports, supervisor
 from local.configuration import ROOT
@@ -23,11 +24,19 @@ class Command:
 
     def __init__(self) -> None:
         self.state = Path(tempfile.mkdtemp(prefix="eventonight-cli-"))
-        self.base_environment = {**os.environ, "ETN_STATE": str(self.state)}
+        # The manifest is outside the state directory, which `reset` empties.
+        self._manifest = stack_manifest.write(Path(tempfile.mkdtemp(prefix="eventonight-cli-")))
+        self.base_environment = {
+            **os.environ,
+            "ETN_STATE": str(self.state),
+            "ETN_MANIFEST": str(self._manifest),
+        }
         self._offset = ports.free_offset()
         self.environment = {**self.base_environment, ports.OFFSET: str(self._offset)}
         self.ports = ports.load(self.environment)
-        self.config = configuration.load(ports=self.ports, state=self.state)
+        self.config = configuration.load(
+            ports=self.ports, state=self.state, manifest=self._manifest
+        )
 
     def start(
         self, *arguments: str, fresh: bool = False, offset: str = ""
@@ -67,4 +76,5 @@ class Command:
                 os.kill(pid, signal.SIGKILL)
         shutil.rmtree(self.state, ignore_errors=True)
         shutil.rmtree(self.config.paths.postgres_folder.parent, ignore_errors=True)
+        shutil.rmtree(self._manifest.parent, ignore_errors=True)
         ports.release_offset(self._offset)

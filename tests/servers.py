@@ -9,6 +9,7 @@ from pathlib import Path
 import httpx
 from msgspec.structs import replace
 
+import stack_manifest
 from eventonight_operator.reconcile import reconcile
 from eventonight_operator.runtime import ca_bundles
 from local import configuration, environment, fetch, ports, stack
@@ -54,7 +55,7 @@ class Servers:
         self.checkout = checkout
         fetch.fetch_all(print)
         self.folder = Path(tempfile.mkdtemp(prefix="eventonight-test-", dir=parent))
-        manifest = checkout / configuration.MANIFEST.relative_to(configuration.ROOT)
+        manifest = stack_manifest.write(self.folder, checkout)
         setup = configuration.load(ports=ports.free_ports(), state=self.folder, manifest=manifest)
         self.setup = _without_chat_limits(setup)
         paths = self.setup.paths

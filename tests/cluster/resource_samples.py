@@ -216,6 +216,19 @@ INVALID_EDITS: list[tuple[str, Any, str]] = [
         },
         "url must not contain",
     ),
+    (
+        "spec/payments",
+        {"payouts": {"mode": "connect"}, "currencies": ["EUR"]},
+        "connect needs provider",
+    ),
+    ("spec/payments/currencies", [], "connect needs at least one entry in currencies"),
+    ("spec/payments/currencies", ["USD", "EUR", "USD"], "currencies must be unique"),
+    ("spec/payments/currencies", ["USD", "EUR", "gbp"], "currencies"),
+    ("spec/payments/payouts/delayDays", 91, "delayDays"),
+    *[("spec/payments/fee/percent", percent, "percent") for percent in ("50.01", "2.555", "-1", 2)],
+    ("spec/payments/fee/fixed", {"EUR": "0,37"}, "fixed"),
+    ("spec/payments/fee/fixed", {"CHF": "0.37"}, "not in currencies"),
+    ("spec/payments", {"fee": {"fixed": {"eur": "0.37"}}}, "ISO 4217"),
     ("metadata/name", "n" * 64, "metadata.name"),
     # Kubernetes rejects these as names of Services, containers or labels.
     *[
@@ -327,6 +340,8 @@ INVALID_EDITS: list[tuple[str, Any, str]] = [
 
 # Unusual values that validation must accept.
 VALID_EDITS: list[tuple[str, Any]] = [
+    ("spec/payments/fee", {"percent": "50.00"}),
+    ("spec/payments", {"fee": {"fixed": {"JPY": "50"}}}),
     *[
         ("spec/services/0/image", image)
         for image in (

@@ -5080,12 +5080,13 @@ spec:
                   message: 'url must not contain a username or password: put the credentials in the Secret
                     of secretRef'
               payments:
-                description: Payment provider settings.
+                description: Payment provider, platform fee and payouts.
                 type: object
                 properties:
                   provider:
                     description: Payment provider. stripe takes real payments. simulated uses the payment
-                      simulator and charges nothing. none issues tickets without payment.
+                      simulator and charges nothing. none issues tickets without payment, and has no fees,
+                      receipts or payouts.
                     enum:
                     - none
                     - simulated
@@ -5109,6 +5110,61 @@ spec:
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     required:
                     - name
+                  payouts:
+                    description: How and when organizers are paid.
+                    type: object
+                    properties:
+                      mode:
+                        description: connect transfers the revenue to the organizer's Stripe Connect account,
+                          which organizers must set up before they can offer paid tickets. manual shows
+                          the amount owed, and an administrator records the bank transfer with kubectl
+                          etn payouts.
+                        enum:
+                        - connect
+                        - manual
+                        default: manual
+                        type: string
+                      delayDays:
+                        description: Days from the end of an event until its payout is due.
+                        type: integer
+                        minimum: 0
+                        maximum: 90
+                        default: 3
+                  fee:
+                    description: The platform fee of each paid order.
+                    type: object
+                    properties:
+                      percent:
+                        description: Percentage of the ticket prices, as a string from 0 to 50 with at
+                          most two decimals, e.g. "2.5".
+                        type: string
+                        maxLength: 5
+                        pattern: ^(50(\.00?)?|[1-4]?[0-9](\.[0-9]{1,2})?)$
+                        default: '0'
+                      fixed:
+                        description: 'Fixed amount per order for each currency, as a string in major units,
+                          e.g. EUR: "0.37". Other currencies have no fixed fee.'
+                        type: object
+                        maxProperties: 64
+                        default: {}
+                        additionalProperties:
+                          type: string
+                          maxLength: 8
+                          pattern: ^(0|[1-9][0-9]{0,4})(\.[0-9]{1,2})?$
+                    x-kubernetes-validations:
+                    - rule: self.fixed.all(code, code.matches('^[A-Z]{3}$'))
+                      message: the keys of fixed must be upper-case ISO 4217 currency codes
+                  currencies:
+                    description: ISO 4217 codes of the currencies in which organizers can sell tickets.
+                      List the currencies that the provider account settles in. If unset or empty, all
+                      supported currencies are allowed.
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 3
+                      pattern: ^[A-Z]{3}$
+                    maxItems: 64
+                    x-kubernetes-list-type: atomic
                 default:
                   provider: none
                 x-kubernetes-validations:
@@ -5119,6 +5175,18 @@ spec:
                   message: provider needs secretRef
                 - rule: (self.provider == 'simulated') == has(self.url)
                   message: url is required for provider simulated and not allowed for other providers
+                - rule: '!(has(self.payouts) && self.payouts.mode == ''connect'') || self.provider !=
+                    ''none'''
+                  message: payouts.mode connect needs provider stripe or simulated
+                - rule: '!(has(self.payouts) && self.payouts.mode == ''connect'') || (has(self.currencies)
+                    && size(self.currencies) > 0)'
+                  message: payouts.mode connect needs at least one entry in currencies
+                - rule: '!has(self.currencies) || self.currencies.all(a, self.currencies.exists_one(b,
+                    b == a))'
+                  message: currencies must be unique
+                - rule: '!(has(self.currencies) && size(self.currencies) > 0) || !has(self.fee) || self.fee.fixed.all(code,
+                    code in self.currencies)'
+                  message: fee.fixed names a currency that is not in currencies
               abuseProtection:
                 description: Limits on what one account can do.
                 type: object

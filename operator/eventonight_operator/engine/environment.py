@@ -15,6 +15,7 @@ from eventonight_operator.spec import (
     Spec,
     Wallet,
 )
+from eventonight_operator.spec.payments import Fee, Payments, Payouts
 from eventonight_operator.spec.value_types import SecretRef
 
 # Directory in which CA certificates are mounted in service pods.
@@ -286,12 +287,32 @@ def _payments(spec: Spec) -> list[Variable]:
     if payments.provider == "none" or payments.secret_ref is None:
         return variables
     secret = payments.secret_ref.name
+    defaults = _settlement_settings(Payments())
     return [
         *variables,
         *([Variable("PAYMENTS_URL", payments.url)] if payments.url else []),
         Variable("PAYMENTS_SECRET_KEY", secret=secret, key="secretKey"),
         Variable("PAYMENTS_WEBHOOK_SECRET", secret=secret, key="webhookSecret"),
+        *(
+            Variable(name, value)
+            for name, value in _settlement_settings(payments).items()
+            # Omitting defaults avoids a rollout of installations that do not use these settings.
+            if value != defaults[name]
+        ),
     ]
+
+
+def _settlement_settings(payments: Payments) -> dict[str, str]:
+    payouts = payments.payouts or Payouts()
+    fee = payments.fee or Fee()
+    fixed_fees = (f"{currency}={amount}" for currency, amount in sorted(fee.fixed.items()))
+    return {
+        "PAYOUT_MODE": payouts.mode,
+        "PAYOUT_DELAY_DAYS": str(payouts.delay_days),
+        "PLATFORM_FEE_PERCENT": fee.percent,
+        "PLATFORM_FEE_FIXED": ",".join(fixed_fees),
+        "SETTLEMENT_CURRENCIES": ",".join(payments.currencies or ()),
+    }
 
 
 def _wallet(wallet: Wallet) -> list[Variable]:

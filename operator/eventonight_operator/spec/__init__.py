@@ -12,6 +12,7 @@ from eventonight_operator.spec.backup import Backup, Restore
 from eventonight_operator.spec.identity import Client, Identity, Mail, Realm
 from eventonight_operator.spec.messaging import Messaging, Queue
 from eventonight_operator.spec.mongodb import Database, MongoDB, ReplicaSet
+from eventonight_operator.spec.payments import Payments
 from eventonight_operator.spec.services import Defaults, Gateway, Resources, ServiceSpec
 from eventonight_operator.spec.update import Update
 from eventonight_operator.spec.value_types import (
@@ -136,25 +137,6 @@ class Cache(Camel, frozen=True, kw_only=True, rename="camel"):
         Annotated[
             SecretRef,
             Meta(description="Secret with the CA bundle (ca.crt) that verifies Redis."),
-        ]
-        | None
-    ) = None
-
-
-class Payments(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Payment provider for ticket sales."""
-
-    provider: Annotated[
-        Literal["none", "simulated", "stripe"],
-        Meta(
-            description="Payment provider. stripe takes real payments. simulated uses the "
-            "payment simulator and charges nothing. none issues tickets without payment."
-        ),
-    ] = "none"
-    url: Annotated[Url, Meta(description="URL of the payment simulator.")] | None = None
-    secret_ref: (
-        Annotated[
-            SecretRef, Meta(description="Secret with the provider's secretKey and webhookSecret.")
         ]
         | None
     ) = None
@@ -332,7 +314,9 @@ class Spec(Camel, frozen=True, kw_only=True, rename="camel"):
     cache: (
         Annotated[Cache, Meta(description="Redis connection. If unset, Redis is not used.")] | None
     ) = None
-    payments: Annotated[Payments, Meta(description="Payment provider settings.")] = Payments()
+    payments: Annotated[
+        Payments, Meta(description="Payment provider, platform fee and payouts.")
+    ] = Payments()
     abuse_protection: Annotated[
         AbuseProtection, Meta(description="Limits on what one account can do.")
     ] = AbuseProtection()

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from eventonight_operator.spec.backup import BACKUP_RULES
+from eventonight_operator.spec.payments import PAYMENT_RULES
 from eventonight_operator.spec.reserved_rules import RESERVED_RULES
 from eventonight_operator.spec.rule import Node, Rule
 from eventonight_operator.spec.service_rules import SERVICE_RULES
@@ -340,18 +341,6 @@ RULES: tuple[Rule, ...] = (
     _without_user_info("spec.cache", "url", "secretRef"),
     _without_user_info("spec.payments", "url", "secretRef"),
     Rule(
-        path="spec.payments",
-        cel="self.provider == 'none' || has(self.secretRef)",
-        message="provider needs secretRef",
-        check=lambda node: node.get("provider", "none") == "none" or "secretRef" in node,
-    ),
-    Rule(
-        path="spec.payments",
-        cel="(self.provider == 'simulated') == has(self.url)",
-        message="url is required for provider simulated and not allowed for other providers",
-        check=lambda node: (node.get("provider") == "simulated") == ("url" in node),
-    ),
-    Rule(
         path="spec.mongodb.replicaSets[]",
         cel="!has(self.caSecretRef) || self.tls",
         message="caSecretRef needs tls: true",
@@ -418,6 +407,7 @@ RULES: tuple[Rule, ...] = (
     *SERVICE_RULES,
     *UPDATE_RULES,
     *BACKUP_RULES,
+    *PAYMENT_RULES,
 )
 
 

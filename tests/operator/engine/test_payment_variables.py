@@ -1,0 +1,54 @@
+"""The environment that `spec.payments` gives the ticketing service."""
+
+from typing import Any
+
+import pytest
+
+from cluster.resource_samples import DOCUMENT, changed
+from eventonight_operator import spec
+from eventonight_operator.engine.environment import variables_for
+from eventonight_operator.spec import crd
+
+STRIPE = {"provider": "stripe", "secretRef": {"name": "stripe"}}
+PREFIXES = ("PAYOUT_", "PLATFORM_FEE_", "SETTLEMENT_")
+
+
+def settlement_variables(payments: dict[str, Any], service: str = "ticketing") -> dict[str, str]:
+    resource = spec.decode(changed("spec/payments", payments))
+    variables = variables_for(resource.spec, service, address=lambda peer: peer.name)
+    return {
+        variable.name: variable.value
+        for variable in variables
+        if variable.name.startswith(PREFIXES)
+    }
+
+
+def test_settlement_settings_reach_only_ticketing() -> None:
+    payments = DOCUMENT["spec"]["payments"]
+    assert settlement_variables(payments) == {
+        "PAYOUT_MODE": "connect",
+        "PAYOUT_DELAY_DAYS": "0",
+        "PLATFORM_FEE_PERCENT": "2.5",
+        "PLATFORM_FEE_FIXED": "EUR=0.37,USD=0.37",
+        "SETTLEMENT_CURRENCIES": "USD,EUR,GBP",
+    }
+    assert settlement_variables(payments, "events") == {}
+
+
+@pytest.mark.parametrize(
+    "payments",
+    [
+        STRIPE,
+        {**STRIPE, "payouts": {"mode": "manual", "delayDays": 3}, "fee": {}, "currencies": []},
+        {"provider": "none", "fee": {"percent": "2.5"}},
+    ],
+)
+def test_default_or_unused_settings_add_no_variables(payments: dict[str, Any]) -> None:
+    assert settlement_variables(payments) == {}
+
+
+def test_crd_adds_no_defaults_that_release_0_1_0_rejects() -> None:
+    payments = crd.spec_schema()["properties"]["payments"]
+    assert payments["default"] == {"provider": "none"}
+    defaulted = [name for name, field in payments["properties"].items() if "default" in field]
+    assert defaulted == ["provider"]

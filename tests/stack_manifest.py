@@ -1,0 +1,23 @@
+"""The manifest of the stacks that pytest and the benchmarks start."""
+
+from pathlib import Path
+
+import yaml
+
+from local import configuration
+
+
+def write(folder: Path, checkout: Path = configuration.ROOT) -> Path:
+    """Copy a checkout's local manifest into the folder, and return the path of the copy.
+
+    The copy uses the default payout settings (manual, after three days) and allows all currencies,
+    so organizers can sell tickets without onboarding. It retains the platform fee.
+    """
+    source = checkout / configuration.MANIFEST.relative_to(configuration.ROOT)
+    document = yaml.safe_load(source.read_text(encoding="utf-8"))
+    for field in ("payouts", "currencies"):
+        # Benchmarks also run older checkouts, which do not have these fields.
+        document["spec"]["payments"].pop(field, None)
+    manifest = folder / "manifest.yaml"
+    manifest.write_text(yaml.safe_dump(document, sort_keys=False), encoding="utf-8")
+    return manifest
