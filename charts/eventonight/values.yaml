@@ -198,6 +198,18 @@ payments:
   # URL of a payment simulator outside this release, whose payments survive the loss of the
   # namespace. Requires secrets.payments.
   url: ""
+  # See docs/guides/go-live-with-stripe.md for the payouts, the fee and the currencies.
+  payouts:
+    # manual   You pay organizers by bank transfer, and record it with `kubectl etn payouts`.
+    # connect  Organizers are paid automatically through Stripe Connect. Requires currencies.
+    mode: manual
+    delayDays: 3 # days from the end of an event until its payout is due
+  # The platform fee of each paid order.
+  fee:
+    percent: 0 # 0 to 50, with at most two decimals
+    fixed: {} # per order, in major units, e.g. {EUR: 0.37}
+  # The currencies in which organizers can sell tickets, e.g. [EUR]. Empty allows all.
+  currencies: []
   # Resources of the payment simulator.
   resources:
     requests: {cpu: 20m, memory: 80Mi}

@@ -150,6 +150,9 @@ spec:
     {{- end }}
     {{- if ne $v.payments.provider "none" }}
     secretRef: {name: {{ include "etn.secretName" (list . "payments") }}}
+    {{- with include "etn.settlementSpec" . | fromJson }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
     {{- end }}
   {{- include "etn.backupSpec" . | nindent 2 }}
   {{- with $v.secrets.wallet }}
