@@ -62,6 +62,13 @@ dlq: venv ## inspect or replay dead letters [action=list|show|replay] [queue=NAM
 statement: venv ## print and verify the sales statement of an event: event=ID
 	@$(BIN)/python -m local statement $(event)
 
+# The shell reads the reference from the environment, because free text may contain quotes.
+payouts: venv ## list, record or retry payouts to organizers [action=list|record|retry] [event=ID] [amount=64.50] [reference=TEXT]
+	@$(BIN)/python -m local payouts $(or $(action),list) $(event) $(if $(amount),--amount '$(amount)') $(if $(reference),--reference="$$reference")
+
+reconciliation: venv ## compare the ledger with the payment provider's balance [action=list|run|accept] [subject=SUBJECT]
+	@$(BIN)/python -m local reconciliation $(or $(action),list) $(if $(subject),'$(subject)')
+
 reconcile: venv ## repair drift from manifests/local.yaml
 	@$(BIN)/python -m local reconcile
 
@@ -344,7 +351,7 @@ bench: venv web ## measure performance ratios and fail on a regression [name="li
 mutants: venv .cache/mutmut/.stamp ## run mutation tests on the domain modules, up to 30 minutes per service [name="chat ticketing"]
 	@PYTHONPATH=$$(echo $(abspath $(VENV))/lib/*/site-packages) nice -n 10 scripts/mutants .cache/mutants .cache/mutmut/bin/python $(name)
 
-.PHONY: up down restart reset backup restore status logs diff dlq statement reconcile help venv lock node web
+.PHONY: up down restart reset backup restore status logs diff dlq statement payouts reconciliation reconcile help venv lock node web
 .PHONY: lint lint-style lint-types lint-generated lint-web format generated docs plugin images kind-up kind-down
 .PHONY: test test-tools test-vitest test-unit test-service test-integration test-system test-hostile
 .PHONY: test-faults test-browser test-charts test-apiserver test-kind test-cluster test-coverage

@@ -115,6 +115,13 @@ def _add_reports(add: AddParser) -> None:
     statement = add("statement", help="print an event's sales statement")
     statement.add_argument("event")
     statement.set_defaults(handler=commands.statement)
+    for name, help_text, usage in (
+        ("payouts", "list, record or retry payouts", "list|record|retry [EVENT] [OPTIONS]"),
+        ("reconciliation", "compare the ledger with the provider", "list|run|accept [SUBJECT]"),
+    ):
+        ticketing = add(name, help=help_text)
+        ticketing.add_argument("arguments", nargs=argparse.REMAINDER, help=usage)
+        ticketing.set_defaults(handler=commands.forward_to_ticketing, ticketing_command=name)
     orphaned = add("orphaned-payments", help="list the payments whose orders a restore lost")
     orphaned.add_argument("--refund", action="store_true", help="refund all listed payments")
     orphaned.set_defaults(handler=commands.orphaned_payments)

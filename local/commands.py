@@ -341,6 +341,11 @@ def statement(args: argparse.Namespace) -> int:
     return _run_ticketing_command("statement", args.event)
 
 
+def forward_to_ticketing(args: argparse.Namespace) -> int:
+    """Run the `payouts` or `reconciliation` command against the stack's ticketing database."""
+    return _run_ticketing_command(args.ticketing_command, *args.arguments)
+
+
 def orphaned_payments(args: argparse.Namespace) -> int:
     """List or refund the payments whose orders a restore lost."""
     return _run_ticketing_command("orphaned-payments", *(["--refund"] if args.refund else []))

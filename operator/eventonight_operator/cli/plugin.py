@@ -33,13 +33,25 @@ EXEC = ("exec", "--pod-running-timeout=5s")
 OPERATOR_SELECTOR = "app.kubernetes.io/name=eventonight-operator"
 OPERATOR_COMMAND = ("python", "-m", "eventonight_operator")
 OVERVIEW_COMMAND = ("python", "-m", "eventonight_operator.cli.fetch_overview")
-SALE_HEALTH_COMMAND = ("python", "-m", "services", "tonight")
+SERVICES_COMMAND = ("python", "-m", "services")
+SALE_HEALTH_COMMAND = (*SERVICES_COMMAND, "tonight")
 PART_OF_SELECTOR = "app.kubernetes.io/part-of=eventonight"
 LOG_LINES = "2000"
 UPDATE_HELP = (
     "check: query the registry; now: update without waiting for the window, events or sales; "
     "retry: allow skipped versions again; revert: cancel a waiting or running update, or else "
     "return to the chart's version"
+)
+# The name, positional argument and help text of each action.
+PAYOUT_ACTIONS = (
+    ("list", "", "list the settlements that are due, sending, failed or unknown"),
+    ("record", "EVENT_ID", "record a bank transfer to an organizer"),
+    ("retry", "EVENT_ID", "retry a failed payout now"),
+)
+RECONCILIATION_ACTIONS = (
+    ("list", "", "list the unmatched items"),
+    ("run", "", "start a run now"),
+    ("accept", "SUBJECT", "book an item's difference to the adjustments account"),
 )
 Document = dict[str, Any]
 
@@ -347,6 +359,18 @@ def dead_letters(cluster: Cluster, args: argparse.Namespace) -> int:
     return 0
 
 
+def run_in_ticketing(cluster: Cluster, args: argparse.Namespace) -> int:
+    """Run a payouts or reconciliation action in a ticketing pod, which has the database URL."""
+    command = [*SERVICES_COMMAND, args.command, args.action]
+    if "target" in args:
+        command.append(args.target)
+    if args.action == "record":
+        command += [f"--amount={args.amount}", f"--reference={args.reference}"]
+    output = cluster.call(*EXEC, "deployment/ticketing", "--", *command, seconds=EXEC_SECONDS)
+    sys.stdout.write(output)
+    return 0
+
+
 def _terminal_options() -> dict[str, Any]:
     colored = sys.stdout.isatty() and "NO_COLOR" not in os.environ
     return {"width": shutil.get_terminal_size().columns, "colored": colored}
@@ -380,6 +404,22 @@ def _limit(text: str) -> int:
     if not text.isdecimal() or not 1 <= int(text) <= MAX_DEAD_LETTERS:
         raise argparse.ArgumentTypeError(f"expected a number from 1 to {MAX_DEAD_LETTERS}")
     return int(text)
+
+
+def _add_ticketing_actions(
+    parser: argparse.ArgumentParser, actions: tuple[tuple[str, str, str], ...]
+) -> None:
+    parser.set_defaults(handler=run_in_ticketing)
+    _add_kubectl_options(parser, default=argparse.SUPPRESS)
+    subparsers = parser.add_subparsers(dest="action", required=True)
+    for name, target, help_text in actions:
+        subparser = subparsers.add_parser(name, help=help_text)
+        _add_kubectl_options(subparser, default=argparse.SUPPRESS)
+        if target:
+            subparser.add_argument("target", metavar=target)
+        if name == "record":
+            subparser.add_argument("--amount", required=True, help="in major units, e.g. 64.50")
+            subparser.add_argument("--reference", required=True, help="the bank's reference")
 
 
 def _parser() -> argparse.ArgumentParser:
@@ -428,6 +468,12 @@ def _parser() -> argparse.ArgumentParser:
             subparser.add_argument("--name", default="", help=name_help)
         else:
             subparser.add_argument("name", nargs="?", default="", help=name_help)
+    payouts = commands.add_parser("payouts", help="list, record or retry payouts to organizers")
+    _add_ticketing_actions(payouts, PAYOUT_ACTIONS)
+    reconciliation = commands.add_parser(
+        "reconciliation", help="compare the ledger with the payment provider's balance"
+    )
+    _add_ticketing_actions(reconciliation, RECONCILIATION_ACTIONS)
     return parser
 
 

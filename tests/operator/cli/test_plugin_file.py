@@ -152,3 +152,30 @@ def test_status_tonight_prints_sale_state_graphs_and_alerts(file: Path, tmp_path
     assert "deployment/frontend -- python -m services tonight" in (tmp_path / "calls").read_text()
     (tmp_path / "exec").write_text(json.dumps(SALE | {"state": "green", "alerts": []}))
     assert call(file, tmp_path, "status", "--tonight").returncode == 0
+
+
+@pytest.mark.parametrize(
+    "args",
+    [
+        ("payouts", "list"),
+        ("payouts", "retry", "e1"),
+        ("payouts", "record", "e1", "--amount=64.50", "--reference=-March 'gala'"),
+        ("reconciliation", "run"),
+        ("reconciliation", "accept", "order:o1"),
+    ],
+)
+def test_payouts_and_reconciliation_run_in_ticketing_pod(
+    file: Path, tmp_path: Path, args: tuple[str, ...]
+) -> None:
+    (tmp_path / "exec").write_text('{"state": "due"}\n')
+    result = call(file, tmp_path, *args, "--context", "test")
+    assert (result.returncode, result.stdout) == (0, '{"state": "due"}\n'), result.stderr
+    expected = f"deployment/ticketing -- python -m services {' '.join(args)}\n"
+    assert (tmp_path / "calls").read_text().endswith(expected)
+
+
+def test_payouts_record_without_reference_runs_nothing(file: Path, tmp_path: Path) -> None:
+    result = call(file, tmp_path, "payouts", "record", "e1", "--amount", "64.50")
+    assert result.returncode == 2
+    assert "--reference" in result.stderr
+    assert not (tmp_path / "calls").exists()
