@@ -110,7 +110,9 @@ test("checkout reports a changed price, and the buyer retries a failed refund", 
   await member.goto("/en/orders");
   await member.getByRole("link", { name: "Friday Night" }).first().click();
   await provider.getByRole("button", { name: "Refund payment" }).click();
-  await expect(member.getByText("Refunded").first()).toBeVisible({ timeout: 30_000 });
+  await expect(member.getByText("Refunded", { exact: true }).first()).toBeVisible({
+    timeout: 30_000,
+  });
   await provider.getByRole("button", { name: "Simulate failed refund" }).click();
   await member.getByRole("button", { name: "Retry refund" }).click();
   await expect(member.getByText("is still owed")).toBeHidden();

@@ -27,12 +27,15 @@ test("the price is polled after a price phase ends until the server returns the 
   page,
 }) => {
   await page.clock.install();
-  const phases = [{ price: 11, until: new Date(Date.now() + HOUR_MS).toISOString() }];
+  const phases = [
+    { price: 11, totalPrice: 11, until: new Date(Date.now() + HOUR_MS).toISOString() },
+  ];
   const prices = [11, 11];
   await page.route("**/ticket-types", async (route) => {
     const [type] = await (await route.fetch()).json();
     const price = prices.shift() ?? 77;
-    await route.fulfill({ json: [{ ...type, phases, price, lastPrice: 77, saleEnd: null }] });
+    const changes = { phases, price, basePrice: price, lastPrice: 77, lastTotalPrice: 77 };
+    await route.fulfill({ json: [{ ...type, ...changes, saleEnd: null }] });
   });
   await visit(page, "visitor", "EVENT");
   await expect(page.locator(".offers")).toContainText("11");

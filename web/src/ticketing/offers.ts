@@ -46,8 +46,8 @@ export function useOffers(eventId: () => string) {
   return types;
 }
 
-function priceAt({ phases, lastPrice }: TicketType, now: number): number {
-  return phases.find(({ until }) => now < parseUtc(until).getTime())?.price ?? lastPrice;
+function priceAt({ phases, lastTotalPrice }: TicketType, now: number): number {
+  return phases.find(({ until }) => now < parseUtc(until).getTime())?.totalPrice ?? lastTotalPrice;
 }
 
 /** Returns the times at which a sale starts, ends or changes price, in epoch milliseconds. */
@@ -82,7 +82,7 @@ export function offerNotes(type: TicketType, now = clock.value()): string[] {
   const reason = unavailableReason(type, now);
   if (reason) return [reason];
   const remainingPhases = type.phases.filter((phase) => now < parseUtc(phase.until).getTime());
-  const next = remainingPhases[1]?.price ?? type.lastPrice;
+  const next = remainingPhases[1]?.totalPrice ?? type.lastTotalPrice;
   return [
     type.availableQuantity <= LOW_STOCK && t("ticketing.left", { count: type.availableQuantity }),
     remainingPhases[0] &&
@@ -96,7 +96,12 @@ export function offerNotes(type: TicketType, now = clock.value()): string[] {
   ].filter((note) => typeof note === "string" && note !== "") as string[];
 }
 
-/** Formats the current price of a ticket type. */
+/** Returns whether the current price of a ticket type includes a booking fee. */
+export function includesFee({ price, basePrice }: TicketType): boolean {
+  return price > basePrice;
+}
+
+/** Formats the current price of a ticket type, including any booking fee. */
 export function priceLabel(type: TicketType): string {
   return formatPrice({ amount: type.price, currency: type.currency });
 }

@@ -6,6 +6,7 @@ const money = { amount: 15, currency: "EUR" };
 
 it.each([
   ["confirmed", "COMPLETED", "ACTIVE", {}],
+  ["cancelled", "COMPLETED", "REFUNDED", { refunded: money }],
   ["unpaid", "PENDING", "PENDING_PAYMENT", {}],
   ["processing", "PENDING", "PENDING_PAYMENT", { isProcessing: true }],
   ["expired", "CANCELLED", "PAYMENT_FAILED", {}],

@@ -9,6 +9,8 @@ import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 import { heldItems } from "@/ticketing/buying/purchase";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
 import { useOffers, unavailableReason } from "@/ticketing/offers";
+import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
+import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
 import { userId } from "@/users/session";
 
 const { event } = defineProps<{ event: Event }>();
@@ -18,6 +20,7 @@ const isOrganizer = computed(() =>
   [event.creatorId, ...event.collaboratorIds].includes(userId.value),
 );
 const onSale = computed(() => types.data.value?.filter((type) => !unavailableReason(type)) ?? []);
+const paidType = computed(() => types.data.value?.find(({ price }) => price > 0));
 // The event may be sold out only because this user holds the last tickets.
 const hasHold = computed(() => heldItems(event.eventId).length > 0);
 </script>
@@ -40,6 +43,10 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
         </RouterLink>
       </p>
       <OtherHolds v-if="!onSale.length" :event-id="event.eventId" :types="data" />
+      <template v-if="paidType">
+        <CurrencyChoice :event-currency="paidType.currency" />
+        <EventRefundPolicy :event-id="event.eventId" />
+      </template>
     </QueryResult>
   </section>
 </template>

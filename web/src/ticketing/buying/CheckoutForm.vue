@@ -4,16 +4,19 @@ import { useMutation } from "@pinia/colada";
 import { computed, nextTick, ref, useTemplateRef, watch, watchEffect } from "vue";
 import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
-import { formatMoney } from "@/kit/money";
 import AttendeeNames from "@/ticketing/buying/AttendeeNames.vue";
 import CheckoutAccount from "@/ticketing/buying/CheckoutAccount.vue";
+import CheckoutTotal from "@/ticketing/buying/CheckoutTotal.vue";
 import { checkoutErrorMessage } from "@/ticketing/buying/errors";
 import { buy, heldItems, isUnordered, type Item } from "@/ticketing/buying/purchase";
 import QuantityField from "@/ticketing/buying/QuantityField.vue";
+import { useQuote } from "@/ticketing/buying/quote";
 import { useSelection } from "@/ticketing/buying/selection";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
 import { useResumeWhenVerified } from "@/ticketing/buying/verification";
 import { MAX_TICKETS, maxQuantity, typeName } from "@/ticketing/offers";
+import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
+import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
 import type { TicketType } from "@/ticketing/types";
 import { session, signOut, userId } from "@/users/session";
 import { needsVerification } from "@/users/verification";
@@ -34,24 +37,33 @@ const payButton = useTemplateRef("payButton");
 const items = useSelection(eventId, defaultItems());
 const isSubmitted = ref(false);
 const isWaiting = ref(false);
-const total = computed(() => {
-  const prices = new Map(types.map((type) => [type.id, type.price]));
-  return items.value.reduce((sum, item) => sum + (prices.get(item.ticketTypeId) ?? 0), 0);
-});
+const currency = computed(() => types[0]?.currency ?? "USD");
+const pricing = useQuote(
+  eventId,
+  () => types,
+  () => items.value,
+);
+const { quote, total } = pricing;
 
 const submitLabel = computed(() =>
   t(items.value.length && !total.value ? "ticketing.getFree" : "ticketing.pay"),
 );
 
 const { mutate, error, isLoading, reset } = useMutation({
-  mutation: () =>
-    buy(eventId, items.value, () => (isWaiting.value = true), {
-      expectedTotal: total.value,
-      expectedCurrency: types[0]?.currency,
-    }),
+  mutation: async () => {
+    // The buyer can change the selection while the quote is loading.
+    const selection = items.value;
+    const expectedTotal = await pricing.confirmTotal();
+    return buy(eventId, selection, () => (isWaiting.value = true), {
+      expectedTotal,
+      expectedCurrency: currency.value,
+    });
+  },
   onSuccess: ({ url }) => location.assign(url),
   onError: (failure) => {
-    if (failure instanceof ApiError && [404, 409].includes(failure.status)) emit("changed");
+    if (!(failure instanceof ApiError && [404, 409].includes(failure.status))) return;
+    emit("changed");
+    pricing.refetch();
   },
   onSettled: () => (isWaiting.value = false),
 });
@@ -134,13 +146,11 @@ async function pay(): Promise<void> {
       </TicketOffer>
     </ul>
     <AttendeeNames v-if="items.length" v-model="items" :types="types" />
-    <div aria-live="polite" aria-atomic="true">
-      <p class="row apart strong total">
-        <span>{{ t("checkout.total") }}</span>
-        <span class="number">{{ formatMoney(total, types[0]?.currency ?? "USD") }}</span>
-      </p>
-      <p class="quiet small">{{ t("ticketing.total", { count: items.length }) }}</p>
-    </div>
+    <CheckoutTotal :pricing="pricing" :currency="currency" :count="items.length" />
+    <template v-if="types.some(({ price }) => price > 0)">
+      <CurrencyChoice :event-currency="currency" />
+      <EventRefundPolicy :event-id="eventId" :quoted-tiers="quote?.refundPolicy" />
+    </template>
     <template v-if="session">
       <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
       <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />
@@ -163,7 +173,6 @@ async function pay(): Promise<void> {
     :submit-label="submitLabel"
     :after-sign-in="continueAfterSignIn"
   />
-  <p v-if="total" class="quiet small">{{ t("ticketing.refunds") }}</p>
 </template>
 
 <style scoped>
@@ -174,9 +183,5 @@ async function pay(): Promise<void> {
 .recipient {
   flex: 1 1 10rem;
   overflow-wrap: anywhere;
-}
-
-.total {
-  font-size: var(--step-1);
 }
 </style>

@@ -1,20 +1,34 @@
 <script setup lang="ts">
 /** A ticket type with its price and availability. The slot holds controls such as the quantity. */
-import { offerNotes, priceLabel, typeName } from "@/ticketing/offers";
+import { computed } from "vue";
+import { t } from "@/kit/language";
+import { includesFee, offerNotes, priceLabel, typeName } from "@/ticketing/offers";
+import { useConversion } from "@/ticketing/prices/currency";
 import type { TicketType } from "@/ticketing/types";
 
 const { type } = defineProps<{ type: TicketType }>();
+
+const { approximate } = useConversion(() => type.currency);
+const priceNotes = computed(() =>
+  [includesFee(type) ? t("prices.includesFee") : "", approximate(type.price)].filter(Boolean),
+);
 </script>
 
 <template>
   <li class="row apart">
     <div class="text">
       <p class="name">{{ typeName(type.type) }}</p>
-      <p v-if="$slots.default" class="strong number">{{ priceLabel(type) }}</p>
+      <template v-if="$slots.default">
+        <p class="strong number">{{ priceLabel(type) }}</p>
+        <p v-if="priceNotes.length" class="quiet small">{{ priceNotes.join(" · ") }}</p>
+      </template>
       <p v-if="type.description" class="small prose">{{ type.description }}</p>
       <p v-for="note in offerNotes(type)" :key="note" class="quiet small">{{ note }}</p>
     </div>
-    <p v-if="!$slots.default" class="strong number price">{{ priceLabel(type) }}</p>
+    <div v-if="!$slots.default" class="cost">
+      <p class="strong number price">{{ priceLabel(type) }}</p>
+      <p v-for="note in priceNotes" :key="note" class="quiet small">{{ note }}</p>
+    </div>
     <slot />
   </li>
 </template>
@@ -31,6 +45,11 @@ li {
 
 .name {
   font: 700 var(--step-1) / 1.2 var(--display);
+}
+
+.cost {
+  margin-inline-start: auto;
+  text-align: end;
 }
 
 .price {

@@ -8,6 +8,7 @@ import { t } from "@/kit/language";
 import { announce } from "@/kit/toasts";
 import { clearPurchase, loadPurchase } from "@/ticketing/buying/purchase";
 import { confirmationState } from "@/ticketing/orders/confirmation";
+import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
 import { useOwnOrder } from "@/ticketing/orders/ownOrder";
 import { cacheTickets } from "@/ticketing/tickets/offlineCache";
 import OrderSummary from "@/ticketing/tickets/OrderSummary.vue";
@@ -76,6 +77,7 @@ watch(state, (newState) => {
           {{ t("retry") }}
         </RouterLink>
         <OrderSummary :order="order" />
+        <OrderDocuments :order="order" />
         <p class="row small">
           <RouterLink :to="{ name: 'tickets' }" class="button">{{
             t("ticketing.yourTickets")

@@ -1,16 +1,21 @@
 <script setup lang="ts">
 /** An order in the buyer's order list. The whole card links to the order. */
+import { computed } from "vue";
 import { useEvent } from "@/events/queries";
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { imageUrl } from "@/kit/pictures";
 import { formatDateTime } from "@/kit/time";
-import { orderStatus } from "@/ticketing/orders/orders";
+import { buyerOrderStatus, hasPendingRefund } from "@/ticketing/orders/documents";
 import type { Order } from "@/ticketing/types";
 
 const { order } = defineProps<{ order: Order }>();
 
 const { data: event } = useEvent(() => order.eventId);
+const statusClass = computed(() => {
+  if (order.owed) return "failed";
+  return hasPendingRefund(order) ? "pending" : order.status.value.toLowerCase();
+});
 </script>
 
 <template>
@@ -27,8 +32,8 @@ const { data: event } = useEvent(() => order.eventId);
           {{ t("orders.ticketCount", { count: order.ticketIds.length }) }} ·
           {{ formatPrice(order.total) }}
         </span>
-        <span :class="order.owed ? 'failed' : order.status.value.toLowerCase()">
-          {{ orderStatus(order) }}
+        <span :class="statusClass">
+          {{ buyerOrderStatus(order) }}
         </span>
       </p>
     </div>

@@ -5,11 +5,15 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
-import { orderStatus, useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
+import { buyerOrderStatus } from "@/ticketing/orders/documents";
+import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
+import { useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
 import { useOwnOrder } from "@/ticketing/orders/ownOrder";
+import RefundPolicy from "@/ticketing/prices/RefundPolicy.vue";
 import OrderSummary from "@/ticketing/tickets/OrderSummary.vue";
 import OrderTickets from "@/ticketing/tickets/OrderTickets.vue";
 import PurchaseLayout from "@/ticketing/tickets/PurchaseLayout.vue";
+import RefundRequest from "@/ticketing/tickets/RefundRequest.vue";
 
 const { id, query, event } = useOwnOrder();
 const { mutate: release } = useReleaseHold();
@@ -23,7 +27,7 @@ const { mutate: retryRefund } = useRetryRefund();
         <template #header>
           <PageTitle :title="t('ticketing.order', { number: order.orderNumber })" />
           <p class="row">
-            <strong class="chip">{{ orderStatus(order) }}</strong>
+            <strong class="chip">{{ buyerOrderStatus(order) }}</strong>
             <span class="quiet">{{ formatDateTime(order.createdAt) }}</span>
             <span v-if="!event">{{ order.eventTitle }}</span>
           </p>
@@ -48,7 +52,15 @@ const { mutate: retryRefund } = useRetryRefund();
           </button>
         </p>
         <OrderTickets v-if="order.status.value === 'COMPLETED'" :order="order" :event="event" />
-        <OrderSummary :order="order" />
+        <OrderSummary :order="order">
+          <template v-if="order.total.amount && order.status.value !== 'CANCELLED'">
+            <RefundPolicy :tiers="order.refundPolicy ?? []" />
+            <div v-if="order.status.value === 'COMPLETED'">
+              <RefundRequest :order-id="id" :tickets="order.tickets" :event="event" />
+            </div>
+          </template>
+        </OrderSummary>
+        <OrderDocuments :order="order" />
         <p class="row small">
           <RouterLink :to="{ name: 'tickets' }" class="button">{{
             t("ticketing.yourTickets")

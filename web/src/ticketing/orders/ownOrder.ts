@@ -3,6 +3,7 @@ import { watchEffect } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { ApiError } from "@/api/errors";
 import { useEvent } from "@/events/queries";
+import { usePollForDocuments } from "@/ticketing/orders/documents";
 import { useOrder } from "@/ticketing/queries";
 import { userId } from "@/users/session";
 
@@ -13,6 +14,7 @@ export function useOwnOrder() {
   const query = useOrder(id);
   const { data: event } = useEvent(() => query.data.value?.eventId ?? "");
 
+  usePollForDocuments(() => query.data.value, query.refetch);
   watchEffect(() => {
     if (userId.value && query.data.value && query.data.value.userId !== userId.value)
       void router.replace({ name: "organizerOrder", params: { id } });

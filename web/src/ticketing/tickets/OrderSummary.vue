@@ -1,8 +1,9 @@
 <script setup lang="ts">
-/** An order's tickets with their prices, its total and any refund. */
+/** An order's tickets with their prices, its total with fee and VAT, and any refund. */
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { typeName } from "@/ticketing/offers";
+import PriceBreakdown from "@/ticketing/prices/PriceBreakdown.vue";
 import { ticketStatusLabel } from "@/ticketing/ticketStatus";
 import type { Order } from "@/ticketing/types";
 
@@ -21,14 +22,18 @@ const { order } = defineProps<{ order: Order }>();
       </div>
       <p class="number">{{ formatPrice(ticket.price) }}</p>
     </div>
-    <p class="row apart strong total">
-      <span>{{ t("checkout.total") }}</span>
-      <span class="number">{{ formatPrice(order.total) }}</span>
-    </p>
+    <div class="total">
+      <p class="row apart strong">
+        <span>{{ t("checkout.total") }}</span>
+        <span class="number">{{ formatPrice(order.total) }}</span>
+      </p>
+      <PriceBreakdown :breakdown="order" />
+    </div>
     <p v-if="order.refunded" class="row apart">
       <span>{{ t("orders.status.refunded") }}</span>
       <span class="number">{{ formatPrice(order.refunded) }}</span>
     </p>
+    <slot />
   </section>
 </template>
 

@@ -2,17 +2,29 @@
 /**
  * Actions for the user's tickets to an event: download a PDF, add to calendar, request a refund.
  */
+import { computed } from "vue";
 import type { Event } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { downloadDocument } from "@/ticketing/files";
 import { fetchTicketsPdf, fetchOrderPdf } from "@/ticketing/tickets/pdf";
+import RefundRequest from "@/ticketing/tickets/RefundRequest.vue";
 import type { Ticket } from "@/ticketing/types";
 
 const { event, tickets } = defineProps<{ event: Event; tickets: Ticket[] }>();
 
 /** The maximum number of tickets in one PDF. */
 const MAX_PAGES = 100;
+
+/** The order numbers by order ID. A refund applies to one order. */
+const paidOrders = computed(
+  () =>
+    new Map(
+      tickets
+        .filter(({ price }) => price.amount)
+        .map((ticket) => [ticket.orderId, ticket.orderNumber]),
+    ),
+);
 
 async function downloadPdf(): Promise<void> {
   const name = `${event.title ?? "EvenToNight"}.pdf`;
@@ -25,19 +37,23 @@ async function downloadPdf(): Promise<void> {
 </script>
 
 <template>
-  <p class="row small">
+  <div class="row small">
     <template v-if="tickets.some((ticket) => ticket.code)">
       <button type="button" class="button" @click="downloadPdf">{{ t("ticketing.pdf") }}</button>
       <a :href="`/api/events/${event.eventId}/calendar`" class="button">
         <AppIcon name="calendar" />{{ t("event.calendar") }}
       </a>
     </template>
-    <RouterLink
-      v-if="tickets.some((ticket) => ticket.price.amount && ticket.status.value === 'ACTIVE')"
-      :to="{ name: 'chat', query: { with: event.creatorId, event: event.eventId } }"
-      class="button"
+    <RefundRequest
+      v-for="[orderId, number] in paidOrders"
+      :key="orderId"
+      :order-id="orderId"
+      :tickets="tickets.filter((ticket) => ticket.orderId === orderId)"
+      :event="event"
     >
-      {{ t("ticketing.requestRefund") }}
-    </RouterLink>
-  </p>
+      <span v-if="paidOrders.size > 1" class="quiet small">{{
+        t("ticketing.order", { number })
+      }}</span>
+    </RefundRequest>
+  </div>
 </template>

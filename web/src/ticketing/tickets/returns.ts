@@ -1,0 +1,57 @@
+/** Returns paid tickets for a refund, under the order's refund policy or after the event moved. */
+import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
+import { computed } from "vue";
+import { body, ticketing } from "@/api/client";
+import { ApiError } from "@/api/errors";
+import { t } from "@/kit/language";
+import type { Ticket } from "@/ticketing/types";
+
+/** Returns whether a ticket cost money and is still unused. The server decides on the refund. */
+export function isReturnable({ price, status }: Ticket): boolean {
+  return price.amount > 0 && status.value === "ACTIVE";
+}
+
+/** Queries the refund for some tickets of an order. Without ticket IDs, nothing is requested. */
+export function useReturnQuote(orderId: string, ticketIds: () => string[]) {
+  const query = useQuery({
+    key: () => ["ticketing", "return quote", orderId, ticketIds()],
+    query: () => {
+      const params = { path: { order_id: orderId }, query: { ticketIds: ticketIds().join(",") } };
+      return body(ticketing.GET("/orders/{order_id}/return-quote", { params }));
+    },
+    enabled: () => ticketIds().length > 0,
+    staleTime: 0,
+  });
+  // A cached amount may be from before a deadline, so it is hidden while refetching or after an error.
+  const quote = computed(() =>
+    query.isLoading.value || query.error.value ? undefined : query.data.value,
+  );
+  const error = computed(() => (query.isLoading.value ? null : query.error.value));
+  return { quote, error, refetch: () => query.refetch() };
+}
+
+/** Returns the mutation that returns tickets. It fails if the refund differs from the shown amount. */
+export function useReturn(orderId: string, onSuccess: () => void) {
+  const cache = useQueryCache();
+  return useMutation({
+    mutation: (input: { ticketIds: string[]; expectedAmount: number }) => {
+      const params = { path: { order_id: orderId } };
+      return body(ticketing.POST("/orders/{order_id}/return", { params, body: input }));
+    },
+    onSuccess,
+    onSettled: () => void cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
+  });
+}
+
+export function isNotRefundable(error: Error | null): boolean {
+  return error instanceof ApiError && error.code === "not-refundable";
+}
+
+/** Returns the message for a return that was rejected or whose outcome is unknown. */
+export function returnErrorMessage(error: Error): string {
+  if (!(error instanceof ApiError)) return t("problem.generic");
+  if (error.code === "amount-changed") return t("returns.amountChanged");
+  if (isNotRefundable(error)) return t("returns.notRefundable");
+  if (error.isOutcomeUnknown) return t("returns.unconfirmed");
+  return t(error.status === 409 ? "orders.changedMeanwhile" : "problem.generic");
+}

@@ -1,0 +1,79 @@
+import { PiniaColada } from "@pinia/colada";
+import { createPinia } from "pinia";
+import { beforeEach, expect, it, vi } from "vitest";
+import { createApp, effectScope, ref } from "vue";
+
+const get = vi.hoisted(() => vi.fn());
+vi.mock("@/users/session", () => ({ userId: { value: "me" } }));
+vi.mock("@/api/client", () => ({ body: (response: unknown) => response, ticketing: { GET: get } }));
+
+import { ApiError } from "@/api/errors";
+import { useQuote } from "@/ticketing/buying/quote";
+import type { TicketType } from "@/ticketing/types";
+
+const WITH_FEE = { price: 35.22, basePrice: 34, vatRate: 7 };
+const quoteOf = (amount: number) => ({ total: { amount, currency: "EUR" } });
+
+/** Selects two tickets of one type. */
+function select(fields: Partial<TicketType>) {
+  const type = ref({ id: "ett_1", ...fields } as TicketType);
+  const item = { ticketTypeId: "ett_1", attendeeName: "" };
+  const app = createApp({}).use(createPinia()).use(PiniaColada);
+  const useSelectionQuote = () =>
+    useQuote(
+      "event_1",
+      () => [type.value],
+      () => [item, item],
+    );
+  const pricing = app.runWithContext(() => effectScope().run(useSelectionQuote));
+  if (!pricing) throw new Error("The effect scope is inactive.");
+  return { ...pricing, type };
+}
+
+beforeEach(() => void get.mockReset());
+
+it.each([
+  [{ price: 0, basePrice: 0, vatRate: 7, passesFee: true }, 0],
+  [{ price: 15.1, basePrice: 15.1, vatRate: 0 }, 30.2],
+])("requests no quote for %j", async (fields, total) => {
+  const pricing = select(fields);
+  expect(await pricing.confirmTotal()).toBe(total);
+  expect(pricing.isLoading.value).toBe(false);
+  expect(get).not.toHaveBeenCalled();
+});
+
+it("waits for the quote if the total includes a fee", async () => {
+  get.mockResolvedValue(quoteOf(70.07));
+  const pricing = select(WITH_FEE);
+  expect(pricing.total.value).toBe(70.44);
+  expect(await pricing.confirmTotal()).toBe(70.07);
+  expect(get).toHaveBeenCalledOnce();
+  expect(get.mock.calls[0]?.[1].params.query).toEqual({ tickets: "ett_1:2" });
+});
+
+it("rejects a quote above the total that the buyer saw", async () => {
+  get.mockResolvedValue(quoteOf(82.37));
+  await expect(select(WITH_FEE).confirmTotal()).rejects.toMatchObject({ code: "price-changed" });
+});
+
+it("does not guess the fee if the quote fails", async () => {
+  get.mockRejectedValue(new ApiError(503, "busy"));
+  const pricing = select(WITH_FEE);
+  await expect(pricing.confirmTotal()).rejects.toMatchObject({ status: 503 });
+  expect(pricing.hasFailed.value).toBe(true);
+});
+
+it("allows payment without the quote if only the VAT details are missing", async () => {
+  get.mockRejectedValue(new ApiError(503, "busy"));
+  const pricing = select({ price: 34, basePrice: 34, vatRate: 7 });
+  await vi.waitFor(() => expect(pricing.hasFailed.value).toBe(true));
+  expect(await pricing.confirmTotal()).toBe(68);
+});
+
+it("requests a new quote when the listed price changes", async () => {
+  get.mockResolvedValueOnce(quoteOf(70.07)).mockResolvedValueOnce(quoteOf(82.37));
+  const pricing = select(WITH_FEE);
+  await pricing.confirmTotal();
+  pricing.type.value = { ...pricing.type.value, price: 41.37, basePrice: 40 };
+  await vi.waitFor(() => expect(pricing.total.value).toBe(82.37));
+});
