@@ -19,6 +19,7 @@ from services.notifications.application.mails import MailUseCases
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.notifier import Notifier
 from services.notifications.application.orders import OrderUseCases
+from services.notifications.application.payouts import PayoutUseCases
 from services.notifications.application.ports import Realtime
 from services.notifications.application.transactional_emails import TransactionalEmails
 from services.notifications.application.user_data import UserData
@@ -58,6 +59,7 @@ class UseCases:
     announcements: AnnouncementUseCases
     likes: LikeUseCases
     orders: OrderUseCases
+    payouts: PayoutUseCases
     user_data: UserData
     pending: PendingNotifications
 
@@ -105,6 +107,9 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
         notifier=notifier,
         clock=clock,
     )
+    payouts = PayoutUseCases(
+        interests=stores.interests, email_queue=stores.email_queue, clock=clock
+    )
     user_data = UserData(
         notifications=stores.notifications,
         announcements=stores.announcements,
@@ -128,6 +133,7 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
         announcements=announcements,
         likes=likes,
         orders=orders,
+        payouts=payouts,
         user_data=user_data,
         pending=pending,
     )
@@ -142,6 +148,7 @@ def build_handler_dependencies(
         announcements=use_cases.announcements,
         likes=use_cases.likes,
         orders=use_cases.orders,
+        payouts=use_cases.payouts,
         notifications=stores.notifications,
         announcement_queue=stores.announcements,
         interests=stores.interests,

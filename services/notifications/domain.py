@@ -9,6 +9,8 @@ from zoneinfo import ZoneInfo
 import msgspec
 from msgspec import Meta
 
+from services.contracts import moves, nights
+
 # The v1 API lists only these four kinds, because legacy clients fail on any other.
 V1Kind = Literal["like", "follow", "review", "new_event"]
 ListedKind = Literal[
@@ -33,7 +35,9 @@ ListedKind = Literal[
     "organizer-message",
     "ticket-reissued",
 ]
-Kind = ListedKind | Literal["message", "message-updated", "message-deleted"]
+Kind = ListedKind | Literal["message", "message-updated", "message-deleted", "payout-updated"]
+# This kind is only emailed. It is never listed or sent to a socket.
+PAYOUT: Final = "payout-updated"
 # Web push covers chat messages as well as the listed notification kinds.
 PushedKind = ListedKind | Literal["message"]
 ListVersion = Literal["v1", "v2"]
@@ -63,6 +67,8 @@ DAILY_HOUR: Final = 18
 # After this many emails about changes to one event, further changes are delayed and combined.
 IMMEDIATE_CHANGE_EMAILS: Final = 3
 MAX_CHANGE_EMAIL_INTERVAL = timedelta(days=1)
+# Lets the transactions that update a debt email commit before the email is sent.
+DEBT_EMAIL_DELAY = timedelta(minutes=5)
 # Number of liked events of one organization that triggers a suggestion to follow it.
 FOLLOW_SUGGESTION_LIKES: Final = 3
 _ID_NAMESPACE = uuid.UUID("0c9d6f52-7a0e-5d3e-8f0b-1f2f4d6a5b10")
@@ -335,11 +341,16 @@ def next_change_email(
     return ChangeEmail(version=version, number=previous.number + 1, due_at=due_at)
 
 
+def debt_email_due_at(now: datetime) -> datetime:
+    """Return when to send the one email about an event's debt changes in the current hour."""
+    return now.replace(minute=0, second=0, microsecond=0) + timedelta(hours=1) + DEBT_EMAIL_DELAY
+
+
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """Local copy of an event. Dates are ISO 8601 strings in UTC.
 
     For the location, end date and entry rules, an empty string or 0 means "not set" and None means
-    "not received yet".
+    "not received yet". `moved_at` is the time of the latest move to another date or venue.
     """
 
     status: str = ""
@@ -353,6 +364,22 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     minimum_age: int | None = None
     last_entry: str | None = None
     change_email: ChangeEmail | None = None
+    moved_at: datetime | None = None
+
+    @property
+    def night_of(self) -> str | None:
+        """The local date on which the event's night begins."""
+        if not self.date:
+            return None
+        return str(nights.night_of(datetime.fromisoformat(self.date), self.time_zone))
+
+    def withdrawal_deadline(self, now: datetime) -> datetime | None:
+        """Return until when earlier buyers can withdraw after a move, or None if they cannot."""
+        if self.moved_at is None or not self.date:
+            return None
+        start = datetime.fromisoformat(self.date).replace(tzinfo=UTC)
+        deadline = min(self.moved_at + moves.WITHDRAWAL_PERIOD, start)
+        return deadline if now < deadline else None
 
     @property
     def is_public(self) -> bool:

@@ -31,6 +31,7 @@ from services.contracts.messages import (
     OrderResendRequested,
     OrderTicketReissued,
     OrganizerMessageCreated,
+    PayoutUpdated,
     PrivacyUpdated,
     ReviewCreated,
     ReviewDeleted,
@@ -49,6 +50,7 @@ from services.notifications.application.announcements import AnnouncementUseCase
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.notifier import Notifier
 from services.notifications.application.orders import OrderChange, OrderUseCases, order_metadata
+from services.notifications.application.payouts import PayoutChange, PayoutUseCases
 from services.notifications.application.ports import Announcements, Events, Interests, Notifications
 from services.notifications.domain import Event, Interest, Privacy, Profile
 
@@ -60,6 +62,7 @@ class UseCases(NamedTuple):
     announcements: AnnouncementUseCases
     likes: LikeUseCases
     orders: OrderUseCases
+    payouts: PayoutUseCases
     notifications: Notifications
     announcement_queue: Announcements
     interests: Interests
@@ -262,6 +265,12 @@ async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) ->
     await notify("payment-disputed", user_ids, metadata, message.order_id, key=key)
 
 
+@subscriptions.on_batch(PayoutUpdated)
+async def _payouts_updated(use_cases: UseCases, batch: Batch[PayoutUpdated]) -> None:
+    changes = [PayoutChange(message, delivery.id, delivery.version) for message, delivery in batch]
+    await use_cases.payouts.apply_batch(changes)
+
+
 @subscriptions.on_batch(AttendanceCreated)
 async def _attendance_created(use_cases: UseCases, batch: Batch[AttendanceCreated]) -> None:
     await use_cases.orders.announce_attendance([message for message, _ in batch])
@@ -346,7 +355,9 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
         last_entry=message.last_entry or "",
         is_unlisted=message.unlisted,
     )
-    await use_cases.announcements.event_changed(message.event_id, event, delivery.version)
+    await use_cases.announcements.event_changed(
+        message.event_id, event, delivery.version, delivery.occurred_at
+    )
 
 
 @subscriptions.on(EventPublished)

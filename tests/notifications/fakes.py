@@ -301,6 +301,12 @@ class EmailQueue:
                 self.rows[item.id] = item
                 self._due[item.id] = item.created_at
 
+    async def add_or_update(self, notifications: Sequence[Notification]) -> None:
+        await self.add(notifications)
+        for item in notifications:
+            if self.rows[item.id].metadata["version"] <= item.metadata["version"]:
+                self.rows[item.id] = replace(self.rows[item.id], metadata=item.metadata)
+
     async def existing_ids(self, notification_ids: Collection[str]) -> Collection[str]:
         return [key for key in notification_ids if key in self.rows]
 

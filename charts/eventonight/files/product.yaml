@@ -321,6 +321,9 @@ messaging:
     routingKey: payments.order.disputed
   - exchange: eventonight
     queue: notifications_queue
+    routingKey: payments.payout.updated
+  - exchange: eventonight
+    queue: notifications_queue
     routingKey: interactions.attendance.created
   - exchange: eventonight
     queue: notifications_queue

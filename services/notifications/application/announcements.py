@@ -10,8 +10,9 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any, Final
 
+from services.contracts.moves import is_move
 from services.kit.runtime import write_budget
-from services.kit.runtime.clock import Clock, local_text, utc_now
+from services.kit.runtime.clock import Clock, local_text, parse_instant, utc_now
 from services.kit.storage.ports import Blocks, Transaction
 from services.notifications.application import payloads
 from services.notifications.application.notifier import Notifier
@@ -74,16 +75,25 @@ class AnnouncementUseCases:
         announcement = new_announcement(kind, subject_id, metadata, about, self.clock(), key)
         await self.announcements.insert(announcement)
 
-    async def event_changed(self, event_id: str, event: Event, version: int) -> None:
+    async def event_changed(
+        self, event_id: str, event: Event, version: int, occurred_at: str = ""
+    ) -> None:
         """Update the local copy of an event, and announce a new time, place or stricter entry.
 
         Repeating a call has no effect, because the copy does not change again. Drafts are ignored:
         publishing a draft sends all its details again.
+
+        If the event has moved, the withdrawal period starts at `occurred_at`, an ISO 8601 time that
+        defaults to now. A delayed message therefore cannot promise a later deadline.
         """
         if event.status != "DRAFT":
-            await self.transaction(lambda: self._update_event(event_id, event, version))
+            await self.transaction(
+                lambda: self._update_event(event_id, event, version, occurred_at)
+            )
 
-    async def _update_event(self, event_id: str, event: Event, version: int) -> None:
+    async def _update_event(
+        self, event_id: str, event: Event, version: int, occurred_at: str
+    ) -> None:
         before = await self.events.get(event_id)
         after = await self.events.put(event_id, event, version)
         if before and after and after.is_unlisted and not before.is_unlisted:
@@ -92,8 +102,11 @@ class AnnouncementUseCases:
             return
         if before.date is None:  # The event had no date, so no change needs announcing.
             return
-        is_moved = _time_and_place(before) != _time_and_place(after)
-        if not is_moved and not after.has_stricter_entry_than(before):
+        if is_move(before, after):
+            # The move is stored with the event, because a later email can replace this one.
+            moved_at = parse_instant(occurred_at) if occurred_at else self.clock()
+            await self.events.put(event_id, Event(moved_at=moved_at), version)
+        elif not _is_relevant_change(before, after):
             return
         # Ticket holders need the email before both the old start and the new start.
         start = datetime.fromisoformat(min(before.date, after.date or before.date))
@@ -241,6 +254,11 @@ def cancellation_metadata(event_id: str, event: Event) -> payloads.CancellationM
         "date": event.date,
         "timeZone": event.time_zone,
     }
+
+
+def _is_relevant_change(before: Event, after: Event) -> bool:
+    has_other_time_or_place = _time_and_place(before) != _time_and_place(after)
+    return has_other_time_or_place or after.has_stricter_entry_than(before)
 
 
 def _time_and_place(event: Event) -> payloads.TimeAndPlace:

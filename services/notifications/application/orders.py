@@ -159,4 +159,9 @@ def order_metadata(order: Order) -> payloads.OrderMetadata:
     if isinstance(order, OrderRefunded | OrderRefundFailed) and order.amount is not None:
         metadata["amount"] = order.amount
         metadata["currency"] = order.currency
+    if isinstance(order, OrderRefunded):
+        if order.reason:
+            metadata["reason"] = order.reason
+        if order.retained:
+            metadata["retained"] = order.retained
     return metadata

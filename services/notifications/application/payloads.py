@@ -20,6 +20,13 @@ EventStart = Annotated[
 ]
 MessageText = Annotated[str, about("Current text of the chat message.")]
 Outcome = Annotated[str, msgspec.Meta(extra_json_schema={"enum": ["won", "lost"]})]
+RefundReason = Annotated[
+    str,
+    about(
+        "`amount` if a refund leaves all tickets valid, or `returned` if the buyer returned "
+        "tickets. Otherwise absent."
+    ),
+]
 KIND = about("Notification type, which determines the fields of `metadata`.")
 CONTENT = about("The users, event, order or message that the notification is about.")
 
@@ -114,6 +121,10 @@ class OrderMetadata(TypedDict):
     orderNumber: NotRequired[Annotated[str, about("Short order number to show to users.")]]
     amount: NotRequired[Annotated[float, about("Amount in major units. Only for refunds.")]]
     currency: NotRequired[Annotated[str | None, about("ISO 4217 currency code of `amount`.")]]
+    reason: NotRequired[RefundReason]
+    retained: NotRequired[
+        Annotated[float, about("Part of the price that the refund policy does not refund.")]
+    ]
 
 
 class DisputeMetadata(OrderMetadata, total=False):

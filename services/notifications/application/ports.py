@@ -353,6 +353,13 @@ class EmailQueue(Protocol):
         """Queue an email for each notification that has none yet, in the caller's transaction."""
         ...
 
+    async def add_or_update(self, notifications: Sequence[Notification]) -> None:
+        """Queue emails like `add`, and replace the metadata of those that already exist.
+
+        Metadata with a higher `version` is preserved. A sent email is not sent again.
+        """
+        ...
+
     async def existing_ids(self, notification_ids: Collection[str]) -> Collection[str]:
         """Return the given notification IDs that have a queued or sent transactional email."""
         ...

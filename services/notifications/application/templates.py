@@ -10,7 +10,9 @@ import msgspec
 from babel.dates import format_date
 from babel.numbers import format_currency
 
-from services.notifications.domain import GROUPED, EmailContent, Event, Kind
+from services.kit.runtime.clock import local_text
+from services.notifications.application import money_texts
+from services.notifications.domain import GROUPED, PAYOUT, EmailContent, Event, Kind
 
 FALLBACK: Final = "en"
 MAX_SUBJECT: Final = 150
@@ -183,7 +185,15 @@ TICKETS_CANCELLED: Final = {
     "es": "Se han anulado entradas de {eventName}",
     "fr": "Des billets pour {eventName} ont été annulés",
 }
-# The second paragraph of a transactional email.
+# Replaces the "tickets-refunded" template when an amount was refunded without cancelling tickets.
+AMOUNT_REFUNDED: Final = {
+    "en": "A refund for {eventName} was issued through the payment provider",
+    "it": "È stato emesso un rimborso per {eventName} tramite il gestore dei pagamenti",
+    "de": "Über den Zahlungsanbieter wurde eine Erstattung für {eventName} veranlasst",
+    "es": "Se ha emitido un reembolso de {eventName} desde el proveedor de pagos",
+    "fr": "Un remboursement pour {eventName} a été émis via le prestataire de paiement",
+}
+# The paragraph about the tickets that are attached to an email.
 DETAILS: Final[Mapping[Kind, Mapping[str, str]]] = {
     "order-confirmed": {
         "en": "Your tickets are attached. Show the QR code at the door.",
@@ -191,13 +201,6 @@ DETAILS: Final[Mapping[Kind, Mapping[str, str]]] = {
         "de": "Deine Tickets findest du im Anhang. Zeig den QR-Code am Einlass vor.",
         "es": "Te adjuntamos tus entradas. Muestra el código QR en la puerta.",
         "fr": "Tes billets sont en pièce jointe. Présente le QR code à l'entrée.",
-    },
-    "order-refunded": {
-        "en": "We are refunding {amount} to your original payment method.",
-        "it": "Ti rimborsiamo {amount} sul metodo di pagamento originale.",
-        "de": "Wir erstatten dir {amount} über deine ursprüngliche Zahlungsart.",
-        "es": "Te reembolsaremos {amount} en tu método de pago original.",
-        "fr": "Nous te remboursons {amount} sur ton moyen de paiement d'origine.",
     },
     "ticket-reissued": {
         "en": "The organizer replaced the code, and the old one no longer works. "
@@ -210,27 +213,6 @@ DETAILS: Final[Mapping[Kind, Mapping[str, str]]] = {
         "Usa las entradas adjuntas y sustituye las copias impresas o guardadas en tu cartera.",
         "fr": "L'organisateur a remplacé le code et l'ancien n'est plus valable. "
         "Utilise les billets joints et remplace ceux que tu as imprimés ou ajoutés à ton wallet.",
-    },
-    "refund-failed": {
-        "en": "Still owed: {amount}. Open the order to retry the refund.",
-        "it": "Importo ancora dovuto: {amount}. Apri l'ordine per riprovare il rimborso.",
-        "de": "Offener Betrag: {amount}. Öffne die Bestellung, um es erneut zu versuchen.",
-        "es": "Importe pendiente: {amount}. Abre el pedido para reintentar el reembolso.",
-        "fr": "Montant restant dû : {amount}. Ouvre la commande pour relancer le remboursement.",
-    },
-    "event-changed": {
-        "en": "Your tickets remain valid.",
-        "it": "I tuoi biglietti restano validi.",
-        "de": "Deine Tickets bleiben gültig.",
-        "es": "Tus entradas siguen siendo válidas.",
-        "fr": "Tes billets restent valables.",
-    },
-    "event-cancelled": {
-        "en": "Paid tickets are refunded automatically to your original payment method.",
-        "it": "I biglietti pagati sono rimborsati automaticamente sul metodo di pagamento usato.",
-        "de": "Bezahlte Tickets werden automatisch über deine ursprüngliche Zahlungsart erstattet.",
-        "es": "Las entradas pagadas se reembolsan automáticamente en tu método de pago original.",
-        "fr": "Les billets payés sont remboursés automatiquement sur ton moyen de paiement.",
     },
 }
 # Names the author, so that an organizer's text is not mistaken for a message from the platform.
@@ -319,12 +301,16 @@ UNSUBSCRIBED_TEXT: Final = {
 
 
 class Item(msgspec.Struct, frozen=True):
-    """A notification to render, with the current state of its event."""
+    """A notification to render, with the current state of its event.
+
+    `withdrawal_deadline` is set while buyers can return tickets because the event has moved.
+    """
 
     id: str
     kind: Kind
     metadata: Mapping[str, Any]
     event: Event | None = None
+    withdrawal_deadline: datetime | None = None
 
 
 class _TemplateValues(dict[str, str]):
@@ -353,12 +339,44 @@ def render_line(item: Item, language: str) -> str:
     values["entry"] = "".join(
         f", {translate(label, language)} {value}" for label, value in rules if value
     )
-    translations = DISPUTE_OUTCOMES.get(values.get("outcome", "")) or LINES.get(
-        item.kind, {FALLBACK: MESSAGE}
-    )
-    if item.kind == "order-refunded" and item.metadata.get("amount") == 0:
-        translations = TICKETS_CANCELLED
-    return translate(translations, language).format_map(_TemplateValues(values))
+    return translate(_line_template(item), language).format_map(_TemplateValues(values))
+
+
+def _line_template(item: Item) -> Mapping[str, str]:
+    metadata = item.metadata
+    if item.kind == PAYOUT:
+        return money_texts.PAYOUT_SUBJECTS[money_texts.payout_outcome(metadata)]
+    if metadata.get("reason") == "amount":
+        return AMOUNT_REFUNDED if item.kind == "tickets-refunded" else LINES[item.kind]
+    if item.kind == "order-refunded" and metadata.get("amount") == 0:
+        return TICKETS_CANCELLED
+    outcome_line = DISPUTE_OUTCOMES.get(metadata.get("outcome", ""))
+    return outcome_line or LINES.get(item.kind, {FALLBACK: MESSAGE})
+
+
+def _money_paragraph(item: Item, language: str) -> str:
+    """Explain what happens to the money. The result is empty for kinds that involve none."""
+    metadata = item.metadata
+    values = {}
+    if currency := metadata.get("currency"):
+        locale = _supported_language(language)
+        for name in ("amount", "retained", "netted"):
+            values[name] = format_currency(metadata.get(name, 0), currency, locale=locale)
+    sentences = money_texts.sentences(item.kind, metadata)
+    event = item.event
+    if item.kind == "event-changed" and item.withdrawal_deadline and event and event.moved_at:
+        sentences = [money_texts.EVENT_MOVED]
+        for name, moment in (("movedAt", event.moved_at), ("deadline", item.withdrawal_deadline)):
+            values[name] = _format_time(local_text(moment), event.time_zone, language)
+    return " ".join(translate(sentence, language).format_map(values) for sentence in sentences)
+
+
+def _digest_line(item: Item, language: str) -> str:
+    line = render_line(item, language)
+    # Other kinds that involve money have a transactional email, or go to users without tickets.
+    is_about_payment = item.kind in {"payment-disputed", "tickets-refunded"}
+    money = _money_paragraph(item, language) if is_about_payment else ""
+    return f"{line}. {money}" if money else line
 
 
 def render_digest(
@@ -374,11 +392,11 @@ def render_digest(
         unsubscribe_url: the link that turns off these emails.
     """
     ordered = sorted(items, key=lambda item: item.kind in GROUPED)
-    lines = [render_line(item, language) for item in ordered[:MAX_LINES]]
+    lines = [_digest_line(item, language) for item in ordered[:MAX_LINES]]
     if len(items) > MAX_LINES:
         lines[-1] = translate(MORE, language).format(count=len(items) - MAX_LINES + 1)
     digest_subject = translate(DIGEST_SUBJECT, language).format(count=len(items))
-    subject = lines[0] if len(lines) == 1 else digest_subject
+    subject = render_line(items[0], language) if len(lines) == 1 else digest_subject
     open_label = translate(OPEN, language)
     unsubscribe_label = translate(UNSUBSCRIBE_LABEL, language)
     event_ids = {item.metadata.get("eventId") for item in items}
@@ -408,20 +426,16 @@ def render_digest(
 
 
 def transactional_email(item: Item, language: str, app_url: str) -> EmailContent:
-    """Return the email about an order or a booked event. `app_url` ends in a slash."""
+    """Return the email about an order, a booked event or a payout. `app_url` ends in a slash."""
     locale = _supported_language(language)
     metadata = item.metadata
     paragraphs = [render_line(item, language)]
-    details = translate(DETAILS[item.kind], language) if item.kind in DETAILS else ""
-    if metadata.get("amount"):
-        amount = format_currency(metadata["amount"], metadata["currency"], locale=locale)
-        paragraphs.append(details.format(amount=amount))
-    elif details and "{amount}" not in details:
-        paragraphs.append(details)
+    if item.kind in DETAILS:
+        paragraphs.append(translate(DETAILS[item.kind], language))
+    if money := _money_paragraph(item, language):
+        paragraphs.append(money)
     if number := metadata.get("orderNumber"):
         paragraphs.append(translate(ORDER_NUMBER, language).format(number=number))
-    order_id = metadata.get("orderId")
-    path = f"orders/{order_id}" if order_id else f"events/{metadata['eventId']}"
     blocks = [_paragraph(text) for text in paragraphs]
     if item.kind == "organizer-message":
         intro = translate(ORGANIZER_MESSAGE_INTRO, language).format(name=metadata["creatorName"])
@@ -432,7 +446,7 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
             _paragraph(translate(ORGANIZER_MESSAGE_FOOTER, language)),
             _link(translate(ORGANIZER_PROFILE, language), profile_url),
         ]
-    blocks.append(_link(translate(OPEN, language), f"{app_url}{locale}/{path}"))
+    blocks.append(_link(translate(OPEN, language), f"{app_url}{locale}/{_page_path(item)}"))
     body = "".join(block.html for block in blocks)
     return EmailContent(
         subject=paragraphs[0][:MAX_SUBJECT],
@@ -442,6 +456,17 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
             f"{body}</body></html>"
         ),
     )
+
+
+def _page_path(item: Item) -> str:
+    """Return the path of the web page that an email links to, after the language prefix."""
+    if item.kind == PAYOUT:
+        return "organizer/payouts"
+    if order_id := item.metadata.get("orderId"):
+        return f"orders/{order_id}"
+    if item.kind == "event-changed" and item.withdrawal_deadline:
+        return "orders"
+    return f"events/{item.metadata['eventId']}"
 
 
 class _Block(msgspec.Struct, frozen=True):

@@ -1,4 +1,4 @@
-"""Sends the emails about orders and booked events.
+"""Sends the emails about orders, booked events and payouts.
 
 Preferences, digests, quiet hours and email verification do not apply to them. Delivery is at least
 once: a crash after the SMTP server has accepted an email repeats that email.
@@ -19,7 +19,7 @@ from services.notifications.application.ports import (
     Mailer,
     TicketDocuments,
 )
-from services.notifications.domain import Event, Notification
+from services.notifications.domain import PAYOUT, Event, Notification, debt_email_due_at
 
 # Each confirmation renders a PDF in ticketing, which must stay responsive during a rush.
 WORKERS = 2
@@ -82,13 +82,16 @@ class TransactionalEmails:
         tickets = None
         if notification.type in {"order-confirmed", "ticket-reissued"}:
             tickets = await self.tickets.pdf(metadata["orderId"])
-        item = templates.Item(notification.id, notification.type, metadata, event)
+        deadline = event.withdrawal_deadline(self.clock()) if event else None
+        item = templates.Item(notification.id, notification.type, metadata, event, deadline)
         content = templates.transactional_email(item, contact.language, self.app_url)
         return await self.mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
 
 
 def _due_at(notification: Notification, event: Event | None) -> datetime | None:
     """Return the earliest time to send an email, or None if a later email supersedes it."""
+    if notification.type == PAYOUT and notification.metadata["outcome"] == "debt":
+        return debt_email_due_at(notification.created_at)
     if notification.type != "event-changed" or event is None or event.change_email is None:
         return notification.created_at
     if event.status == "CANCELLED" or notification.metadata["version"] < event.change_email.version:

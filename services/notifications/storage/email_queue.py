@@ -10,14 +10,14 @@ from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
-from services.notifications.domain import Notification
+from services.notifications.domain import PAYOUT, Notification
 
 COLLECTION = "email_queue"
 RETENTION = timedelta(days=30)
 # A worker's lease on an email must outlast all the timeouts of one attempt.
 LEASE = timedelta(minutes=3)
-# Listing both values lets the index seek by due time.
-ANY_PRIORITY: Document = {"isBulk": {"$in": [False, True]}}
+# Listing all values lets the index seek by due time.
+ANY_PRIORITY: Document = {"isBulk": {"$in": [None, False, True]}}
 INDEXES: Indexes = {
     COLLECTION: [
         IndexModel(["isBulk", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
@@ -37,10 +37,21 @@ class MongoEmailQueue:
 
     async def add(self, notifications: Sequence[Notification]) -> None:
         """Queue an email for each notification that has none yet, in the caller's transaction."""
-        writes = [
-            UpdateOne({"_id": item.id}, {"$setOnInsert": _document(item)}, upsert=True)
-            for item in notifications
-        ]
+        await self._write([_insert_if_missing(item) for item in notifications])
+
+    async def add_or_update(self, notifications: Sequence[Notification]) -> None:
+        """Queue emails like `add`, and replace the metadata of those that already exist.
+
+        Metadata with a higher `version` is preserved. A sent email is not sent again.
+        """
+        writes = []
+        for item in notifications:
+            not_newer = {"_id": item.id, "metadata.version": {"$lte": item.metadata["version"]}}
+            writes.append(_insert_if_missing(item))
+            writes.append(UpdateOne(not_newer, {"$set": {"metadata": item.metadata}}))
+        await self._write(writes)
+
+    async def _write(self, writes: Sequence[UpdateOne]) -> None:
         if writes:
             await self._rows.bulk_write(writes, session=mongo.session())
             mongo.after_commit(self.poller.wake)
@@ -75,9 +86,9 @@ class MongoEmailQueue:
         await mongo.delete_within_budget(self._rows, query)
 
 
-def _document(notification: Notification) -> Document:
-    return {
-        **to_document(notification),
-        "dueAt": notification.created_at,
-        "isBulk": notification.type == "organizer-message",
-    }
+def _insert_if_missing(notification: Notification) -> UpdateOne:
+    # Release 0.1.0 cannot decode a payout email, and it claims only emails whose `isBulk` is a
+    # boolean. With null, the email waits for a newer pod during an upgrade or rollback (ADR 61).
+    is_bulk = None if notification.type == PAYOUT else notification.type == "organizer-message"
+    document = {**to_document(notification), "dueAt": notification.created_at, "isBulk": is_bulk}
+    return UpdateOne({"_id": notification.id}, {"$setOnInsert": document}, upsert=True)

@@ -1,0 +1,230 @@
+"""What the emails say about refunds, moves, disputes and payouts."""
+
+from collections.abc import Mapping
+from datetime import UTC, datetime, timedelta
+from string import Formatter
+from typing import Any
+
+import pytest
+
+from notifications.test_transactional_emails import ORDER, Mailroom
+from services.contracts.messages import (
+    EventCancelled,
+    OrderRefunded,
+    OrderRefundFailed,
+    OrderRejected,
+    PayoutUpdated,
+    UserDeleted,
+)
+from services.kit.runtime.clock import utc_now
+from services.kit.storage.mongo import Mongo
+from services.notifications.application import money_texts, templates
+from services.notifications.domain import PAYOUT, Event, Kind, notification
+from services.notifications.storage.audience import MongoEvents
+from services.notifications.storage.email_queue import COLLECTION, MongoEmailQueue
+
+IDS: dict[str, Any] = {"order_id": "o", "user_id": "anna", "event_id": "e"}
+VENUE: dict[str, Any] = {"location_name": "Hall", "location_address": "Via Roma 1"}
+NO_REFUND = "Your tickets remain valid. Nothing is refunded"
+
+
+@pytest.fixture
+async def mailroom() -> Mailroom:
+    """It is noon on 1 May 2030, and Anna has a ticket for 10 June."""
+    context = Mailroom()
+    context.clock.advance(
+        seconds=(datetime(2030, 5, 1, 12, tzinfo=UTC) - context.clock()).total_seconds()
+    )
+    await context.schedule(10, **VENUE)
+    await context.consume(ORDER)
+    ((_, confirmation, _),) = await context.flush()
+    assert "download the receipt" in confirmation
+    return context
+
+
+async def only_email(mailroom: Mailroom) -> str:
+    ((_, text, _),) = await mailroom.flush()
+    return text
+
+
+def payout(outcome: str, amount: float = 64.5, netted: float = 0) -> PayoutUpdated:
+    return PayoutUpdated(
+        event_id="e",
+        creator_id="club",
+        outcome=outcome,
+        amount=amount,
+        netted=netted,
+        currency="EUR",
+    )
+
+
+def test_money_texts_have_same_placeholders_in_every_language() -> None:
+    tables = [value for name, value in vars(money_texts).items() if name.isupper()]
+    for table in tables:
+        if not isinstance(table, Mapping):
+            continue
+        for translations in [table] if "en" in table else table.values():
+            assert translations.keys() == templates.OPEN.keys()
+            placeholders = {
+                frozenset(name for _, name, _, _ in Formatter().parse(text) if name)
+                for text in translations.values()
+            }
+            assert len(placeholders) == 1, translations["en"]
+
+
+@pytest.mark.parametrize(
+    ("fields", "expected"),
+    [
+        ({"amount": 5, "reason": "amount"}, ["refunding €5.00", "does not affect your tickets"]),
+        (
+            {"amount": 12, "reason": "returned", "retained": 3},
+            ["refunding €12.00", "€3.00 of the ticket price is not refunded", "no longer valid"],
+        ),
+        ({"amount": 0}, ["were cancelled", "no amount to refund"]),
+        ({"amount": 5, "reason": "added-later"}, ["refunding €5.00"]),
+    ],
+)
+async def test_refund_email_explains_amount_and_tickets(
+    mailroom: Mailroom, fields: dict[str, Any], expected: list[str]
+) -> None:
+    await mailroom.consume(OrderRefunded(**IDS, keeps_tickets=True, currency="EUR", **fields))
+    text = await only_email(mailroom)
+    assert [part for part in expected if part not in text] == []
+    assert ("cancelled" in text) == (fields["amount"] == 0)
+
+
+@pytest.mark.parametrize("kind", ["order-refunded", "tickets-refunded"])
+def test_amount_refund_line_does_not_mention_tickets(kind: Kind) -> None:
+    item = templates.Item("i", kind, {"reason": "amount", "amount": 5, "currency": "EUR"})
+    assert "ticket" not in templates.render_line(item, "en").lower()
+
+
+async def test_failure_and_cancellation_emails_explain_the_money(mailroom: Mailroom) -> None:
+    await mailroom.consume(OrderRejected(**IDS, payment_failed=True))
+    assert "You have not been charged" in await only_email(mailroom)
+    await mailroom.consume(OrderRefundFailed(**IDS, amount=15, currency="EUR"))
+    assert "Still owed: €15.00" in await only_email(mailroom)
+    await mailroom.consume(EventCancelled(event_id="e"))
+    assert "full price back, including fees" in await only_email(mailroom)
+
+
+@pytest.mark.parametrize(
+    ("metadata", "expected"),
+    [({}, "on hold"), ({"outcome": "won"}, "released"), ({"outcome": "lost"}, "to the buyer")],
+)
+def test_dispute_digest_explains_the_money(metadata: dict[str, str], expected: str) -> None:
+    item = templates.Item("i", "payment-disputed", metadata)
+    content = templates.render_digest([item], "en", app_url="http://app/", unsubscribe_url="u")
+    assert expected in content.text
+    assert content.subject == templates.render_line(item, "en")
+
+
+@pytest.mark.parametrize(("day", "address"), [(11, "Via Roma 1"), (10, "Via Po 2")])
+async def test_move_email_offers_withdrawal_for_14_days(
+    mailroom: Mailroom, day: int, address: str
+) -> None:
+    await mailroom.schedule(day, location_name="Hall", location_address=address)
+    text = await only_email(mailroom)
+    assert "until 15 May 2030, 12:00 UTC for a full refund" in text
+    assert text.endswith("http://app/en/orders\n")
+
+
+async def test_withdrawal_deadline_is_at_most_the_new_start(mailroom: Mailroom) -> None:
+    mailroom.clock.advance(days=35)
+    await mailroom.schedule(11, **VENUE)
+    assert "until 11 June 2030, 21:00 UTC" in await only_email(mailroom)
+
+
+async def test_renamed_venue_email_offers_no_refund(mailroom: Mailroom) -> None:
+    await mailroom.schedule(10, location_name="Great Hall", location_address="Via Roma 1")
+    assert NO_REFUND in await only_email(mailroom)
+
+
+async def test_move_is_announced_when_later_change_replaces_its_email(mailroom: Mailroom) -> None:
+    await mailroom.schedule(11, **VENUE)
+    mailroom.clock.advance(hours=1)
+    await mailroom.schedule(11, **VENUE, minimum_age=21)
+    assert "until 15 May 2030, 12:00 UTC" in await only_email(mailroom)
+    mailroom.clock.advance(days=14)
+    await mailroom.schedule(11, **VENUE, minimum_age=25)
+    assert NO_REFUND in await only_email(mailroom)
+
+
+async def test_move_time_survives_later_event_updates(database: Mongo) -> None:
+    events = MongoEvents(database)
+    moved_at = datetime(2030, 5, 1, tzinfo=UTC)
+    await events.put("e", Event(moved_at=moved_at), 1)
+    stored = await events.put("e", Event(date="2030-06-10T21:00:00"), 2)
+    assert stored is not None
+    assert stored.withdrawal_deadline(moved_at) == moved_at + timedelta(days=14)
+
+
+@pytest.mark.parametrize(
+    ("message", "expected"),
+    [
+        (payout("sent"), "is on its way\n\nWe have sent you €64.50"),
+        (payout("sent", 80, 20), "€20.00 for earlier refunds or disputes. We have sent you €80.00"),
+        (payout("sent", 0, 20), "€20.00 for earlier refunds or disputes. Nothing is left"),
+        (payout("failed"), "rejected the payout of €64.50"),
+        (payout("blocked"), "€64.50 is due, but you have no active payout account"),
+    ],
+)
+async def test_payout_is_emailed_without_in_app_notification(
+    mailroom: Mailroom, message: PayoutUpdated, expected: str
+) -> None:
+    await mailroom.consume(message)
+    ((address, text, _),) = await mailroom.flush()
+    assert address == "club"
+    assert expected in text
+    assert "http://app/en/organizer/payouts" in text
+    assert await mailroom.stores.notifications.count("club", "v2") == 0
+
+
+async def test_debt_burst_sends_one_email_with_latest_total(mailroom: Mailroom) -> None:
+    for number in range(1, 51):
+        await mailroom.consume(payout("debt", number * 10))
+        assert await mailroom.flush() == []
+        mailroom.clock.advance(minutes=1)
+    mailroom.clock.advance(minutes=15)
+    assert "a total of €500.00" in await only_email(mailroom)
+    await mailroom.consume(payout("debt", 510))
+    mailroom.clock.advance(hours=1)
+    assert "a total of €510.00" in await only_email(mailroom)
+
+
+@pytest.mark.parametrize(("outcome", "repeats"), [("sent", 1), ("failed", 0), ("blocked", 0)])
+async def test_repeated_payout_problem_is_emailed_once_a_day(
+    mailroom: Mailroom, outcome: str, repeats: int
+) -> None:
+    counts = []
+    for hours in (0, 1, 24):
+        mailroom.clock.advance(hours=hours)
+        await mailroom.consume(payout(outcome))
+        counts.append(len(await mailroom.flush()))
+    assert counts == [1, repeats, 1]
+
+
+async def test_payout_with_unknown_outcome_or_deleted_organizer_is_not_emailed(
+    mailroom: Mailroom,
+) -> None:
+    await mailroom.consume(payout("added-later"))
+    assert await mailroom.flush() == []
+    await mailroom.consume(UserDeleted(id="club"))
+    await mailroom.consume(payout("sent"))
+    assert await mailroom.flush() == []
+
+
+async def test_queued_payout_email_has_newest_version_and_is_hidden_from_old_release(
+    database: Mongo,
+) -> None:
+    queue = MongoEmailQueue(database)
+    now = utc_now()
+    emails = [notification(PAYOUT, "club", {"version": version}, (), now) for version in (1, 3, 2)]
+    await queue.add_or_update(emails)
+    assert await database[COLLECTION].find_one({"isBulk": {"$in": [False, True]}}) is None
+    claimed = await queue.claim(now)
+    assert claimed is not None
+    assert claimed.metadata == {"version": 3}
+    await queue.finish(claimed.id)
+    await queue.add_or_update(emails)
+    assert await queue.claim(now + timedelta(days=1)) is None
