@@ -5156,8 +5156,8 @@ spec:
                       message: the keys of fixed must be upper-case ISO 4217 currency codes
                   currencies:
                     description: ISO 4217 codes of the currencies in which organizers can sell tickets.
-                      List the currencies that the provider account settles in. If unset or empty, all
-                      supported currencies are allowed.
+                      List the currencies that the provider account settles in. The first is the default.
+                      If unset or empty, all supported currencies are allowed.
                     type: array
                     items:
                       type: string

@@ -99,8 +99,8 @@ class Payments(Camel, frozen=True, kw_only=True, rename="camel"):
             Meta(
                 max_length=MAX_CURRENCIES,
                 description="ISO 4217 codes of the currencies in which organizers can sell "
-                "tickets. List the currencies that the provider account settles in. If unset or "
-                "empty, all supported currencies are allowed.",
+                "tickets. List the currencies that the provider account settles in. The first is "
+                "the default. If unset or empty, all supported currencies are allowed.",
             ),
         ]
         | None
