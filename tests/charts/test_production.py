@@ -20,7 +20,11 @@ def examples(page: str) -> list[Object]:
     return [document for block in blocks for document in yaml.safe_load_all(textwrap.dedent(block))]
 
 
-PRODUCTION, *VARIANTS = examples("install.md") + examples("guides/customize-pods.md")
+PRODUCTION, *VARIANTS = (
+    *examples("install.md"),
+    *examples("guides/customize-pods.md"),
+    *examples("guides/go-live-with-stripe.md"),
+)
 GATEWAY_API: Object = {"ingress__enabled": False, "gatewayAPI__enabled": True}
 
 
