@@ -63,6 +63,7 @@ nav:
           - guides/buy-tickets.md
       - Platform engineers:
           - install.md
+          - guides/go-live-with-stripe.md
           - guides/gitops.md
           - guides/customize-pods.md
           - guides/external-mongodb.md
@@ -81,6 +82,7 @@ nav:
               - alerts/README.md
               - alerts/slo.md
               - alerts/invariants.md
+              - alerts/money.md
               - alerts/liveness.md
               - alerts/infrastructure.md
               - alerts/updates.md

@@ -44,6 +44,11 @@ tests:
   - {series: 'eventonight_failed_refunds_total{namespace="etn",instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_unmatched_payments_total{namespace="etn",instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_sale_checked_timestamp_seconds{namespace="etn",instance="ticketing"}', values: 0 60+60x370}
+  - {series: 'eventonight_reconciliation_unmatched{namespace="etn",instance="ticketing"}', values: 0x370}
+  - {series: 'eventonight_reconciliation_timestamp_seconds{namespace="etn",instance="ticketing"}', values: 0 60x59 3660x59 7260x59 10860x59 14460x59 18060x70}
+  - {series: 'eventonight_pending_refunds{namespace="etn",instance="ticketing"}', values: 0x370}
+  - {series: 'eventonight_stuck_payouts{namespace="etn",instance="ticketing",state="failed"}', values: 0x370}
+  - {series: 'eventonight_stuck_payouts{namespace="etn",instance="ticketing",state="unknown"}', values: 0x370}
   - {series: 'eventonight_notification_deliveries_total{namespace="etn",channel="mail",outcome="sent"}', values: 1x370}
   - {series: 'traefik_entrypoint_requests_total{namespace="etn",entrypoint="web",method="HEAD",code="502"}', values: 0 300 600x368}
   - {series: 'eventonight_gateway_probe_success{namespace="etn",service="frontend"}', values: 1x370}
@@ -123,6 +128,11 @@ tests:
   - {series: 'eventonight_failed_refunds_total{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_unmatched_payments_total{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_sale_checked_timestamp_seconds{instance="ticketing"}', values: 0 60+60x370}
+  - {series: 'eventonight_reconciliation_unmatched{instance="ticketing"}', values: 0x370}
+  - {series: 'eventonight_reconciliation_timestamp_seconds{instance="ticketing"}', values: 0 60x59 3660x59 7260x59 10860x59 14460x59 18060x70}
+  - {series: 'eventonight_pending_refunds{instance="ticketing"}', values: 0x370}
+  - {series: 'eventonight_stuck_payouts{instance="ticketing",state="failed"}', values: 0x370}
+  - {series: 'eventonight_stuck_payouts{instance="ticketing",state="unknown"}', values: 0x370}
   - {series: 'eventonight_notification_deliveries_total{channel="mail",outcome="sent"}', values: 1x370}
   - {series: 'traefik_config_reloads_total{}', values: 1x370}
   - {series: 'traefik_entrypoint_requests_total{entrypoint="web",code="200"}', values: 0+4x370}

@@ -25,7 +25,7 @@ LABELS = {
     "route": "route template, or unmatched: at most 60 per service",
     "routing_key": "message type: at most 40",
     "service": "service name: 8",
-    "state": "free, held, sold",
+    "state": "tickets: free, held, sold; payouts: failed, unknown",
     "status": "HTTP status code: at most 20",
     "version": "EvenToNight version: 1",
 }
