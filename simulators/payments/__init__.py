@@ -1,1 +1,1 @@
-"""A payment simulator: the subset of Stripe's API that ticketing uses, and a checkout page."""
+"""A payment simulator: the subset of Stripe's API that ticketing uses, and its hosted pages."""

@@ -3,7 +3,6 @@
 import asyncio
 import hashlib
 import hmac
-import time
 from contextlib import suppress
 from http import HTTPStatus
 
@@ -55,6 +54,6 @@ class Webhooks:
 
     def signature(self, body: str) -> str:
         """Return the `Stripe-Signature` header for a body: a timestamp and an HMAC-SHA256."""
-        now = int(time.time())
+        now = self._store.now()
         signed = hmac.digest(self._secret, f"{now}.{body}".encode(), hashlib.sha256)
         return f"t={now},v1={signed.hex()}"
