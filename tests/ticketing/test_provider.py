@@ -30,12 +30,12 @@ from servers import free_port
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.kit.runtime.settings import SettingsError
 from services.ticketing.domain.money import DIGITS
-from services.ticketing.domain.orders import Order, Payment
+from services.ticketing.domain.orders import Order, Payment, WebhookEvent
 from services.ticketing.gateways import stripe
 from services.ticketing.gateways.provider import build_provider
 from services.ticketing.gateways.stripe import StripePayments, _dispute, proxy_to_stripe
 from simulators.payments import server, sessions
-from simulators.payments.server import REFUND_PARAMETERS, SESSION_PARAMETERS
+from simulators.payments.payment_routes import REFUND_PARAMETERS, SESSION_PARAMETERS
 from simulators.payments.store import Store
 from ticketing.test_orders import order_of
 
@@ -115,8 +115,9 @@ async def test_stripe_mock_accepts_all_request_parameters(provider: StripePaymen
     assert session.id
     ended = await provider.expire_session(order, CANCEL)
     assert ended.session_id
-    refunded = await provider.refund(order)
-    assert refunded.refunded == 1_000
+    # stripe-mock always lists one refund, which the order must record before another is sent.
+    order = order.with_payment(await provider.list_refunds("pi_1"))
+    assert (await provider.refund(order)).refunded == 1_000
     assert (await provider._with_outcome(Payment(id="pi_1", is_processing=True))).has_ended
     assert [record async for record in provider.history(datetime.now(UTC))]
 
@@ -276,13 +277,16 @@ async def test_rejected_refund_increments_failed_refunds_metric(error: str) -> N
     assert failed_refunds() - before == 1
 
 
+def refund_event(kind: str, **fields: object) -> WebhookEvent | None:
+    refund = {"id": "re_1", "amount": 1500, "payment_intent": "pi_1", "created": 1, **fields}
+    return stripe._webhook_event({"id": "evt_1", "type": kind, "data": {"object": refund}})
+
+
 def test_refund_failed_webhook_increments_failed_refunds_metric() -> None:
     before = failed_refunds()
     for metadata in ({"orderId": "order_1"}, {}):
-        refund = {"id": "re_1", "amount": 1500, "payment_intent": "pi_1", "metadata": metadata}
-        assert stripe._webhook_event(
-            {"id": "evt_1", "type": "refund.failed", "data": {"object": refund}}
-        )
+        for kind in ("refund.updated", "refund.failed"):
+            assert refund_event(kind, status="failed", metadata=metadata)
     assert failed_refunds() - before == 1
 
 

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import AsyncIterator, Mapping
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final, Literal
 from urllib.parse import urlsplit
 from urllib.request import getproxies, proxy_bypass
 
@@ -21,11 +21,15 @@ from services.ticketing.domain.lost_orders import LostOrder, ProviderRecord
 from services.ticketing.domain.orders import (
     Checkout,
     Dispute,
-    FailedRefund,
     Order,
     Payment,
+    Refund,
     WebhookEvent,
 )
+
+if TYPE_CHECKING:
+    from stripe.params import EventListParams, RefundCreateParams, RefundListParams
+    from stripe.params.checkout import SessionCreateParams, SessionListParams
 
 TIMEOUT_SECONDS: Final = 10.0
 MAX_TEXT: Final = 200
@@ -42,7 +46,14 @@ SESSION_EVENTS: Final = frozenset(
 DISPUTE_EVENTS: Final = frozenset(
     f"charge.dispute.{event}" for event in ("created", "updated", "closed")
 )
-EVENT_TYPES: Final = sorted({*SESSION_EVENTS, *DISPUTE_EVENTS, "charge.refunded", "refund.failed"})
+REFUND_EVENTS: Final = frozenset(f"refund.{event}" for event in ("created", "updated", "failed"))
+EVENT_TYPES: Final = sorted({*SESSION_EVENTS, *DISPUTE_EVENTS, *REFUND_EVENTS, "charge.refunded"})
+# The final statuses of a Stripe refund. Any other status, such as `requires_action`, is pending.
+REFUND_STATES: Final[Mapping[str, Literal["succeeded", "failed"]]] = {
+    "succeeded": "succeeded",
+    "failed": "failed",
+    "canceled": "failed",
+}
 # Stripe lists events newest first. They are reversed in memory, one window at a time.
 HISTORY_WINDOW_SECONDS: Final = 6 * 3_600
 SUBMIT_MESSAGES: Final = {
@@ -103,7 +114,8 @@ class StripePayments:
         self._has_failed = False
 
     @cached_property
-    def _client(self) -> "stripe.StripeClient":
+    def client(self) -> "stripe.StripeClient":
+        """The client of the Stripe library, created on first use."""
         from services.ticketing.gateways.stripe_http import HttpClient  # noqa: PLC0415 - 9 MiB
 
         http = HttpClient(TIMEOUT_SECONDS, None if self._url else proxy_to_stripe())
@@ -126,7 +138,7 @@ class StripePayments:
         """
         if self._has_failed:
             with contextlib.suppress(stripe.InvalidRequestError):  # A 404 shows that Stripe is up.
-                await self._client.v1.checkout.sessions.retrieve_async("cs_ping")
+                await self.client.v1.checkout.sessions.retrieve_async("cs_ping")
             self._has_failed = False
 
     def min_charge(self, currency: str) -> int:
@@ -141,15 +153,15 @@ class StripePayments:
                 replays a server error that it stored under the order's idempotency key.
             UnavailableError: Stripe is unavailable.
         """
-        options: Any = {"idempotency_key": order.id}
-        sessions = self._client.v1.checkout.sessions
+        options: stripe.RequestOptions = {"idempotency_key": order.id}
+        sessions = self.client.v1.checkout.sessions
         try:
             session = await sessions.create_async(_session_params(order, cancel_url), options)
         except stripe.InvalidRequestError as error:
             message = f"payment provider error: {error.user_message or 'no such payment'}"
             raise ConflictError(message, code="payment-rejected") from error
         except stripe.StripeError as error:
-            unavailable = self._unavailable(error)
+            unavailable = self.unavailable(error)
             if _is_stored_failure(error):
                 message = "no Checkout Session was created: retry with a new Idempotency-Key"
                 raise ConflictError(message) from error
@@ -167,7 +179,7 @@ class StripePayments:
         except stripe.InvalidRequestError:
             session_id = None
         except stripe.StripeError as error:
-            raise self._unavailable(error) from error
+            raise self.unavailable(error) from error
         if session_id is None:
             return Payment(has_ended=True)
         return await self.expire_session_by_id(session_id)
@@ -178,7 +190,7 @@ class StripePayments:
         Raises:
             UnavailableError: Stripe is unavailable.
         """
-        sessions = self._client.v1.checkout.sessions
+        sessions = self.client.v1.checkout.sessions
         try:
             try:
                 session = await sessions.expire_async(session_id)
@@ -188,7 +200,7 @@ class StripePayments:
         except stripe.InvalidRequestError:  # The session belongs to a previous Stripe account.
             return Payment(has_ended=True)
         except stripe.StripeError as error:
-            raise self._unavailable(error) from error
+            raise self.unavailable(error) from error
 
     async def _find_session_id(self, order: Order, cancel_url: str) -> str | None:
         """Find the ID of an order's Checkout Session by repeating the idempotent create request.
@@ -201,12 +213,15 @@ class StripePayments:
         if utc_now() - order.created_at < KEY_LIFETIME:
             return None
         ordered_at = int(order.created_at.timestamp())
-        created = {
-            "gte": ordered_at - SESSION_SEARCH_SECONDS,
-            "lte": ordered_at + SESSION_SEARCH_SECONDS,
+        params: SessionListParams = {
+            "created": {
+                "gte": ordered_at - SESSION_SEARCH_SECONDS,
+                "lte": ordered_at + SESSION_SEARCH_SECONDS,
+            },
+            "status": "complete",
+            "limit": MAX_LISTED,
         }
-        params: Any = {"created": created, "status": "complete", "limit": MAX_LISTED}
-        sessions = await self._client.v1.checkout.sessions.list_async(params)
+        sessions = await self.client.v1.checkout.sessions.list_async(params)
         async for session in sessions.auto_paging_iter():
             if session.client_reference_id == order.id:
                 return str(session.id)
@@ -220,31 +235,35 @@ class StripePayments:
         if payment.is_processing and payment.id:
             # If the API key cannot read PaymentIntents, only the webhook reports the failure.
             with contextlib.suppress(stripe.PermissionError):
-                intent = await self._client.v1.payment_intents.retrieve_async(payment.id)
+                intent = await self.client.v1.payment_intents.retrieve_async(payment.id)
                 return replace(payment, has_ended=intent.status in FAILED_PAYMENTS)
         return payment
 
     async def refund(self, order: Order | LostOrder) -> Payment:
         """Refund the amount owed on an order, idempotently, and return the payment state.
 
+        Nothing is sent if Stripe lists a refund or a failure that the order has not recorded. The
+        caller must merge the result, which can change the amount owed, and then call again.
+
         Raises:
             UnavailableError: the provider is unavailable or rejects the refund.
         """
         payment = order.payment
         update = Payment(id=payment.id, failed_refunds=payment.failed_refunds)
-        params: Any = {
+        params: RefundCreateParams = {
             "payment_intent": payment.id,
             "amount": order.refundable_now,
             "metadata": {"orderId": order.id},
         }
-        options: Any = {"idempotency_key": order.refund_key}
+        options: stripe.RequestOptions = {"idempotency_key": order.refund_key}
         try:
             # Check for a refund whose response was lost. Its idempotency key lasts only a day.
-            if (already_refunded := await self._sum_refunds(payment.id)) > payment.refunded:
-                return replace(update, refunded=already_refunded)
-            await self._client.v1.refunds.create_async(params, options)
+            listed = await self._fetch_refunds(payment.id)
+            if _has_unrecorded_refunds(payment, listed):
+                return listed
+            created = await self.client.v1.refunds.create_async(params, options)
         except stripe.IdempotencyError as error:
-            # The idempotency key was used with another amount, but the charge shows no such refund.
+            # The idempotency key was used with another amount, but Stripe lists no such refund.
             _report_failed_refund(order.id, "an earlier refund had no effect")
             raise UnavailableError("an earlier refund of this order is not recorded yet") from error
         except stripe.StripeError as error:
@@ -252,8 +271,27 @@ class StripePayments:
                 return replace(update, refunded=payment.received)
             if not isinstance(error, OUTAGES) or _is_stored_failure(error):
                 _report_failed_refund(order.id, error.code)
-            raise self._unavailable(error) from error
-        return replace(update, refunded=payment.refunded + order.refundable_now)
+            raise self.unavailable(error) from error
+        # The sum is set explicitly, because the order can know refunds that have no record.
+        update = replace(update, refunded=payment.refunded + order.refundable_now)
+        return update.merged(Payment(refunds=(*listed.refunds, _refund(created.to_dict()))))
+
+    async def list_refunds(self, payment_id: str) -> Payment:
+        """Return a payment update with the current state of all refund attempts.
+
+        Raises:
+            UnavailableError: Stripe is unavailable.
+        """
+        try:
+            return await self._fetch_refunds(payment_id)
+        except stripe.StripeError as error:
+            raise self.unavailable(error) from error
+
+    async def _fetch_refunds(self, payment_id: str) -> Payment:
+        params: RefundListParams = {"payment_intent": payment_id, "limit": MAX_LISTED}
+        page = await self.client.v1.refunds.list_async(params)
+        refunds = [_refund(refund.to_dict()) async for refund in page.auto_paging_iter()]
+        return _payment_with_refunds(payment_id, *refunds)
 
     async def refunded_amount(self, payment_id: str) -> int:
         """Return the sum of a payment's refunds that have not failed, in minor units.
@@ -262,12 +300,9 @@ class StripePayments:
             UnavailableError: Stripe is unavailable.
         """
         try:
-            return await self._sum_refunds(payment_id)
+            charges = await self.client.v1.charges.list_async({"payment_intent": payment_id})
         except stripe.StripeError as error:
-            raise self._unavailable(error) from error
-
-    async def _sum_refunds(self, payment_id: str) -> int:
-        charges = await self._client.v1.charges.list_async({"payment_intent": payment_id})
+            raise self.unavailable(error) from error
         return sum(charge.amount_refunded for charge in charges.data)
 
     async def history(self, since: datetime) -> AsyncIterator[ProviderRecord]:
@@ -280,13 +315,13 @@ class StripePayments:
         """
         first = int(since.timestamp())
         last = int(utc_now().timestamp()) + HISTORY_WINDOW_SECONDS  # Allows for clock skew.
-        params: Any = {
+        params: SessionListParams = {
             "created": {"gte": first, "lte": last},
             "status": "open",
             "limit": MAX_LISTED,
         }
         try:
-            sessions = await self._client.v1.checkout.sessions.list_async(params)
+            sessions = await self.client.v1.checkout.sessions.list_async(params)
             async for session in sessions.auto_paging_iter():
                 fields = session.to_dict()
                 yield _record(fields, _order_id(fields), _payment(fields), session.created)
@@ -298,9 +333,12 @@ class StripePayments:
             raise UnavailableError(message) from error
 
     async def _list_events(self, start: int) -> list[ProviderRecord]:
-        created = {"gte": start, "lte": start + HISTORY_WINDOW_SECONDS - 1}
-        params: Any = {"created": created, "types": EVENT_TYPES, "limit": MAX_LISTED}
-        events = await self._client.v1.events.list_async(params)
+        params: EventListParams = {
+            "created": {"gte": start, "lte": start + HISTORY_WINDOW_SECONDS - 1},
+            "types": EVENT_TYPES,
+            "limit": MAX_LISTED,
+        }
+        events = await self.client.v1.events.list_async(params)
         records = []
         async for event in events.auto_paging_iter():
             fields = event.to_dict()
@@ -328,7 +366,8 @@ class StripePayments:
         except (KeyError, TypeError, AttributeError) as error:
             raise InvalidError("body: expected an event of the payment provider") from error
 
-    def _unavailable(self, error: stripe.StripeError) -> UnavailableError:
+    def unavailable(self, error: stripe.StripeError) -> UnavailableError:
+        """Log a failed call, let `ping` probe Stripe, and return the error to raise."""
         self._has_failed = True
         if not isinstance(error, OUTAGES) or isinstance(error, stripe.InvalidRequestError):
             log.error("payment provider rejected the request", error=str(error))
@@ -350,7 +389,7 @@ def _report_failed_refund(order_id: str, reason: str | None) -> None:
     log.error("refund failed", order=order_id, reason=reason)
 
 
-def _session_params(order: Order, cancel_url: str) -> Any:
+def _session_params(order: Order, cancel_url: str) -> "SessionCreateParams":
     """Return the parameters for creating an order's Checkout Session.
 
     The result must be deterministic. Stripe rejects an idempotency key whose parameters changed.
@@ -358,7 +397,7 @@ def _session_params(order: Order, cancel_url: str) -> Any:
     lines = Counter((ticket.type_name, ticket.price) for ticket in order.tickets)
     checkout = order.checkout
     metadata = {"orderId": order.id}
-    session: dict[str, Any] = {
+    session: SessionCreateParams = {
         "mode": "payment",
         "line_items": [
             {
@@ -402,13 +441,36 @@ def _webhook_event(event: Any) -> WebhookEvent | None:
     if kind in DISPUTE_EVENTS:
         disputed = Payment(id=resource["payment_intent"] or "", disputes=(_dispute(resource),))
         return WebhookEvent(id=event["id"], payment=disputed)
-    if kind == "refund.failed":
-        if order_id := _order_id(resource):
+    if kind in REFUND_EVENTS:
+        order_id = _order_id(resource)
+        # A failure is also sent as `refund.updated`, which must not be counted again.
+        if order_id and (kind == "refund.failed" or resource["status"] == "canceled"):
             _report_failed_refund(order_id, resource.get("failure_reason"))
-        failure = FailedRefund(resource["id"], resource["amount"])
-        payment = Payment(id=resource.get("payment_intent") or "", failed_refunds=(failure,))
+        payment = _payment_with_refunds(resource.get("payment_intent") or "", _refund(resource))
         return WebhookEvent(id=event["id"], order_id=order_id, payment=payment)
     return None
+
+
+def _refund(refund: Mapping[str, Any]) -> Refund:
+    is_pending = refund["status"] not in REFUND_STATES
+    return Refund(
+        id=refund["id"],
+        amount=refund["amount"],
+        state="pending" if is_pending else REFUND_STATES[refund["status"]],
+        created_at=datetime.fromtimestamp(refund["created"], UTC),
+        awaits_funds=is_pending and refund.get("pending_reason") == "insufficient_funds",
+    )
+
+
+def _payment_with_refunds(payment_id: str, *refunds: Refund) -> Payment:
+    """Return a payment update with refund records and the sums that follow from them."""
+    return Payment(id=payment_id).merged(Payment(refunds=refunds))
+
+
+def _has_unrecorded_refunds(payment: Payment, listed: Payment) -> bool:
+    """Return whether Stripe lists a refund attempt or a failure that `payment` does not include."""
+    has_new_failure = not set(listed.failed_refunds) <= set(payment.failed_refunds)
+    return has_new_failure or payment.merged(listed).attempted_refunds > payment.attempted_refunds
 
 
 def _record(
