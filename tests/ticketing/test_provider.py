@@ -237,6 +237,72 @@ async def test_refund_with_lost_response_is_not_sent_twice(
     assert simulated.charge(payment_id)["amount_refunded"] == 1_000
 
 
+async def order_to_refund(simulation: Simulation) -> Order:
+    """Return an order that has paid 3,000 at the simulator and is owed 1,000."""
+    provider, simulated = simulation
+    session = simulated.pay((await provider.create_session(paid_order(), CANCEL)).id)
+    return replace(paid_order(), payment=Payment(id=session["payment_intent"], received=3_000))
+
+
+async def test_refund_with_empty_balance_is_pending_until_funds_arrive(
+    simulation: Simulation,
+) -> None:
+    provider, simulated = simulation
+    order = await order_to_refund(simulation)
+    currency = order.currency.lower()
+    simulated.balance.pay_out(simulated.balance.available(currency), currency)
+    order = order.with_payment(await provider.refund(order))
+    (pending,) = order.payment.refunds
+    assert (pending.state, pending.awaits_funds, pending.amount) == ("pending", True, 1_000)
+    assert order.refundable_now == 0
+
+    simulated.balance.top_up(1_000, currency)
+    order = order.with_payment(await provider.list_refunds(order.payment.id))
+    assert order.payment.refunds == (replace(pending, state="succeeded", awaits_funds=False),)
+    assert order.payment.refunded == 1_000
+
+
+async def test_refund_is_not_sent_while_a_failure_is_unrecorded(simulation: Simulation) -> None:
+    provider, simulated = simulation
+    order = await order_to_refund(simulation)
+    order = replace(order.with_payment(await provider.refund(order)), refund_due=3_000)
+    simulated.fail_refund(order.payment.id)
+    order = order.with_payment(await provider.refund(order))
+    assert [refund.state for refund in order.payment.refunds] == ["failed"]
+    assert order.has_failed_refund
+    assert simulated.charge(order.payment.id)["amount_refunded"] == 0
+
+    order = replace(order, retried_refunds=1)
+    order = order.with_payment(await provider.refund(order))
+    assert order.payment.refunded == simulated.charge(order.payment.id)["amount_refunded"] == 3_000
+
+
+async def test_refund_of_order_without_records_adds_the_earlier_refund(
+    simulation: Simulation,
+) -> None:
+    provider, simulated = simulation
+    order = await order_to_refund(simulation)
+    simulated.refund(order.payment.id, 400)
+    order = replace(order, payment=replace(order.payment, refunded=400))
+    payment = order.with_payment(await provider.refund(order)).payment
+    assert sorted(refund.amount for refund in payment.refunds) == [400, 600]
+    assert payment.refunded == 1_000
+
+
+async def test_list_refunds_reads_all_pages(
+    simulation: Simulation, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    provider, simulated = simulation
+    monkeypatch.setattr(stripe, "MAX_LISTED", 2)
+    payment_id = (await order_to_refund(simulation)).payment.id
+    refund_ids = {simulated.refund(payment_id, 100)["id"] for _ in range(5)}
+    payment = await provider.list_refunds(payment_id)
+    assert {refund.id for refund in payment.refunds} == refund_ids
+    assert (payment.id, payment.refunded) == (payment_id, 500)
+    with pytest.raises(UnavailableError):
+        await provider.list_refunds("pi_unknown")
+
+
 async def test_paid_session_is_found_after_idempotency_key_expires(
     simulation: Simulation, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -280,6 +346,29 @@ async def test_rejected_refund_increments_failed_refunds_metric(error: str) -> N
 def refund_event(kind: str, **fields: object) -> WebhookEvent | None:
     refund = {"id": "re_1", "amount": 1500, "payment_intent": "pi_1", "created": 1, **fields}
     return stripe._webhook_event({"id": "evt_1", "type": kind, "data": {"object": refund}})
+
+
+@pytest.mark.parametrize(
+    ("kind", "status", "reason", "expected"),
+    [
+        ("refund.created", "succeeded", None, ("succeeded", False)),
+        ("refund.created", "pending", "insufficient_funds", ("pending", True)),
+        ("refund.created", "pending", "processing", ("pending", False)),
+        ("refund.created", "requires_action", None, ("pending", False)),
+        ("refund.updated", "succeeded", "insufficient_funds", ("succeeded", False)),
+        ("refund.updated", "canceled", None, ("failed", False)),
+        ("refund.failed", "failed", None, ("failed", False)),
+    ],
+)
+def test_refund_webhook_is_mapped_to_record(
+    kind: str, status: str, reason: str | None, expected: tuple[str, bool]
+) -> None:
+    event = refund_event(kind, status=status, pending_reason=reason)
+    assert event is not None
+    (refund,) = event.payment.refunds
+    assert (refund.state, refund.awaits_funds) == expected
+    assert event.payment.refunded == (0 if refund.state == "failed" else 1_500)
+    assert (event.payment.id, event.payment.attempted_refunds) == ("pi_1", 1_500)
 
 
 def test_refund_failed_webhook_increments_failed_refunds_metric() -> None:
