@@ -13,7 +13,7 @@ import msgspec
 import uvloop
 
 from services import catalogue
-from services.contracts.errors import NotFoundError, UnavailableError
+from services.contracts.errors import NotFoundError, RefusedError, UnavailableError
 from services.kit.messaging import dlq
 from services.kit.messaging.broker import Broker
 from services.kit.runtime import http_client, logs
@@ -114,10 +114,30 @@ async def orphaned_payments(args: argparse.Namespace) -> None:
     Raises:
         SettingsError: ``MONGO_URL``, the URL of the ticketing database, is not set.
     """
+    ticketing = importlib.import_module("services.ticketing.__main__")
+    await ticketing.print_orphaned_payments(_ticketing_url(), refund=args.refund)
+
+
+async def money(args: argparse.Namespace) -> None:
+    """Run a `payouts` or `reconciliation` command. Exit with status 2 if it is rejected.
+
+    Raises:
+        SettingsError: ``MONGO_URL``, the URL of the ticketing database, is not set.
+    """
+    ticketing = importlib.import_module("services.ticketing.__main__")
+    command = ticketing.run_payouts if args.command == "payouts" else ticketing.run_reconciliation
+    options = {key: value for key, value in vars(args).items() if key not in {"command", "handler"}}
+    try:
+        await command(_ticketing_url(), **options)
+    except RefusedError as error:
+        sys.stderr.write(f"{error}\n")
+        raise SystemExit(2) from error
+
+
+def _ticketing_url() -> str:
     if "MONGO_URL" not in os.environ:
         raise SettingsError("MONGO_URL: set the ticketing database URL")
-    ticketing = importlib.import_module("services.ticketing.__main__")
-    await ticketing.print_orphaned_payments(os.environ["MONGO_URL"], refund=args.refund)
+    return os.environ["MONGO_URL"]
 
 
 async def tonight(_: argparse.Namespace) -> None:
@@ -152,6 +172,27 @@ def _parse_limit(text: str) -> int:
     if not text.isdecimal() or not 1 <= int(text) <= MAX_DEAD_LETTERS:
         raise argparse.ArgumentTypeError(f"expected a number from 1 to {MAX_DEAD_LETTERS}")
     return int(text)
+
+
+def _add_payout_actions(parser: argparse.ArgumentParser) -> None:
+    parser.set_defaults(handler=money)
+    actions = parser.add_subparsers(dest="action", required=True)
+    actions.add_parser("list", help="list the settlements that are due and not paid")
+    record = actions.add_parser("record", help="record a bank transfer to an organizer")
+    record.add_argument("event_id", metavar="EVENT")
+    record.add_argument("--amount", type=float, required=True, help="in major units, such as 64.50")
+    record.add_argument("--reference", required=True, help="reference of the bank transfer")
+    retry = actions.add_parser("retry", help="retry a failed payout now")
+    retry.add_argument("event_id", metavar="EVENT")
+
+
+def _add_reconciliation_actions(parser: argparse.ArgumentParser) -> None:
+    parser.set_defaults(handler=money)
+    actions = parser.add_subparsers(dest="action", required=True)
+    actions.add_parser("list", help="list the differences between the provider and the ledger")
+    actions.add_parser("run", help="start the next run now")
+    accept = actions.add_parser("accept", help="book a difference as an adjustment")
+    accept.add_argument("subject", metavar="SUBJECT")
 
 
 def _parser() -> argparse.ArgumentParser:
@@ -193,6 +234,10 @@ def _parser() -> argparse.ArgumentParser:
     )
     orphaned_parser.add_argument("--refund", action="store_true", help="refund all listed payments")
     orphaned_parser.set_defaults(handler=orphaned_payments)
+    _add_payout_actions(commands.add_parser("payouts", help="list, record or retry payouts"))
+    _add_reconciliation_actions(
+        commands.add_parser("reconciliation", help="compare the ledger with the payment provider")
+    )
     tonight_parser = commands.add_parser(
         "tonight", help="print sales health (needs frontend settings)"
     )

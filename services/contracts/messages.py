@@ -272,6 +272,9 @@ class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     - ``creatorId``: the organizer to notify. Set only for refunds issued directly at the payment
       provider.
     - ``amount``: the refund in major units of ``currency``, or 0 for free tickets.
+    - ``reason``: ``amount`` if the organizer refunded an amount and all tickets stay valid, or
+      ``returned`` if the buyer returned tickets. Otherwise absent.
+    - ``retained``: the part of the returned tickets' price that the refund policy does not refund.
     """
 
     routing_key: ClassVar[str] = "payments.order.refunded"
@@ -281,6 +284,8 @@ class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     creator_id: str | None = None
     amount: float | None = None
     currency: str | None = None
+    reason: str | None = None
+    retained: float | None = None
 
 
 class OrderRefundFailed(Order, frozen=True, kw_only=True, rename="camel"):
@@ -305,6 +310,30 @@ class OrderTicketReissued(Order, frozen=True, kw_only=True, rename="camel"):
 
     ticket_id: str
     generation: int
+
+
+class PayoutUpdated(EventRef, frozen=True, kw_only=True, rename="camel"):
+    """The settlement of an event changed in a way that its organizer must know.
+
+    Amounts are in major units of ``currency``. ``outcome`` is one of these values:
+
+    - ``sent``: ``amount`` was paid out, after deducting ``netted`` for an earlier debt. The amount
+      is 0 if the debt used up everything.
+    - ``failed``: the provider rejected the payout of ``amount``. It is retried daily.
+    - ``blocked``: ``amount`` is due, but the organizer has no active payout account.
+    - ``debt``: money was refunded or disputed after the payout. The organizer now owes ``amount``
+      for this event, which is deducted from the next payout.
+    """
+
+    routing_key: ClassVar[str] = "payments.payout.updated"
+    subject_fields: ClassVar[tuple[str, ...]] = ("creator_id",)
+
+    creator_id: str
+    event_name: str | None = None
+    outcome: str
+    amount: float
+    netted: float = 0
+    currency: str
 
 
 class OrganizerMessageCreated(EventRef, frozen=True, kw_only=True, rename="camel"):
@@ -558,6 +587,7 @@ MESSAGES: tuple[type[Message], ...] = (
     OrderRefundFailed,
     OrderResendRequested,
     OrderTicketReissued,
+    PayoutUpdated,
     OrganizerMessageCreated,
     CollaboratorInvited,
     AttendanceCreated,

@@ -1,18 +1,30 @@
-"""Implements the commands `statement` and `orphaned-payments` of ``python -m services``."""
+"""Implements the commands of ``python -m services`` that work on the ticketing database."""
 
 import json
 import os
 import sys
+from collections.abc import Mapping
+from contextlib import AsyncExitStack
 
 import uvloop
 
+from services.kit.messaging.outbox import Outbox
+from services.kit.runtime.clock import instant_text
 from services.kit.storage.mongo import Mongo
 from services.ticketing.application.lost_orders import LostOrderUseCases
+from services.ticketing.application.payout_commands import PayoutCommands
+from services.ticketing.application.reconciliation import Adjustments
+from services.ticketing.application.settlement_writer import SettlementWriter
 from services.ticketing.application.statement import Statement, StatementUseCases
 from services.ticketing.domain.money import major
-from services.ticketing.storage.ledger import MongoLedger
+from services.ticketing.domain.reconciliation import Mismatch
+from services.ticketing.domain.settlements import Settlement
+from services.ticketing.storage.ledger import MongoJournal, MongoLedger
 from services.ticketing.storage.lost_orders import MongoLostOrders
 from services.ticketing.storage.orders import MongoOrders
+from services.ticketing.storage.reconciliation import MongoMatches
+from services.ticketing.storage.sellers import MongoSellers
+from services.ticketing.storage.settlements import MongoSettlements
 from services.ticketing.storage.ticket_types import MongoTicketTypes
 
 
@@ -52,9 +64,86 @@ async def print_orphaned_payments(mongo_url: str, *, refund: bool) -> None:
                     "refunded": major(payment.refunded, lost_order.currency),
                     "state": lost_order.state,
                 }
-                sys.stdout.write(f"{json.dumps(line)}\n")
+                _print_json(line)
     finally:
         await database.close()
+
+
+async def run_payouts(
+    mongo_url: str, action: str, event_id: str = "", amount: float = 0, reference: str = ""
+) -> None:
+    """Run ``payouts list``, ``record`` or ``retry``, and print each settlement as a JSON line."""
+    async with AsyncExitStack() as cleanup:
+        database = Mongo(mongo_url, service="payouts")
+        cleanup.push_async_callback(database.close)
+        settlements = MongoSettlements(database)
+        sellers = MongoSellers(database)
+        writer = SettlementWriter(
+            settlements=settlements,
+            sellers=sellers,
+            journal=MongoJournal(database),
+            outbox=Outbox(database),
+        )
+        commands = PayoutCommands(
+            settlements=settlements, settlement_writer=writer, transaction=database.transaction
+        )
+        if action == "record":
+            await _print_settlement(await commands.record(event_id, amount, reference), sellers)
+        elif action == "retry":
+            await _print_settlement(await commands.retry(event_id), sellers)
+        else:
+            async for settlement in settlements.iter_unpaid():
+                await _print_settlement(settlement, sellers)
+
+
+async def _print_settlement(settlement: Settlement, sellers: MongoSellers) -> None:
+    seller = await sellers.get(settlement.seller_id)
+    last_payout = settlement.payouts[-1] if settlement.payouts else None
+    _print_json(
+        {
+            "eventId": settlement.id,
+            "title": settlement.title,
+            "organizerId": seller.user_id or None,
+            "seller": seller.details and seller.details.legal_name,
+            "accountState": seller.account_state,
+            "state": settlement.state,
+            "dueAt": instant_text(settlement.payable_at),
+            "currency": settlement.currency,
+            "owed": major(settlement.owed, settlement.currency),
+            "paid": major(settlement.paid, settlement.currency),
+            "payoutId": last_payout and last_payout.id,
+            "failure": (last_payout and last_payout.failure) or None,
+        }
+    )
+
+
+async def run_reconciliation(mongo_url: str, action: str, subject: str = "") -> None:
+    """Run ``reconciliation list``, ``run`` or ``accept``, and print mismatches as JSON lines."""
+    async with AsyncExitStack() as cleanup:
+        database = Mongo(mongo_url, service="reconciliation")
+        cleanup.push_async_callback(database.close)
+        matches = MongoMatches(database)
+        if action == "run":
+            await matches.request_run()
+            sys.stderr.write("the next run starts within a minute\n")
+        elif action == "accept":
+            adjustments = Adjustments(
+                journal=MongoJournal(database), matches=matches, transaction=database.transaction
+            )
+            _print_mismatch(await adjustments.accept(subject))
+        else:
+            async for mismatch in matches.iter_mismatches():
+                _print_mismatch(mismatch)
+
+
+def _print_mismatch(mismatch: Mismatch) -> None:
+    # Minor units, because the provider can report a currency that tickets are not sold in.
+    differences = {"providerMinusLedger": mismatch.differences, "unit": "minor"}
+    _print_json({"subject": mismatch.id, "since": instant_text(mismatch.since), **differences})
+
+
+def _print_json(line: Mapping[str, object]) -> None:
+    sys.stdout.write(f"{json.dumps(line)}\n")
 
 
 async def main(event_id: str) -> int:

@@ -1,25 +1,38 @@
 """Wires the ticketing service."""
 
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass
 from functools import partial
 
 from services.kit.caching.response_cache import BY_ID, by_id_and_parent
 from services.kit.database_context import DatabaseContext
 from services.kit.http.cursors import Cursors
 from services.kit.restore_hooks import RestoreHooks
+from services.kit.runtime.clock import Clock, utc_now
 from services.kit.service import Service
+from services.kit.storage.mongo import Mongo
+from services.kit.storage.ports import Outbox, Replica
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing import messaging
 from services.ticketing.application.activity_monitor import ActivityMonitor
+from services.ticketing.application.bookkeeping import Bookkeeping
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.lost_orders import LostOrderUseCases
+from services.ticketing.application.money_monitor import MoneyMonitor
+from services.ticketing.application.money_ports import DocumentPrinter
+from services.ticketing.application.money_reports import MoneyReports
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.orders import OrderUseCases
 from services.ticketing.application.organizer_messages import OrganizerMessageUseCases
 from services.ticketing.application.organizer_orders import OrganizerOrderUseCases
 from services.ticketing.application.payment_sessions import PaymentSessions
 from services.ticketing.application.payments import PaymentUseCases
+from services.ticketing.application.payouts import PayoutUseCases
+from services.ticketing.application.ports import Events, LostOrders, ReturnUrls, TicketTypes
+from services.ticketing.application.quotes import QuoteUseCases
+from services.ticketing.application.reconciliation import Reconciliation
 from services.ticketing.application.recovery import InvariantCheck, PaymentRecovery
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.reissues import ReissueUseCases
@@ -28,6 +41,9 @@ from services.ticketing.application.reservations import Reservations
 from services.ticketing.application.sales import SalesUseCases
 from services.ticketing.application.sales_monitor import SalesMonitor
 from services.ticketing.application.sales_overview import SalesOverviewUseCases
+from services.ticketing.application.seller_data import SellerData
+from services.ticketing.application.sellers import SellerUseCases
+from services.ticketing.application.settlement_writer import SettlementWriter
 from services.ticketing.application.statement import StatementUseCases
 from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.application.ticket_types import TicketTypeUseCases
@@ -35,27 +51,35 @@ from services.ticketing.application.tickets import TicketUseCases, Wallet
 from services.ticketing.application.user_data import UserData
 from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.domain.events import User
+from services.ticketing.domain.fees import PaymentSettings
 from services.ticketing.gateways.events_client import HttpEventsClient
 from services.ticketing.gateways.flyers import HttpFlyers
 from services.ticketing.gateways.pdf_printer import PdfPrinter
 from services.ticketing.gateways.provider import TicketingSettings as Settings
-from services.ticketing.gateways.provider import build_provider
+from services.ticketing.gateways.provider import build_payment_settings, build_provider
 from services.ticketing.gateways.rates import CentralBankRates
+from services.ticketing.gateways.stripe import StripePayments
+from services.ticketing.gateways.stripe_connect import StripeConnect
 from services.ticketing.http.api import API, RouteDependencies
 from services.ticketing.http.urls import SameSiteReturnUrls, SignedCancelLinks, SignedTicketUrls
 from services.ticketing.storage.activity import MongoActivity
+from services.ticketing.storage.bookings import MongoBookings
 from services.ticketing.storage.event_ids import iter_event_ids
 from services.ticketing.storage.events import MongoEvents
 from services.ticketing.storage.indexes import INDEXES
-from services.ticketing.storage.ledger import MongoLedger
+from services.ticketing.storage.ledger import MongoJournal, MongoLedger
 from services.ticketing.storage.load_shedding import LoadSheddingCommit
 from services.ticketing.storage.lost_orders import MongoLostOrders
 from services.ticketing.storage.orders import MongoOrders
 from services.ticketing.storage.organizer_messages import MongoOrganizerMessages
 from services.ticketing.storage.organizer_orders import MongoOrganizerOrders
+from services.ticketing.storage.receipts import MongoReceipts
+from services.ticketing.storage.reconciliation import MongoMatches
 from services.ticketing.storage.revoked_codes import RevokedCodes
 from services.ticketing.storage.sales import MongoSales
 from services.ticketing.storage.sales_overview import MongoSalesOverview
+from services.ticketing.storage.sellers import MongoSellers
+from services.ticketing.storage.settlements import MongoSettlements
 from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
 from services.ticketing.storage.webhook_events import MongoWebhookEvents
@@ -82,6 +106,11 @@ def build(settings: Settings) -> Service:
     cancel_links = SignedCancelLinks(settings.public_url(context.name), Cursors(link_key))
     return_urls = SameSiteReturnUrls(app_url)
     provider = build_provider(settings)
+    payment_settings = build_payment_settings(settings)
+    printer = PdfPrinter(
+        simulated=is_simulated,
+        flyers=HttpFlyers(media_url=settings.media_url, client=context.client),
+    )
     # A group commit runs concurrent requests in one transaction, and an error rolls them all back.
     # Sales and organizers' edits therefore use separate group commits.
     sales_commit = LoadSheddingCommit(database)
@@ -99,6 +128,20 @@ def build(settings: Settings) -> Service:
         provider=provider,
         cancel_links=cancel_links,
         transaction=sales_commit,
+    )
+    accounting = build_accounting(
+        database,
+        payment_settings,
+        events=events,
+        users=users,
+        ticket_types=ticket_types,
+        orders=orders,
+        lost_orders=lost_orders,
+        payments=payments,
+        provider=provider,
+        printer=printer,
+        return_urls=return_urls,
+        outbox=context.outbox,
     )
     reservations = Reservations(
         events=events,
@@ -145,6 +188,7 @@ def build(settings: Settings) -> Service:
         ticket_types=ticket_types,
         ticket_type_writer=ticket_type_writer,
         orders=orders,
+        settlements=accounting.settlements,
         transaction=database.transaction,
     )
     ticket_type_use_cases = TicketTypeUseCases(
@@ -156,6 +200,8 @@ def build(settings: Settings) -> Service:
         orders=orders,
         rates=CentralBankRates(),
         provider=provider,
+        payment_settings=payment_settings,
+        payout_accounts=accounting.sellers,
         transaction=management_commit,
         require_verified_email=settings.require_verified_email,
     )
@@ -187,10 +233,7 @@ def build(settings: Settings) -> Service:
         ticket_types=ticket_types,
         orders=orders,
         order_writer=order_writer,
-        printer=PdfPrinter(
-            simulated=is_simulated,
-            flyers=HttpFlyers(media_url=settings.media_url, client=context.client),
-        ),
+        printer=printer,
         wallet=_build_wallet(settings, simulated=is_simulated),
         keys=ticket_keys,
         ticket_urls=SignedTicketUrls(app_url, ticket_keys),
@@ -212,6 +255,7 @@ def build(settings: Settings) -> Service:
         orders=orders,
         order_writer=order_writer,
         sent_messages=organizer_messages,
+        seller_data=accounting.seller_data,
     )
     consumer_use_cases = messaging.UseCases(
         events=event_use_cases, users=users, erasure=context.erasure(user_data)
@@ -251,6 +295,12 @@ def build(settings: Settings) -> Service:
             sales=sales,
             sales_overview=SalesOverviewUseCases(queries=MongoSalesOverview(database)),
             tickets=tickets,
+            quotes=QuoteUseCases(
+                ticket_types=ticket_types, ticket_type_use_cases=ticket_type_use_cases
+            ),
+            sellers=accounting.sellers,
+            reports=accounting.reports,
+            payment_settings=payment_settings,
             return_urls=return_urls,
         ),
         checks={"payments": provider.ping} if provider else {},
@@ -260,6 +310,7 @@ def build(settings: Settings) -> Service:
             "payments": webhooks.run,
             **payments.jobs,
             "refunds": refunds.run,
+            **(accounting.workers.jobs if accounting.workers else {}),
             "lost orders": lost_order_use_cases.run,
             "prices": ticket_type_use_cases.run,
             "activity monitor": ActivityMonitor(queries=MongoActivity(database)).run,
@@ -273,6 +324,137 @@ def build(settings: Settings) -> Service:
         ),
         indexes=INDEXES,
         cached={"ticket_types": by_id_and_parent("eventId"), "events": BY_ID},
+    )
+
+
+@dataclass(frozen=True, kw_only=True)
+class AccountingWorkers:
+    """The background jobs that book, pay out and reconcile money."""
+
+    bookkeeping: Bookkeeping
+    payouts: PayoutUseCases
+    reconciliation: Reconciliation
+    monitor: MoneyMonitor
+
+    @property
+    def jobs(self) -> Mapping[str, Callable[[], Awaitable[None]]]:
+        """The jobs by name."""
+        return {
+            "bookkeeping": self.bookkeeping.run,
+            "payouts": self.payouts.run,
+            "reconciliation": self.reconciliation.run,
+            "money monitor": self.monitor.run,
+        }
+
+
+@dataclass(frozen=True, kw_only=True)
+class Accounting:
+    """The use cases for sellers and their money. `workers` is None without a payment provider."""
+
+    sellers: SellerUseCases
+    settlements: MongoSettlements
+    reports: MoneyReports
+    seller_data: SellerData
+    workers: AccountingWorkers | None
+
+
+def build_accounting(  # noqa: PLR0913 - one named argument per dependency
+    database: Mongo,
+    payment_settings: PaymentSettings,
+    *,
+    events: Events,
+    users: Replica[User],
+    ticket_types: TicketTypes,
+    orders: MongoOrders,
+    lost_orders: LostOrders,
+    payments: PaymentUseCases,
+    provider: StripePayments | None,
+    printer: DocumentPrinter,
+    return_urls: ReturnUrls,
+    outbox: Outbox,
+    clock: Clock = utc_now,
+) -> Accounting:
+    """Build the use cases for onboarding, receipts, payouts and reconciliation."""
+    sellers = MongoSellers(database)
+    settlements = MongoSettlements(database)
+    receipts = MongoReceipts(database)
+    journal = MongoJournal(database)
+    matches = MongoMatches(database)
+    connect = None if provider is None else StripeConnect(provider)
+    settlement_writer = SettlementWriter(
+        settlements=settlements, sellers=sellers, journal=journal, outbox=outbox
+    )
+    seller_use_cases = SellerUseCases(
+        sellers=sellers,
+        settlements=settlements,
+        users=users,
+        provider=connect if payment_settings.payout_mode == "connect" else None,
+        return_urls=return_urls,
+        transaction=database.transaction,
+    )
+    workers = None
+    if provider is not None and connect is not None:
+        bookkeeping = Bookkeeping(
+            events=events,
+            users=users,
+            orders=orders,
+            bookings=MongoBookings(database, orders.booking_poller),
+            sellers=sellers,
+            settlements=settlements,
+            settlement_writer=settlement_writer,
+            receipts=receipts,
+            payout_delay=payment_settings.payout_delay,
+            transaction=database.transaction,
+            clock=clock,
+        )
+        payouts = PayoutUseCases(
+            events=events,
+            ticket_types=ticket_types,
+            sellers=sellers,
+            seller_use_cases=seller_use_cases,
+            settlements=settlements,
+            settlement_writer=settlement_writer,
+            bookkeeping=bookkeeping,
+            provider=connect,
+            payment_settings=payment_settings,
+            transaction=database.transaction,
+            clock=clock,
+        )
+        reconciliation = Reconciliation(
+            orders=orders,
+            lost_orders=lost_orders,
+            payments=payments,
+            bookkeeping=bookkeeping,
+            sellers=sellers,
+            settlements=settlements,
+            journal=journal,
+            matches=matches,
+            provider=connect,
+            refund_states=provider,
+            transaction=database.transaction,
+            snapshot=database.snapshot,
+            clock=clock,
+        )
+        workers = AccountingWorkers(
+            bookkeeping=bookkeeping,
+            payouts=payouts,
+            reconciliation=reconciliation,
+            monitor=MoneyMonitor(queries=matches, clock=clock),
+        )
+    return Accounting(
+        sellers=seller_use_cases,
+        settlements=settlements,
+        reports=MoneyReports(
+            events=events,
+            users=users,
+            orders=orders,
+            sellers=sellers,
+            settlements=settlements,
+            receipts=receipts,
+            printer=printer,
+        ),
+        seller_data=SellerData(sellers=sellers, settlements=settlements, receipts=receipts),
+        workers=workers,
     )
 
 

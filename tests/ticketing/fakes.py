@@ -28,6 +28,7 @@ from services.ticketing.domain.orders import (
     WebhookEvent,
 )
 from services.ticketing.domain.organizer_messages import OrganizerMessage
+from services.ticketing.domain.refund_policies import RefundPolicy
 from services.ticketing.domain.ticket_types import TicketType
 
 CLAIM_TIMEOUT = timedelta(seconds=30)
@@ -39,6 +40,12 @@ class Events(Replica[Event]):
 
     async def set_buyer_limit(self, event_id: str, limit: int) -> None:
         self.change(event_id, buyer_limit=limit)
+
+    async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None:
+        self.change(event_id, refund_policy=policy)
+
+    async def set_moved_at(self, event_id: str, moved_at: datetime) -> None:
+        self.change(event_id, moved_at=moved_at)
 
     async def remove_organizer(self, user_id: str) -> Collection[str]:
         created_ids = [key for key, event in self.items() if event.creator_id == user_id]

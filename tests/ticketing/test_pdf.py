@@ -309,11 +309,9 @@ async def test_rendering_ten_tickets_stays_within_cpu_budget(printer: PdfPrinter
 
 
 @pytest.mark.system
-def test_rendering_large_pdfs_does_not_leak_memory(printer: PdfPrinter) -> None:
+async def test_rendering_large_pdfs_does_not_leak_memory(printer: PdfPrinter) -> None:
     sizes = []
     for run in range(6):
-        printer._pdf(
-            tickets([f"{run} {n} {'Ada ' * 40}" for n in range(100)], str(run)), "en", None
-        )
+        await printer.pdf(tickets([f"{run} {n} {'Ada ' * 40}" for n in range(100)], str(run)), "en")
         sizes.append(int(Path("/proc/self/statm").read_text().split()[1]) * resource.getpagesize())
     assert sizes[-1] - sizes[1] < 40 * 2**20

@@ -17,6 +17,7 @@ from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.domain.events import User
+from services.ticketing.domain.fees import PaymentSettings
 from services.ticketing.gateways.rates import CentralBankRates
 from ticketing import fakes
 
@@ -37,6 +38,9 @@ class UseCases:
     # Only a restored database has lost orders.
     lost_orders: ports.LostOrders = Mock(find=AsyncMock(return_value=None))
     cancel_links: ports.CancelLinks = fakes.CancelLinks()
+    payment_settings = PaymentSettings()
+    payout_accounts: ports.PayoutAccounts = Mock(may_charge=AsyncMock(return_value=True))
+    settlements: ports.SettlementSchedule = Mock(wake=AsyncMock())
 
     def wire(self, provider: ports.PaymentProvider | None) -> None:
         """Build the use cases. Call this again to switch the provider or a repository."""
@@ -112,6 +116,8 @@ class UseCases:
             orders=self.orders,
             rates=CentralBankRates(),
             provider=provider,
+            payment_settings=self.payment_settings,
+            payout_accounts=self.payout_accounts,
             transaction=self.transaction,
             require_verified_email=False,
             clock=self.clock,
@@ -122,6 +128,7 @@ class UseCases:
             orders=self.orders,
             order_writer=self.order_writer,
             transaction=self.transaction,
+            clock=self.clock,
         )
         self.events = EventUseCases(
             events=self.event_store,
@@ -129,6 +136,7 @@ class UseCases:
             ticket_types=self.types,
             ticket_type_writer=writer,
             orders=self.orders,
+            settlements=self.settlements,
             transaction=self.transaction,
             clock=self.clock,
         )

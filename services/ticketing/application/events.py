@@ -1,17 +1,21 @@
 """Updates ticket sales when an event is created, changed, cancelled or deleted."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
+from services.contracts import moves
 from services.contracts.errors import ConflictError
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica, Transaction
 from services.ticketing.application.event_replica import get_event, store_event
-from services.ticketing.application.ports import Events, Orders, TicketTypes
+from services.ticketing.application.ports import Events, Orders, SettlementSchedule, TicketTypes
 from services.ticketing.application.refunds import schedule_event_refunds
 from services.ticketing.application.ticket_type_writer import TicketTypeWriter
+from services.ticketing.domain import refund_policies
 from services.ticketing.domain.events import Event, User, start_time
+from services.ticketing.domain.refund_policies import Tier
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -23,6 +27,7 @@ class EventUseCases:
     ticket_types: TicketTypes
     ticket_type_writer: TicketTypeWriter
     orders: Orders
+    settlements: SettlementSchedule
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -57,9 +62,13 @@ class EventUseCases:
         Sale ends and price phases move with the event. A cancellation releases all holds and
         refunds all tickets.
         """
+        # Only a message with the event's dates can move the event or its payout.
+        previous = await self.events.get(event_id) if event.date else None
         stored_event = await store_event(self.events, self.users, event_id, event, version)
         if stored_event is None:
             return
+        if previous is not None and previous.is_on_sale:
+            await self._apply_move(event_id, previous, stored_event)
         await self.ticket_types.set_open(
             event_id, is_open=stored_event.is_on_sale, is_unlisted=bool(stored_event.is_unlisted)
         )
@@ -74,6 +83,26 @@ class EventUseCases:
                 and (moved := ticket_type.rescheduled(start_time(stored_event))) != ticket_type
             ):
                 await self.ticket_type_writer.update(moved)
+
+    async def _apply_move(self, event_id: str, before: Event, after: Event) -> None:
+        if moves.is_move(before, after):
+            await self.events.set_moved_at(event_id, self.clock())
+        if (before.date, before.end_date) != (after.date, after.end_date):
+            await self.settlements.wake(event_id)
+
+    async def set_refund_policy(
+        self, caller: Identity, event_id: str, tiers: Sequence[Tier]
+    ) -> None:
+        """Set the refund policy for new orders. Existing orders keep their policy.
+
+        Raises:
+            InvalidError: the tiers contradict each other.
+            ForbiddenError: the caller did not create the event.
+            NotFoundError: the event is unknown.
+        """
+        event = await get_event(self.events, event_id, caller.user_id)
+        event.check_seller(caller.user_id)
+        await self.events.set_refund_policy(event_id, refund_policies.validated(tiers))
 
     async def set_buyer_limit(self, caller: Identity, event_id: str, limit: int) -> None:
         """Set how many tickets of an event one buyer may have. Existing orders stay valid.

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any
+from typing import Any, Literal
 
 from services.contracts.messages import (
     Message,
@@ -18,9 +18,16 @@ from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import SOLD, Order
 from services.ticketing.domain.ticket_types import TicketType
 
+RefundReason = Literal["amount", "returned"]
+
 
 def order_changed(
-    before: Order | None, after: Order, *, creator_id: str | None, has_other_tickets: bool = False
+    before: Order | None,
+    after: Order,
+    *,
+    creator_id: str | None,
+    has_other_tickets: bool = False,
+    reason: RefundReason | None = None,
 ) -> Sequence[Message]:
     """Return the messages to publish for a change of an order. The list can be empty.
 
@@ -30,6 +37,7 @@ def order_changed(
         creator_id: the ID of the event's creator.
         has_other_tickets: whether the buyer has valid or used tickets for the event in other
             orders.
+        reason: what caused a refund. See `OrderRefunded`.
     """
     ids: dict[str, Any] = {
         "order_id": after.id,
@@ -59,6 +67,7 @@ def order_changed(
         keeps_tickets = has_other_tickets or any(ticket.counts_as_sold for ticket in after.tickets)
         creator_to_notify = creator_id if _is_external_refund(before, after) else None
         amount = major(_total_refund(after) - _total_refund(before), after.currency)
+        retained = max(_retained(after) - _retained(before), 0)
         messages.append(
             OrderRefunded(
                 **ids,
@@ -67,9 +76,15 @@ def order_changed(
                 creator_id=creator_to_notify,
                 amount=amount,
                 currency=after.currency,
+                reason=reason,
+                retained=major(retained, after.currency) if retained else None,
             )
         )
     return messages
+
+
+def _retained(order: Order) -> int:
+    return min(sum(ticket.retained for ticket in order.tickets), order.refundable)
 
 
 def _total_refund(order: Order) -> int:
@@ -102,10 +117,12 @@ def type_updated(ticket_type: TicketType, now: datetime) -> Message:
 def _offer(ticket_type: TicketType, now: datetime) -> dict[str, Any]:
     currency = ticket_type.currency
     start = ticket_type.sale_start
-    upcoming_price = major(ticket_type.price_at(start), currency) if start and now < start else None
+    upcoming_price = None
+    if start and now < start:
+        upcoming_price = major(ticket_type.listed_price_at(start), currency)
     return {
         "ticket_type_id": ticket_type.id,
-        "price": major(ticket_type.price_at(now), currency),
+        "price": major(ticket_type.listed_price_at(now), currency),
         "currency": currency,
         "is_available": ticket_type.is_available_at(now),
         "is_sold_out": ticket_type.available == 0,

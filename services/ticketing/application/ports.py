@@ -22,6 +22,7 @@ from services.ticketing.domain.orders import (
     WebhookEvent,
 )
 from services.ticketing.domain.organizer_messages import OrganizerMessage
+from services.ticketing.domain.refund_policies import RefundPolicy
 from services.ticketing.domain.ticket_types import TicketType
 
 
@@ -33,6 +34,8 @@ class Events(Replica[Event], Protocol):
         ...
 
     async def set_buyer_limit(self, event_id: str, limit: int) -> None: ...
+    async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None: ...
+    async def set_moved_at(self, event_id: str, moved_at: datetime) -> None: ...
 
     async def remove_organizer(self, user_id: str) -> Collection[str]:
         """Remove a user as organizer from events, up to the transaction's write limit.
@@ -60,6 +63,22 @@ class LoginCheck(Protocol):
 
     async def __call__(self) -> None:
         """Raise `UnauthenticatedError` if the caller has been signed out."""
+        ...
+
+
+class PayoutAccounts(Protocol):
+    """Checks whether organizers can be paid."""
+
+    async def may_charge(self, user_id: str) -> bool:
+        """Return whether a user may offer paid tickets. This can call the payment provider."""
+        ...
+
+
+class SettlementSchedule(Protocol):
+    """Schedules the processing of settlements."""
+
+    async def wake(self, event_id: str) -> None:
+        """Process an event's settlement, if it has one, after the current transaction."""
         ...
 
 

@@ -5,16 +5,20 @@ from dataclasses import dataclass
 
 from msgspec.structs import replace
 
-from services.contracts.errors import ConflictError, NotFoundError
+from services.contracts import idempotency
+from services.contracts.errors import ConflictError, KeyReusedError, NotFoundError
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Transaction
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.orders import check_buyer_or_seller
 from services.ticketing.application.ports import Events, Orders, TicketTypes
-from services.ticketing.domain import orders
+from services.ticketing.domain import money, orders, returns
+from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import SOLD, Order, TicketStatus
+from services.ticketing.domain.returns import ReturnQuote
 
 BATCH = 50
 
@@ -28,6 +32,11 @@ async def schedule_event_refunds(
     await ticket_types.schedule_refunds(type_ids, ticket_status)
 
 
+def _check_undisputed(order: Order) -> None:
+    if order.payment.disputed:
+        raise ConflictError("the order's payment is disputed at the buyer's bank")
+
+
 @dataclass(frozen=True, kw_only=True)
 class RefundUseCases:
     """Revokes tickets. `PaymentUseCases.run_due` then sends the refunds to the payment provider."""
@@ -37,6 +46,7 @@ class RefundUseCases:
     orders: Orders
     order_writer: OrderWriter
     transaction: Transaction
+    clock: Clock = utc_now
 
     async def refund(
         self, caller: Identity, order_id: str, ticket_ids: Collection[str] | None
@@ -51,16 +61,96 @@ class RefundUseCases:
         """
 
         async def work() -> Order:
-            order = await self.orders.get(order_id)
-            if order is None:
-                raise NotFoundError("no such order")
-            event = await get_event(self.events, order.event_id, caller.user_id)
-            event.check_seller(caller.user_id)
-            if order.payment.disputed:
-                raise ConflictError("the order's payment is disputed at the buyer's bank")
+            order = await self._get_for_seller(caller, order_id)
+            _check_undisputed(order)
             return await self._revoke(order, ticket_ids, "REFUNDED")
 
         return await self.transaction(work)
+
+    async def refund_amount(
+        self, caller: Identity, order_id: str, amount: float, key: str
+    ) -> Order:
+        """Refund an amount in major units, once per idempotency key. The tickets stay valid.
+
+        Raises:
+            ForbiddenError: the caller did not create the event.
+            NotFoundError: no such order.
+            InvalidError: the amount is zero, or more than is left of the payment.
+            KeyReusedError: the key was used for another amount.
+            ConflictError: the payment is disputed.
+        """
+        digest = idempotency.digest(order_id, key)
+
+        async def work() -> Order:
+            order = await self._get_for_seller(caller, order_id)
+            minor_amount = money.minor("amount", amount, order.currency)
+            if digest in order.amount_refunds:
+                if order.amount_refunds[digest] != minor_amount:
+                    raise KeyReusedError("Idempotency-Key: was used for another amount")
+                return order
+            _check_undisputed(order)
+            changed = orders.with_amount_refunded(order, minor_amount, digest)
+            return await self._write(order, changed, "amount")
+
+        return await self.transaction(work)
+
+    async def _get_for_seller(self, caller: Identity, order_id: str) -> Order:
+        order = await self.orders.get(order_id)
+        if order is None:
+            raise NotFoundError("no such order")
+        event = await get_event(self.events, order.event_id, caller.user_id)
+        event.check_seller(caller.user_id)
+        return order
+
+    async def quote_return(
+        self, caller: Identity, order_id: str, ticket_ids: Collection[str] | None
+    ) -> ReturnQuote:
+        """Return what the buyer would get back for tickets, or for all unused ones if None.
+
+        Raises:
+            ForbiddenError: the order belongs to another user.
+            NotFoundError: no such order.
+            InvalidError: a ticket does not belong to the order.
+            ConflictError: the tickets cannot be returned.
+        """
+        return await self._quote(await self._get_for_buyer(caller, order_id), ticket_ids)
+
+    async def return_tickets(
+        self, caller: Identity, order_id: str, ticket_ids: Collection[str], expected_amount: float
+    ) -> Order:
+        """Put the buyer's tickets back on sale, and refund the amount that the buyer was shown.
+
+        Raises:
+            ConflictError: the refund is no longer `expected_amount`, in major units. The errors of
+                `quote_return` apply too.
+        """
+
+        async def work() -> Order:
+            order = await self._get_for_buyer(caller, order_id)
+            quote = await self._quote(order, ticket_ids)
+            amount = money.major(quote.amount, order.currency)
+            if amount != expected_amount:
+                message = f"expectedAmount: the refund is now {amount:.2f} {order.currency}"
+                raise ConflictError(message, code="amount-changed", field="expectedAmount")
+            return await self._write(order, quote.order, "returned")
+
+        return await self.transaction(work)
+
+    async def _get_for_buyer(self, caller: Identity, order_id: str) -> Order:
+        order = await self.orders.get(order_id)
+        if order is None:
+            raise NotFoundError("no such order")
+        caller.check_self(order.user_id)
+        return order
+
+    async def _quote(self, order: Order, ticket_ids: Collection[str] | None) -> ReturnQuote:
+        event = await self.events.get(order.event_id) or Event()
+        quote = returns.quote(order, event, ticket_ids, self.clock())
+        # A partial refund now would deprive the buyer of a full refund that is already scheduled.
+        for type_id in {order.ticket(ticket_id).type_id for ticket_id in quote.ticket_ids}:
+            if await self.ticket_types.scheduled_refund_status(type_id):
+                raise ConflictError("the tickets are being refunded in full", code="not-refundable")
+        return quote
 
     async def retry(self, caller: Identity, order_id: str) -> Order:
         """Schedule a failed refund again. An order without a failed refund is unchanged.
@@ -110,11 +200,15 @@ class RefundUseCases:
     async def _revoke(
         self, order: Order, ticket_ids: Collection[str] | None, status: TicketStatus
     ) -> Order:
-        changed = orders.refunded(order, ticket_ids, status)
+        return await self._write(order, orders.refunded(order, ticket_ids, status))
+
+    async def _write(
+        self, order: Order, changed: Order, reason: outgoing_messages.RefundReason | None = None
+    ) -> Order:
         next_version = replace(changed, version=order.version + 1)
         has_other_tickets = await self.orders.has_other_tickets(order)
         messages = outgoing_messages.order_changed(
-            order, next_version, creator_id=None, has_other_tickets=has_other_tickets
+            order, next_version, creator_id=None, has_other_tickets=has_other_tickets, reason=reason
         )
         await self.order_writer.write(order, next_version, *messages)
         return next_version

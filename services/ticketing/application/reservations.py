@@ -93,7 +93,7 @@ class Reservations:
         order = purchase.to_order(
             order_id,
             ticket_types,
-            event_title=event.title,
+            event=event,
             language=(buyer or User()).language,
             now=self.clock(),
         )

@@ -30,13 +30,16 @@ from services.ticketing.application.ports import (
     EventsClient,
     Orders,
     PaymentProvider,
+    PayoutAccounts,
     Rates,
     TicketTypes,
 )
 from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.domain import money, ticket_types
 from services.ticketing.domain.events import Event, User, start_time
+from services.ticketing.domain.fees import PaymentSettings
 from services.ticketing.domain.ticket_types import MAX_PRICE, MAX_TYPES, Phase, TicketType
+from services.ticketing.domain.totals import MAX_VAT_PERCENT
 
 POLL_SECONDS = 5.0
 
@@ -56,6 +59,7 @@ class Terms(msgspec.Struct, frozen=True, kw_only=True):
             Otherwise it is the current price, which clients without phase support read and send
             back.
         quantity: the total number of tickets.
+        vat_rate: the VAT rate in percent.
     """
 
     price: float
@@ -66,6 +70,8 @@ class Terms(msgspec.Struct, frozen=True, kw_only=True):
     sale_end: datetime | UnsetType | None = UNSET
     phases: Sequence[PhaseTerms] | UnsetType = UNSET
     buyer_limit: int | UnsetType | None = UNSET
+    vat_rate: float | UnsetType = UNSET
+    passes_fee: bool | UnsetType = UNSET
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -84,6 +90,8 @@ class TicketTypeUseCases:
     orders: Orders
     rates: Rates
     provider: PaymentProvider | None
+    payment_settings: PaymentSettings
+    payout_accounts: PayoutAccounts
     transaction: Transaction
     require_verified_email: bool
     clock: Clock = utc_now
@@ -95,12 +103,14 @@ class TicketTypeUseCases:
             InvalidError: a field is invalid.
             ForbiddenError: the event is unknown, the caller did not create it, or the tickets have
                 a price and the caller's email address still needs verification.
-            ConflictError: the name is taken, or the event is over or has too many ticket types.
+            ConflictError: the name is taken, the event is over or has too many ticket types, or
+                the tickets have a price and the caller has no active payout account.
             UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
         valid_name = ticket_types.name(name)
         await self._ensure_replicated(event_id)
         latest = await self._latest_event(event_id, terms)
+        can_be_paid = await self._can_be_paid(caller, terms)
 
         async def work() -> TicketType:
             event = await self._lock_own_event(caller, event_id)
@@ -111,12 +121,14 @@ class TicketTypeUseCases:
                 raise ConflictError(f"type: the event has {valid_name} already")
             if len(others) >= MAX_TYPES:
                 raise ConflictError(f"an event has at most {MAX_TYPES} ticket types")
+            currency = others[0].currency if others else self.payment_settings.currencies[0]
             blank = TicketType(
                 id=f"ett_{uuid.uuid4()}",
                 event_id=event_id,
                 name=valid_name,
                 price=0,
-                currency=money.DEFAULT_CURRENCY,
+                currency=currency,
+                fee=others[0].fee if others else self.payment_settings.fee(currency),
                 capacity=0,
                 free=0,
                 created_at=self.clock(),
@@ -126,7 +138,7 @@ class TicketTypeUseCases:
             ticket_type = await self._with_terms(
                 blank.rescheduled(start_time(latest or event)), terms, others
             )
-            self._check_may_charge(caller, ticket_type)
+            self._check_may_charge(caller, ticket_type, can_be_paid=can_be_paid)
             await self.ticket_type_writer.create(ticket_type)
             return ticket_type
 
@@ -140,10 +152,12 @@ class TicketTypeUseCases:
             ForbiddenError: the caller did not create the event, or the tickets have a price and the
                 caller's email address still needs verification.
             NotFoundError: the ticket type is unknown, or belongs to another user's draft event.
+            ConflictError: free tickets get a price, and the caller has no active payout account.
         """
-        latest = await self._latest_event(
-            (await self._get_ticket_type(caller, type_id)).event_id, terms
-        )
+        stored = await self._get_ticket_type(caller, type_id)
+        latest = await self._latest_event(stored.event_id, terms)
+        # An organizer whose account was restricted must still be able to stop or correct a sale.
+        can_be_paid = stored.is_paid or await self._can_be_paid(caller, terms)
 
         async def work() -> TicketType:
             before = await self._get_ticket_type(caller, type_id)
@@ -157,17 +171,27 @@ class TicketTypeUseCases:
             others = [other for other in types if other.id != type_id]
             current = before.rescheduled(start_time(latest or event))
             changed = await self._with_terms(current, terms, others)
-            self._check_may_charge(caller, changed)
+            self._check_may_charge(caller, changed, can_be_paid=can_be_paid)
             return await self.ticket_type_writer.update(changed)
 
         return await self.transaction(work)
 
-    def _check_may_charge(self, caller: Identity, ticket_type: TicketType) -> None:
+    async def _can_be_paid(self, caller: Identity, terms: Terms) -> bool:
+        """Check the caller's payout account, unless the tickets are free."""
+        if not terms.price and not terms.phases:
+            return True
+        return await self.payout_accounts.may_charge(caller.user_id or "")
+
+    def _check_may_charge(
+        self, caller: Identity, ticket_type: TicketType, *, can_be_paid: bool
+    ) -> None:
         # Paid tickets need a verified email address even for a draft event, so that the events
         # service needs no such check when it publishes the event.
-        is_paid = ticket_type.price or any(phase.price for phase in ticket_type.phases)
-        if is_paid and self.require_verified_email:
+        if ticket_type.is_paid and self.require_verified_email:
             caller.check_verified_email()
+        if ticket_type.is_paid and not can_be_paid:
+            message = "price: paid tickets need an active payout account: set up payouts first"
+            raise ConflictError(message, code="payout-account-required", field="price")
 
     async def _latest_event(self, event_id: str, terms: Terms) -> Event | None:
         """Fetch the current event if the ticket settings have sale dates or price phases.
@@ -227,16 +251,31 @@ class TicketTypeUseCases:
             "sale_start": terms.sale_start,
             "sale_end": terms.sale_end,
             "buyer_limit": terms.buyer_limit,
+            "passes_fee": terms.passes_fee,
+            "vat_rate": terms.vat_rate
+            if terms.vat_rate is UNSET
+            else money.basis_points("vatRate", terms.vat_rate, maximum=MAX_VAT_PERCENT),
+            "fee": before.fee
+            if currency == before.currency
+            else self.payment_settings.fee(currency),
             "phases": terms.phases
             if terms.phases is UNSET
             else ticket_types.phases([_phase(phase, currency, limits) for phase in terms.phases]),
         }
         updates = {name: value for name, value in fields.items() if value is not UNSET}
         changed = replace(before.resized(terms.quantity), currency=currency, **updates)
-        price = money.minor("price", terms.price, currency, **limits)
         ticket_types.check_period(changed.sale_start, changed.sale_end)
+        now = self.clock()
+        # Clients that know no phases send back the listed price, which includes the booking fee.
+        is_sent_back = before.passes_fee and (terms.price, currency) == (
+            money.major(before.listed_price_at(now), before.currency),
+            before.currency,
+        )
+        if terms.phases is UNSET and is_sent_back:
+            return changed
+        price = money.minor("price", terms.price, currency, **limits)
         if terms.phases is UNSET:
-            return changed.with_current_price(price, self.clock())
+            return changed.with_current_price(price, now)
         return replace(changed, price=price)
 
     async def _currency(
@@ -255,6 +294,8 @@ class TicketTypeUseCases:
             raise InvalidError(
                 f"currency: expected {event_currency}, the event's currency", field="currency"
             )
+        if event_currency is None and requested != before.currency:
+            self.payment_settings.check_currency(requested)
         return event_currency or requested
 
     async def withdraw(self, caller: Identity, type_id: str) -> None:

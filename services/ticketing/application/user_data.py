@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, Item, Section
-from services.kit.erasure import Erased
+from services.kit.erasure import Erased, PersonalData
 from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text
@@ -33,6 +33,7 @@ class UserData:
     orders: Orders
     order_writer: OrderWriter
     sent_messages: SentMessages
+    seller_data: PersonalData
 
     async def erase(self, user_id: str) -> Erased:
         """Anonymize a user's orders, and delete the local copy of the user's profile.
@@ -45,7 +46,7 @@ class UserData:
         order_count = await self.orders.anonymize_buyer(user_id)
         for event_id in await self.events.remove_organizer(user_id):
             await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
-        return Erased(
+        erased = Erased(
             removed={
                 "profile copies": await self.users.delete(user_id),
                 "messages": await self.sent_messages.delete_by_sender(user_id),
@@ -54,6 +55,7 @@ class UserData:
             if order_count
             else [],
         )
+        return erased.plus(await self.seller_data.erase(user_id))
 
     async def _return_free_tickets(self, user_id: str) -> None:
         orders = await self.orders.list_with_zero_price_tickets(user_id)
@@ -84,6 +86,8 @@ class UserData:
                         "type": ticket.type_name,
                         "attendeeName": ticket.attendee_name,
                         "price": major(ticket.price, order.currency),
+                        "bookingFee": major(ticket.booking_fee, order.currency),
+                        "vatRate": ticket.vat_rate / 100,
                         "status": ticket.status,
                         "usedAt": ticket.used_at and instant_text(ticket.used_at),
                         "generation": ticket.generation,
@@ -97,7 +101,12 @@ class UserData:
                     "eventId": order.event_id,
                     "status": order.status,
                 }
-                payment = {"currency": order.currency, "paymentId": order.payment.id or None}
+                payment = {
+                    "currency": order.currency,
+                    "paymentId": order.payment.id or None,
+                    "refunded": major(order.returned_amount, order.currency),
+                    "receiptNumbers": [link.number for link in order.booking.receipts],
+                }
                 yield Item({**summary, **dates, **payment, "tickets": tickets})
         yield Section(
             name="profile copies", about="Your name as organizers see it, and your language."
@@ -122,3 +131,5 @@ class UserData:
                     "createdAt": instant_text(message.created_at),
                 }
             )
+        async for line in self.seller_data.export(user_id):
+            yield line

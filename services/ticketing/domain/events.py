@@ -8,6 +8,7 @@ import msgspec
 from services.contracts import nights
 from services.contracts.errors import ForbiddenError
 from services.contracts.messages import DELETED_USER_ID, EventCreated, EventDetails, EventStatus
+from services.ticketing.domain.refund_policies import RefundPolicy
 
 # For check-in, an event without an end date is assumed to last this long.
 MAX_DURATION = timedelta(days=1)
@@ -27,6 +28,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         is_unlisted: whether the event must be left out of public lists.
         refunded_at: when the organizer first refunded all tickets. Ticketing owns this field.
         buyer_limit: the organizer's limit on tickets per buyer. Ticketing owns this field.
+        refund_policy: the policy for new orders. Ticketing owns this field.
+        moved_at: when the event last moved to another date or venue. Ticketing owns this field.
     """
 
     creator_id: str = ""
@@ -43,6 +46,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     is_unlisted: bool | None = None
     refunded_at: datetime | None = None
     buyer_limit: int | None = None
+    refund_policy: RefundPolicy = ()
+    moved_at: datetime | None = None
 
     @property
     def is_on_sale(self) -> bool:

@@ -1,5 +1,6 @@
 """Converts amounts between major units (used by the API) and minor units (used internally)."""
 
+from collections.abc import Sequence
 from decimal import Decimal
 from typing import Final
 
@@ -82,3 +83,43 @@ def major(amount: int, code: str) -> float:
 
 def _format_amount(amount: int, code: str) -> str:
     return f"{major(amount, code):,.2f}".removesuffix(".00")
+
+
+def step(code: str) -> int:
+    """Return the smallest amount that can be charged or refunded, in minor units."""
+    return int(10 ** max(DIGITS[code] - MAX_DIGITS, 0))
+
+
+def fraction(amount: int, numerator: int, denominator: int, *, unit: int = 1) -> int:
+    """Return a fraction of a non-negative amount, rounded half up to a multiple of `unit`."""
+    return (2 * amount * numerator + denominator * unit) // (2 * denominator * unit) * unit
+
+
+def allocate(amount: int, weights: Sequence[int], *, unit: int = 1) -> list[int]:
+    """Split an amount in proportion to weights, by the largest remainder method.
+
+    The shares are multiples of `unit` and sum to `amount`, which must be such a multiple too. If
+    all weights are zero, so are the shares.
+    """
+    total_weight = sum(weights)
+    if not total_weight:
+        return [0] * len(weights)
+    exact = [divmod(amount // unit * weight, total_weight) for weight in weights]
+    shares = [share for share, _ in exact]
+    by_remainder = sorted(range(len(weights)), key=lambda index: -exact[index][1])
+    for index in by_remainder[: amount // unit - sum(shares)]:
+        shares[index] += 1
+    return [share * unit for share in shares]
+
+
+def basis_points(field: str, percent: float, *, maximum: int) -> int:
+    """Validate a percentage and convert it to hundredths of a percent.
+
+    Raises:
+        InvalidError: the value is not from 0 to `maximum`, or has more than two decimals.
+    """
+    exact = Decimal(str(percent))
+    if not exact.is_finite() or not 0 <= exact <= maximum or exact != round(exact, 2):
+        expected = f"expected a percentage from 0 to {maximum} with at most two decimals"
+        raise InvalidError(f"{field}: {expected}", field=field)
+    return int(exact * 100)

@@ -9,12 +9,16 @@ from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime, timedelta
 from enum import StrEnum
+from operator import attrgetter
 from typing import Final, Literal
 
 import msgspec
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, InvalidError
+from services.ticketing.domain import money
+from services.ticketing.domain.refund_policies import RefundPolicy
+from services.ticketing.domain.totals import Booking, Tax, taxes_of
 
 TicketStatus = Literal[
     "PENDING_PAYMENT",
@@ -29,6 +33,7 @@ OrderStatus = Literal["PENDING", "COMPLETED", "CANCELLED"]
 # The kinds of background work on an order: releasing an expired hold, or sending a refund.
 Due = Literal["hold", "refund"]
 MAX_TICKETS: Final = 100
+MAX_AMOUNT_REFUNDS: Final = 20
 # Stripe requires a Checkout Session to stay open for at least 30 minutes.
 SESSION_DURATION = timedelta(minutes=31)
 # Tickets stay reserved for longer than the Stripe Checkout Session is open, to allow for clock skew
@@ -45,7 +50,11 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     """A ticket for one attendee.
 
     Args:
-        price: the price at the time of purchase, in minor units.
+        price: what the buyer pays, in minor units, including VAT and any booking fee.
+        fee: the ticket's share of the order's platform fee.
+        passes_fee: whether `fee` was added to the price. Otherwise the organizer absorbs it.
+        vat_rate: the VAT rate at the time of purchase, in basis points.
+        retained: the part of the price that was not refunded when the buyer returned the ticket.
         admission_key: the digest of the check-in request's idempotency key, if it had one.
         generation: how often the ticket's code was replaced. Earlier generations are rejected.
         reissued_at: when the organizer last reissued the code, most recent first.
@@ -61,6 +70,20 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     admission_key: str | None = None
     generation: int = 0
     reissued_at: tuple[datetime, ...] = ()
+    fee: int = 0
+    passes_fee: bool = False
+    vat_rate: int = 0
+    retained: int = 0
+
+    @property
+    def booking_fee(self) -> int:
+        """The platform fee that the buyer pays on top of the organizer's price."""
+        return self.fee if self.passes_fee else 0
+
+    @property
+    def unrefunded_price(self) -> int:
+        """The part of the price that counts as revenue."""
+        return self.price if self.status in SOLD else self.retained
 
     @property
     def counts_as_sold(self) -> bool:
@@ -88,6 +111,25 @@ class FailedRefund(msgspec.Struct, frozen=True, order=True):
     amount: int
 
 
+class Refund(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """One refund attempt at the payment provider. The amount is in minor units.
+
+    Args:
+        awaits_funds: the refund is pending because the platform's balance is too low.
+    """
+
+    id: str
+    amount: int
+    state: Literal["pending", "succeeded", "failed"]
+    created_at: datetime
+    awaits_funds: bool = False
+
+    @property
+    def progress(self) -> tuple[int, bool]:
+        """Sorts the reports of one refund by time. A refund can fail after it has succeeded."""
+        return ("pending", "succeeded", "failed").index(self.state), not self.awaits_funds
+
+
 class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """The payment state of an order, or a partial update to it. Amounts are in minor units.
 
@@ -98,6 +140,7 @@ class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
             only grows, which lets webhook events be merged in any order.
         is_processing: the buyer completed checkout with a payment method that takes days.
         has_ended: the session expired or the payment failed.
+        refunds: the refund attempts that the provider has reported, oldest first.
     """
 
     id: str = ""
@@ -108,6 +151,7 @@ class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
     has_ended: bool = False
     disputes: tuple[Dispute, ...] = ()
     failed_refunds: tuple[FailedRefund, ...] = ()
+    refunds: tuple[Refund, ...] = ()
 
     @property
     def attempted_refunds(self) -> int:
@@ -137,14 +181,24 @@ class Payment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
             existing = disputes.get(dispute.id)
             if existing is None or existing.state == "open":
                 disputes[dispute.id] = dispute
-        failed_refunds = tuple(sorted({*self.failed_refunds, *update.failed_refunds}))
-        attempted = max(self.attempted_refunds, update.attempted_refunds)
+        reports = sorted((*self.refunds, *update.refunds), key=attrgetter("progress"))
+        refunds = {refund.id: refund for refund in reports}.values()
+        failures = [
+            FailedRefund(item.id, item.amount) for item in refunds if item.state == "failed"
+        ]
+        failed_refunds = tuple(sorted({*self.failed_refunds, *update.failed_refunds, *failures}))
+        attempted = max(
+            self.attempted_refunds,
+            update.attempted_refunds,
+            sum(refund.amount for refund in refunds),
+        )
         return Payment(
             id=self.id or update.id,
             session_id=self.session_id or update.session_id,
             received=max(self.received, update.received),
             refunded=max(attempted - sum(refund.amount for refund in failed_refunds), 0),
             failed_refunds=failed_refunds,
+            refunds=tuple(sorted(refunds, key=attrgetter("created_at", "id"))),
             is_processing=self.is_processing or update.is_processing,
             has_ended=self.has_ended or update.has_ended,
             disputes=tuple(disputes[key] for key in sorted(disputes)),
@@ -198,6 +252,10 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         abandoned_at: when the hold was released without the buyer having paid.
         retried_refunds: how many of the payment's failed refunds have been retried.
         resent_at: when the organizer last resent the tickets, most recent first.
+        refund_policy: the event's policy at the time of purchase. It is None for orders that
+            release 0.1.0 placed.
+        amount_refunds: the amounts that the organizer refunded without revoking tickets, by the
+            digest of the request's idempotency key.
     """
 
     id: str
@@ -217,6 +275,9 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     abandoned_at: datetime | None = None
     retried_refunds: int = 0
     resent_at: tuple[datetime, ...] = ()
+    refund_policy: RefundPolicy | None = None
+    amount_refunds: Mapping[str, int] = {}
+    booking: Booking = Booking()
 
     @property
     def has_failed_refund(self) -> bool:
@@ -242,6 +303,26 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def total(self) -> int:
         """The total price of the order's tickets, in minor units."""
         return sum(ticket.price for ticket in self.tickets)
+
+    @property
+    def booking_fee(self) -> int:
+        """The platform fee that was passed on to the buyer, in minor units."""
+        return sum(ticket.booking_fee for ticket in self.tickets)
+
+    @property
+    def taxes(self) -> tuple[Tax, ...]:
+        """The total by VAT rate, before refunds."""
+        return taxes_of((ticket.vat_rate, ticket.price) for ticket in self.tickets)
+
+    @property
+    def was_confirmed(self) -> bool:
+        """Whether the tickets were valid at some time."""
+        return not self.has_tickets("PENDING_PAYMENT", "PAYMENT_FAILED")
+
+    @property
+    def refundable(self) -> int:
+        """The part of the payment for which no refund has been requested, in minor units."""
+        return self.payment.balance - self.owed
 
     @property
     def owed(self) -> int:
@@ -409,13 +490,16 @@ def with_full_refund_due(order: Order) -> Order:
     return replace(order, refund_due=order.payment.received)
 
 
-def refunded(order: Order, ids: Collection[str] | None, status: TicketStatus) -> Order:
+def refunded(
+    order: Order, ids: Collection[str] | None, status: TicketStatus, *, percent: int = 100
+) -> Order:
     """Return a copy of an order with tickets revoked and their price marked for refund.
 
     Args:
         order: the order.
         ids: the IDs of the tickets, which can be used ones. None selects all unused sold tickets.
         status: the new status of the tickets.
+        percent: how much of each ticket's price to refund.
 
     Raises:
         ConflictError: a ticket is not refundable.
@@ -428,14 +512,44 @@ def refunded(order: Order, ids: Collection[str] | None, status: TicketStatus) ->
     refundable = [ticket for ticket in chosen if ticket.status in refundable_statuses]
     if not refundable or (ids is not None and len(refundable) != len(chosen)):
         raise ConflictError("only valid tickets can be refunded; select used tickets by ID")
-    due = order.refund_due + sum(ticket.price for ticket in refundable)
-    changed = order.with_ticket_status(SOLD, status, [ticket.id for ticket in refundable])
-    is_empty = not changed.has_tickets(*SOLD)
+    due = order.refund_due
+    for ticket in refundable:
+        amount = money.fraction(ticket.price, percent, 100, unit=money.step(order.currency))
+        order = order.with_ticket(replace(ticket, status=status, retained=ticket.price - amount))
+        due += amount
+    return _with_refund_due(order, due)
+
+
+def with_amount_refunded(order: Order, amount: int, key: str) -> Order:
+    """Return a copy of an order with an amount marked for refund. Its tickets stay valid.
+
+    Args:
+        order: the order.
+        amount: the amount in minor units.
+        key: the digest of the request's idempotency key.
+
+    Raises:
+        InvalidError: the amount is zero, or more than is left of the payment.
+        ConflictError: the order has had too many such refunds.
+    """
+    if order.status != "COMPLETED" or not 0 < amount <= order.refundable:
+        left = money.major(order.refundable, order.currency)
+        raise InvalidError(f"amount: expected more than 0 and at most {left}", field="amount")
+    if len(order.amount_refunds) >= MAX_AMOUNT_REFUNDS:
+        raise ConflictError(f"an order can have at most {MAX_AMOUNT_REFUNDS} refunds of an amount")
+    changed = replace(order, amount_refunds={**order.amount_refunds, key: amount})
+    return _with_refund_due(changed, max(order.refund_due, order.payment.refunded) + amount)
+
+
+def _with_refund_due(order: Order, due: int) -> Order:
+    # An order that retains money stays completed, because a cancelled order with a positive
+    # balance means a late payment, which restores the order.
+    retains_money = due < order.payment.received and any(item.retained for item in order.tickets)
     return replace(
-        changed,
+        order,
         refund_due=min(due, order.payment.received),
         retried_refunds=len(order.payment.failed_refunds),
-        status="CANCELLED" if is_empty else order.status,
+        status=order.status if retains_money or order.has_tickets(*SOLD) else "CANCELLED",
     )
 
 
@@ -496,12 +610,12 @@ def balances(order: Order | None) -> Mapping[str, int]:
     """Return an order's balance in each ledger account. Debits are positive and the sum is zero.
 
     - ``provider``: the money held at the payment provider.
-    - ``tickets``: the revenue from sold tickets, less partial refunds.
+    - ``tickets``: the revenue from sold and returned tickets, less partial refunds.
     - ``buyers``: the refunds owed. Any other amount here is a payment without a ticket.
     """
     if order is None or not order.payment.received:
         return {"provider": 0, "tickets": 0, "buyers": 0}
-    sold_total = sum(ticket.price for ticket in order.tickets if ticket.status in SOLD)
+    sold_total = sum(ticket.unrefunded_price for ticket in order.tickets)
     provider = order.payment.balance
     tickets = min(sold_total, provider - order.owed)
     return {"provider": provider, "tickets": -tickets, "buyers": tickets - provider}

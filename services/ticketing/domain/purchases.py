@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.ticketing.domain import money, order_numbers
+from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import (
     HOLD_DURATION,
     MAX_TICKETS,
@@ -98,13 +99,17 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     def check_total(self, order: Order) -> None:
         """Check that an order costs what the buyer expects.
 
+        The fixed fee applies once per order, so a client that adds up the listed prices expects
+        more than the total. An order with a booking fee may therefore cost less than expected.
+
         Raises:
             ConflictError: with the code ``price-changed``.
         """
         total = money.major(order.total, order.currency)
         # Clients add prices as floating-point numbers, so the sum can be slightly off.
         expected = total if self.expected_total is None else round(self.expected_total, 6)
-        if expected != total or self.expected_currency not in {None, order.currency}:
+        is_expected = expected >= total if order.booking_fee else expected == total
+        if not is_expected or self.expected_currency not in {None, order.currency}:
             message = f"expectedTotal: the total is now {total:.2f} {order.currency}"
             raise ConflictError(message, code="price-changed", field="expectedTotal")
 
@@ -113,42 +118,61 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         order_id: str,
         ticket_types: Mapping[str, TicketType],
         *,
-        event_title: str | None,
+        event: Event,
         language: str,
         now: datetime,
     ) -> Order:
         """Build a pending order at the current prices. All ticket types belong to one event."""
         first_type = next(iter(ticket_types.values()))
-        tickets = tuple(
-            Ticket(
-                id=f"ticket_{uuid.uuid4()}",
-                type_id=item.type_id,
-                type_name=ticket_types[item.type_id].name,
-                attendee_name=item.attendee_name,
-                price=ticket_types[item.type_id].price_at(now),
-                status="PENDING_PAYMENT",
-            )
-            for item in self.items
-        )
         return Order(
             id=order_id,
             number=order_numbers.generate(),
             user_id=self.user_id,
             event_id=first_type.event_id,
             currency=first_type.currency,
-            tickets=tickets,
+            tickets=priced_tickets(self.items, ticket_types, now),
             status="PENDING",
             created_at=now,
             held_until=now + HOLD_DURATION,
             checkout=Checkout(
                 success_url=self.success_url.replace(ORDER_ID_PLACEHOLDER, order_id),
                 cancel_url=self.cancel_url,
-                title=event_title,
+                title=event.title,
                 language=language,
                 ends_at=now + SESSION_DURATION,
             ),
             purchase_digest=self.digest,
+            refund_policy=event.refund_policy,
         )
+
+
+def priced_tickets(
+    items: Sequence[Item], ticket_types: Mapping[str, TicketType], now: datetime
+) -> tuple[Ticket, ...]:
+    """Return the unpaid tickets of one order, with the order's fee spread over them by price."""
+    item_types = [ticket_types[item.type_id] for item in items]
+    prices = [ticket_type.price_at(now) for ticket_type in item_types]
+    currency = item_types[0].currency
+    order_fee = item_types[0].fee.on(sum(prices), currency)
+    shares = money.allocate(order_fee, prices, unit=money.step(currency))
+    tickets = []
+    for item, ticket_type, price, share in zip(items, item_types, prices, shares, strict=True):
+        # Rounding must not make a ticket cost more than its listed price.
+        fee = min(share, ticket_type.fee_on(price))
+        tickets.append(
+            Ticket(
+                id=f"ticket_{uuid.uuid4()}",
+                type_id=ticket_type.id,
+                type_name=ticket_type.name,
+                attendee_name=item.attendee_name,
+                price=price + fee if ticket_type.passes_fee else price,
+                status="PENDING_PAYMENT",
+                fee=fee,
+                passes_fee=ticket_type.passes_fee,
+                vat_rate=ticket_type.vat_rate,
+            )
+        )
+    return tuple(tickets)
 
 
 def sold_out_error() -> ConflictError:

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError
+from services.ticketing.domain.fees import Fee
 from services.ticketing.domain.money import DEFAULT_CURRENCY
 
 # The ticket type names that existing clients suggest. Other names are allowed too.
@@ -44,6 +45,9 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         overbooked: by how many tickets the capacity was set below the held and sold ones. ``free``
             can be negative by this much, so that released tickets are not sold again.
         event_start: the event start (UTC) that the sale end and the phases are relative to.
+        fee: the platform fee when the event's first ticket type was created.
+        passes_fee: whether the buyer pays the fee on top of the price.
+        vat_rate: the VAT rate in basis points. Prices include VAT.
     """
 
     id: str
@@ -67,6 +71,14 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     version: int = 1
     overbooked: int = 0
     event_start: datetime | None = None
+    fee: Fee = Fee()
+    passes_fee: bool = False
+    vat_rate: int = 0
+
+    @property
+    def is_paid(self) -> bool:
+        """Whether the ticket has a price in any phase."""
+        return bool(self.price) or any(phase.price for phase in self.phases)
 
     @property
     def available(self) -> int:
@@ -110,8 +122,21 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         )
 
     def price_at(self, now: datetime) -> int:
-        """Return the ticket price at the given time, in minor units."""
+        """Return the organizer's price at the given time, in minor units."""
         return next((phase.price for phase in self.phases if now < phase.until), self.price)
+
+    def fee_on(self, price: int) -> int:
+        """Return the platform fee for a single ticket. An absorbed fee never exceeds the price."""
+        fee = self.fee.on(price, self.currency)
+        return fee if self.passes_fee else min(fee, price)
+
+    def with_booking_fee(self, price: int) -> int:
+        """Return what a buyer pays for a single ticket with the given organizer's price."""
+        return price + self.fee_on(price) if self.passes_fee else price
+
+    def listed_price_at(self, now: datetime) -> int:
+        """Return what a buyer pays for a single ticket at the given time, in minor units."""
+        return self.with_booking_fee(self.price_at(now))
 
     def with_current_price(self, price: int, now: datetime) -> "TicketType":
         """Return a copy with the current price replaced. Later prices are unchanged."""

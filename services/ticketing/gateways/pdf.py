@@ -1,4 +1,4 @@
-"""Renders tickets as an accessible PDF (PDF/UA-1) with one page per ticket."""
+"""Renders tickets and accounting documents as accessible PDFs (PDF/UA-1)."""
 
 import base64
 import io
@@ -9,11 +9,13 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
 
+import msgspec
 import typst
 import zxingcpp
 from PIL import Image
 
 from services.ticketing.application.tickets import PrintableTicket
+from services.ticketing.gateways.accounting_text import AccountingDocument
 from services.ticketing.gateways.ticket_text import (
     LABELS,
     format_location,
@@ -27,6 +29,7 @@ from services.ticketing.gateways.ticket_text import (
 )
 
 TEMPLATE = Path(__file__).with_name("ticket.typ")
+ACCOUNTING_TEMPLATE = Path(__file__).with_name("accounting.typ")
 # `make web` builds the fonts with web/build/ticket-fonts.js.
 FONTS_DIRECTORY = Path(__file__).parents[1] / "files" / "fonts"
 # Symbols before the Unicode Arrows block, such as © and °, are always covered by the fonts.
@@ -50,7 +53,13 @@ class Typesetter:
 
     def __init__(self, *, simulated: bool) -> None:
         self._simulated = simulated
-        self._compiler = typst.Compiler(str(TEMPLATE), font_paths=load_fonts())
+        fonts = load_fonts()
+        self._compiler = typst.Compiler(str(TEMPLATE), font_paths=fonts)
+        self._accounting_compiler = typst.Compiler(str(ACCOUNTING_TEMPLATE), font_paths=fonts)
+
+    def accounting_pdf(self, document: AccountingDocument) -> bytes:
+        """Return a receipt, credit note or statement as a PDF. This method is not thread-safe."""
+        return _compile(self._accounting_compiler, msgspec.json.encode(document).decode(), "")
 
     def pdf(self, tickets: Sequence[PrintableTicket], language: str, flyer: bytes | None) -> bytes:
         """Return a PDF with a page for each ticket. This method is not thread-safe."""

@@ -1,12 +1,17 @@
-"""Renders ticket PDFs in a worker thread, one document at a time."""
+"""Renders PDFs in a worker thread, one document at a time."""
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from threading import Lock
 from typing import TYPE_CHECKING
 
 from services.kit.runtime.bulkhead import Bulkhead
+from services.kit.runtime.clock import utc_now
 from services.ticketing.application.tickets import PrintableTicket
+from services.ticketing.domain.receipts import Receipt
+from services.ticketing.domain.sellers import SellerDetails
+from services.ticketing.domain.settlements import Settlement
+from services.ticketing.gateways import accounting_text
 from services.ticketing.gateways.flyers import HttpFlyers
 
 if TYPE_CHECKING:
@@ -14,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class PdfPrinter:
-    """Renders ticket PDFs in a thread, and loads Typst on first use.
+    """Renders PDFs in a thread, and loads Typst on first use.
 
     Args:
         simulated: whether payments are simulated.
@@ -38,12 +43,29 @@ class PdfPrinter:
         """
         poster = tickets[0].event.poster
         flyer = await self._flyers.get(poster) if self._flyers and poster else None
-        async with self._bulkhead.slot():
-            return await asyncio.to_thread(self._pdf, tickets, language, flyer)
+        return await self._render(lambda typesetter: typesetter.pdf(tickets, language, flyer))
 
-    def _pdf(self, tickets: Sequence[PrintableTicket], language: str, flyer: bytes | None) -> bytes:
+    async def receipt(self, receipt: Receipt) -> bytes:
+        """Return a receipt or credit note as a PDF. Raises the same error as `pdf`."""
+        document = accounting_text.receipt_document(receipt)
+        return await self._render(lambda typesetter: typesetter.accounting_pdf(document))
+
+    async def statement(
+        self, settlement: Settlement, seller: SellerDetails, language: str
+    ) -> bytes:
+        """Return the statement of a settlement as a PDF. Raises the same error as `pdf`."""
+        document = accounting_text.statement_document(
+            settlement, seller, language, now=utc_now(), is_test=self._simulated
+        )
+        return await self._render(lambda typesetter: typesetter.accounting_pdf(document))
+
+    async def _render(self, render: Callable[["Typesetter"], bytes]) -> bytes:
+        async with self._bulkhead.slot():
+            return await asyncio.to_thread(self._render_locked, render)
+
+    def _render_locked(self, render: Callable[["Typesetter"], bytes]) -> bytes:
         from services.ticketing.gateways.pdf import Typesetter  # noqa: PLC0415 - saves 10 MiB
 
         with self._lock:
             self._typesetter = self._typesetter or Typesetter(simulated=self._simulated)
-            return self._typesetter.pdf(tickets, language, flyer)
+            return render(self._typesetter)

@@ -1,11 +1,15 @@
 """The ticketing settings, and the payment provider client that they select."""
 
+from datetime import timedelta
 from typing import Annotated, Literal
 
 import msgspec
 
+from services.contracts.errors import InvalidError
 from services.kit.database_context import DatabaseSettings
 from services.kit.runtime.settings import SettingsError, Url
+from services.ticketing.domain import money
+from services.ticketing.domain.fees import MAX_FEE_PERCENT, PaymentSettings
 from services.ticketing.gateways.stripe import StripePayments
 
 LIVE_KEYS = ("sk_live_", "rk_live_")
@@ -21,6 +25,16 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     ] = ""
     payments_secret_key: str = ""
     payments_webhook_secret: str = ""
+    payout_mode: Literal["manual", "connect"] = "manual"
+    payout_delay_days: Annotated[int, msgspec.Meta(ge=0, le=90)] = 3
+    platform_fee_percent: float = 0
+    platform_fee_fixed: Annotated[
+        str,
+        msgspec.Meta(
+            pattern=r"^([A-Z]{3}=\d+(\.\d+)?(,|$))*$", description="Such as EUR=0.37,USD=0.40."
+        ),
+    ] = ""
+    settlement_currencies: Annotated[str, msgspec.Meta(description="Such as EUR,USD.")] = ""
     recovery_orphaned_payments: Literal["refund", "list"] = "refund"
     events_url: Url
     media_url: Url
@@ -46,3 +60,31 @@ def build_provider(settings: TicketingSettings) -> StripePayments | None:
         raise SettingsError(f"PAYMENTS_URL, PAYMENTS_SECRET_KEY: {message}")
     url = settings.payments_url if is_simulated else ""
     return StripePayments(key, settings.payments_webhook_secret, url)
+
+
+def build_payment_settings(settings: TicketingSettings) -> PaymentSettings:
+    """Return the fees, currencies and payout mode. Without a provider, there is no fee.
+
+    Raises:
+        SettingsError: a currency is not supported, or a fee is out of range.
+    """
+    try:
+        codes = filter(None, settings.settlement_currencies.split(","))
+        currencies = tuple(map(money.currency, codes)) or PaymentSettings().currencies
+        if settings.payments_provider == "none":
+            return PaymentSettings(currencies=currencies)
+        fees = (pair.split("=") for pair in filter(None, settings.platform_fee_fixed.split(",")))
+        return PaymentSettings(
+            payout_mode=settings.payout_mode,
+            payout_delay=timedelta(days=settings.payout_delay_days),
+            fee_rate=money.basis_points(
+                "PLATFORM_FEE_PERCENT", settings.platform_fee_percent, maximum=MAX_FEE_PERCENT
+            ),
+            fixed_fees={
+                code: money.minor("PLATFORM_FEE_FIXED", float(amount), money.currency(code))
+                for code, amount in fees
+            },
+            currencies=currencies,
+        )
+    except InvalidError as error:
+        raise SettingsError(f"invalid payment settings: {error}") from error

@@ -14,18 +14,22 @@ from services.kit.http.error_responses import status_object
 from services.kit.http.report_parameters import REPORT_PARAMETERS
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.money_reports import MoneyReports
 from services.ticketing.application.orders import OrderUseCases
 from services.ticketing.application.organizer_messages import OrganizerMessageUseCases
 from services.ticketing.application.organizer_orders import OrganizerOrderUseCases
 from services.ticketing.application.payments import PaymentUseCases
+from services.ticketing.application.quotes import QuoteUseCases
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.reissues import ReissueUseCases
 from services.ticketing.application.resends import ResendUseCases
 from services.ticketing.application.sales import SalesUseCases
 from services.ticketing.application.sales_overview import SalesOverviewUseCases
+from services.ticketing.application.sellers import SellerUseCases
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.tickets import TicketUseCases
 from services.ticketing.application.webhooks import WebhookUseCases
+from services.ticketing.domain.fees import PaymentSettings
 from services.ticketing.http.orders import (
     ORDER_STATUSES,
     OrderListController,
@@ -35,9 +39,16 @@ from services.ticketing.http.orders import (
 from services.ticketing.http.organizer_messages import OrganizerMessageController
 from services.ticketing.http.organizer_orders import ORDER_STATES, OrganizerOrderController
 from services.ticketing.http.parameters import MAX_LIMIT, STATUSES
+from services.ticketing.http.payouts import (
+    SellerController,
+    SettlementController,
+    get_payment_settings,
+)
+from services.ticketing.http.refund_schemas import EXAMPLE_ID, EXAMPLE_TICKET
+from services.ticketing.http.refunds import MAX_LIST_LENGTH, RefundController
 from services.ticketing.http.sales import SalesController
 from services.ticketing.http.sales_overview import SalesOverviewController
-from services.ticketing.http.schemas import EXAMPLE_ID, EXAMPLE_TICKET, EXAMPLE_TYPE
+from services.ticketing.http.schemas import EXAMPLE_TYPE
 from services.ticketing.http.ticket_codes import TicketCodeController
 from services.ticketing.http.ticket_types import (
     EventController,
@@ -60,6 +71,18 @@ PARAMETERS: Parameters = {
     "type_id": described("Ticket type ID.", EXAMPLE_TYPE, format="id"),
     "order_id": described("Order ID.", f"order_{EXAMPLE_ID}", format="id"),
     "ticket_id": described("Ticket ID.", EXAMPLE_TICKET, format="id"),
+    "receipt_id": described("Receipt or credit note ID.", f"receipt_{EXAMPLE_ID}", format="id"),
+    "tickets": described(
+        "Comma-separated pairs of a ticket type ID, a colon and a quantity.",
+        f"{EXAMPLE_TYPE}:2",
+        maxLength=MAX_LIST_LENGTH,
+    ),
+    "ticketIds": described(
+        "Comma-separated ticket IDs. The default is all unused tickets of the order.",
+        EXAMPLE_TICKET,
+        maxLength=MAX_LIST_LENGTH,
+        default="",
+    ),
     "user_id": described("User ID.", EXAMPLE_ID, format="id"),
     "organization_id": described("The organization's user ID.", EXAMPLE_ID, format="id"),
     **REPORT_PARAMETERS,
@@ -104,11 +127,11 @@ PARAMETERS: Parameters = {
     "limit": described(f"Page size. The default and the maximum are {MAX_LIMIT}.", 20)
     | integer_parameter(1),
     "offset": described("Number of items to skip.", 0) | integer_parameter(0),
-    "Idempotency-Key": idempotency_key("purchase, check-in or message"),
+    "Idempotency-Key": idempotency_key("purchase, refund, check-in or message"),
 }
 
 API = Api(
-    summary="Ticket sales, payments, refunds, ticket PDFs and check-in.",
+    summary="Ticket sales, payments, refunds, payouts, ticket PDFs and check-in.",
     routes=[
         TicketTypeController,
         EventController,
@@ -125,6 +148,10 @@ API = Api(
         OrderListController,
         OrganizerOrderController,
         OrganizerMessageController,
+        RefundController,
+        get_payment_settings,
+        SellerController,
+        SettlementController,
         has_orders,
         confirmation_pdf,
     ],
@@ -152,4 +179,8 @@ class RouteDependencies(TypedDict):
     sales: SalesUseCases
     sales_overview: SalesOverviewUseCases
     tickets: TicketUseCases
+    quotes: QuoteUseCases
+    sellers: SellerUseCases
+    reports: MoneyReports
+    payment_settings: PaymentSettings
     return_urls: SameSiteReturnUrls

@@ -21,7 +21,7 @@ from services.ticketing.application.sales_overview import (
     EventSales,
     SalesOverviewUseCases,
 )
-from services.ticketing.http.schemas import MoneyView, money
+from services.ticketing.http.refund_schemas import MoneyView, money
 
 UseCases = NamedDependency[SalesOverviewUseCases]
 

@@ -8,7 +8,8 @@ from services.ticketing.application.sales import Attendee, Sales, Total
 from services.ticketing.domain.orders import TicketStatus
 from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.http import schemas
-from services.ticketing.http.schemas import MoneyView, TicketStatusView, money
+from services.ticketing.http.refund_schemas import MoneyView, money
+from services.ticketing.http.schemas import TicketStatusView
 
 # Sales reports count tickets with these statuses as refunded.
 REFUNDED_STATUSES: Final[frozenset[TicketStatus]] = frozenset({"REFUNDED", "CANCELLED"})

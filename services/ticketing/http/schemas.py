@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from datetime import datetime
+from functools import partial
 from typing import Annotated, Any, Literal
 
 import msgspec
@@ -30,10 +31,22 @@ from services.ticketing.domain.orders import Order, OrderStatus, Ticket
 from services.ticketing.domain.purchases import Item, Purchase
 from services.ticketing.domain.ticket_codes import MAX_GENERATION
 from services.ticketing.domain.ticket_types import MAX_NAME, MAX_QUANTITY, TicketType
+from services.ticketing.domain.totals import MAX_VAT_PERCENT
+from services.ticketing.http.refund_schemas import (
+    EXAMPLE_ID,
+    EXAMPLE_TICKET,
+    MoneyView,
+    ReceiptView,
+    RefundPolicyView,
+    RefundView,
+    TaxView,
+    money,
+    policy_view,
+    refund_views,
+    tax_views,
+)
 
-EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 EXAMPLE_TYPE = f"ett_{EXAMPLE_ID}"
-EXAMPLE_TICKET = f"ticket_{EXAMPLE_ID}"
 EXAMPLE_LINK = (
     "http://localhost/verify/2001GO7TD3RV38JSCHHEIWTGSFEEH01U48WOX7JXJG50TBUGA53SCN8"
     "9GKXGDXA03XCE8BGUB6CU508I0XWNFBO3R7UAJ13P4I6JV6AEWEFDE8IULB2PEUP1GPVPE5VWDX4T0G"
@@ -73,7 +86,9 @@ class TicketTypeChange(Input, frozen=True, kw_only=True, forbid_unknown_fields=T
     currency: Annotated[
         str | UnsetType,
         about(
-            "ISO 4217 currency code, shared by all tickets of the event. Defaults to USD.", "EUR"
+            "ISO 4217 currency code, shared by all tickets of the event. `getPaymentSettings` "
+            "lists the allowed currencies and the default.",
+            "EUR",
         ),
     ] = UNSET
     sale_start: Annotated[
@@ -90,6 +105,14 @@ class TicketTypeChange(Input, frozen=True, kw_only=True, forbid_unknown_fields=T
         Annotated[int, Meta(ge=1, le=MAX_QUANTITY)] | UnsetType | None,
         about("Maximum number of tickets of this type per buyer, across all orders.", 4),
     ] = UNSET
+    vat_rate: Annotated[
+        float | UnsetType,
+        about(f"VAT rate from 0 to {MAX_VAT_PERCENT} percent. Prices include VAT.", 7.0),
+    ] = UNSET
+    passes_fee: Annotated[
+        bool | UnsetType,
+        about("Whether buyers pay the platform fee on top of the price.", example=False),
+    ] = UNSET
 
 
 class TicketTypeInput(TicketTypeChange, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -104,7 +127,8 @@ class PhaseView(View, frozen=True):
     """A price that applies until a given time, such as an early-bird price."""
 
     until: Annotated[Timestamp, about("Time at which the next price takes effect.")]
-    price: Annotated[float, about("Ticket price during the phase, in major units.")]
+    price: Annotated[float, about("The organizer's price during the phase, in major units.")]
+    total_price: Annotated[float, about("`price` plus any booking fee.")]
 
 
 class TicketTypeView(View, frozen=True, kw_only=True):
@@ -114,8 +138,15 @@ class TicketTypeView(View, frozen=True, kw_only=True):
     event_id: Annotated[str, about("ID of the event.")]
     type: Annotated[str, about("Name of the ticket type, such as VIP.")]
     description: Annotated[str | None, about("What the ticket includes.")] = None
-    price: Annotated[float, about("Current price in major units, such as dollars.")]
-    last_price: Annotated[float, about("Price after all phases, in major units.")]
+    price: Annotated[
+        float, about("Current total for one ticket in major units, including any booking fee.")
+    ]
+    base_price: Annotated[float, about("The organizer's current price, without the booking fee.")]
+    last_price: Annotated[float, about("The organizer's price after all phases.")]
+    last_total_price: Annotated[float, about("`lastPrice` plus any booking fee.")]
+    fee: Annotated[float, about("Platform fee for one ticket at the current price.")]
+    passes_fee: Annotated[bool, about("Whether buyers pay `fee` as a booking fee.")]
+    vat_rate: Annotated[float, about("VAT rate in percent. All prices include VAT.")]
     currency: Annotated[str, about("ISO 4217 currency code.")]
     available_quantity: Annotated[int, about("Number of tickets that can still be bought.")]
     sold_quantity: Annotated[int, about("Number of sold tickets plus `heldQuantity`.")]
@@ -196,13 +227,6 @@ class CheckoutView(View, frozen=True):
     order_id: Annotated[str, about("ID of the order.")]
 
 
-class MoneyView(View, frozen=True):
-    """An amount in the currency's major unit."""
-
-    amount: Annotated[float, about("Amount in major units, such as dollars.")]
-    currency: Annotated[str, about("ISO 4217 currency code.")]
-
-
 class OrderStatusView(View, frozen=True):
     """The status of an order."""
 
@@ -260,6 +284,15 @@ class OrderView(View, frozen=True, kw_only=True):
         None
     )
     total: Annotated[MoneyView, about("Price of all tickets, before refunds.")]
+    booking_fee: Annotated[MoneyView | None, about("Platform fee that `total` includes.")] = None
+    net: Annotated[MoneyView, about("`total` without VAT.")]
+    taxes: Annotated[list[TaxView], about("VAT in `total`, for each rate above 0.")]
+    refund_policy: RefundPolicyView
+    refundable: Annotated[MoneyView, about("Most that the organizer can still refund.")]
+    refunds: Annotated[list[RefundView], about("The refund attempts, oldest first.")]
+    receipts: Annotated[
+        list[ReceiptView], about("The receipt and credit notes, issued shortly after each change.")
+    ]
     refunded: Annotated[MoneyView | None, about("Amount that was or is being refunded.")] = None
     is_processing: Annotated[
         bool, about("Whether a delayed payment, such as a bank debit, is in progress.")
@@ -335,6 +368,7 @@ class EventView(View, frozen=True, kw_only=True):
     buyer_limit: Annotated[
         int | None, about("Maximum tickets per buyer. Absent unless the organizer set it.")
     ] = None
+    refund_policy: RefundPolicyView = ()
 
 
 class AdmissionInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -361,10 +395,14 @@ class AdmissionView(View, frozen=True, kw_only=True):
 
 
 class RefundInput(Input, frozen=True, forbid_unknown_fields=True):
-    """The tickets to refund. Without `ticketIds`, all unused tickets of the order are refunded."""
+    """What to refund. Without `ticketIds` and `amount`, all unused tickets are refunded."""
 
     ticket_ids: Annotated[
         list[str] | None, about("IDs of the tickets to refund.", [EXAMPLE_TICKET])
+    ] = None
+    amount: Annotated[
+        float | None,
+        about("Amount to refund instead of tickets, which stay valid. Needs an `Idempotency-Key`."),
     ] = None
 
 
@@ -402,6 +440,8 @@ def terms(body: TicketTypeChange) -> Terms:
         if body.phases is UNSET
         else [PhaseTerms(_utc("phases", phase.until), phase.price) for phase in body.phases],
         buyer_limit=body.buyer_limit,
+        vat_rate=body.vat_rate,
+        passes_fee=body.passes_fee,
     )
 
 
@@ -416,13 +456,20 @@ def _utc(field: str, moment: Any) -> Any:
 
 def ticket_type_view(ticket_type: TicketType, now: datetime) -> TicketTypeView:
     """Convert a ticket type to its response schema, with the current price."""
+    amount = partial(major, code=ticket_type.currency)
+    base_price = ticket_type.price_at(now)
     return TicketTypeView(
         id=ticket_type.id,
         event_id=ticket_type.event_id,
         type=ticket_type.name,
         description=ticket_type.description,
-        price=major(ticket_type.price_at(now), ticket_type.currency),
-        last_price=major(ticket_type.price, ticket_type.currency),
+        price=amount(ticket_type.with_booking_fee(base_price)),
+        base_price=amount(base_price),
+        last_price=amount(ticket_type.price),
+        last_total_price=amount(ticket_type.with_booking_fee(ticket_type.price)),
+        fee=amount(ticket_type.fee_on(base_price)),
+        passes_fee=ticket_type.passes_fee,
+        vat_rate=ticket_type.vat_rate / 100,
         currency=ticket_type.currency,
         available_quantity=ticket_type.available,
         sold_quantity=ticket_type.held + ticket_type.sold,
@@ -435,7 +482,11 @@ def ticket_type_view(ticket_type: TicketType, now: datetime) -> TicketTypeView:
         sale_start=_format_time(ticket_type.sale_start),
         sale_end=_format_time(ticket_type.sale_end),
         phases=[
-            PhaseView(instant_text(phase.until), major(phase.price, ticket_type.currency))
+            PhaseView(
+                instant_text(phase.until),
+                amount(phase.price),
+                amount(ticket_type.with_booking_fee(phase.price)),
+            )
             for phase in ticket_type.phases
         ],
         buyer_limit=ticket_type.buyer_limit,
@@ -468,6 +519,13 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         created_at=instant_text(order.created_at),
         payment_intent_id=order.payment.id or None,
         total=money(order.total, order.currency),
+        booking_fee=money(order.booking_fee, order.currency) if order.booking_fee else None,
+        net=money(sum(tax.net for tax in order.taxes), order.currency),
+        taxes=tax_views(order.taxes, order.currency),
+        refund_policy=policy_view(order.refund_policy),
+        refundable=money(order.refundable, order.currency),
+        refunds=refund_views(order),
+        receipts=[ReceiptView(link.id, link.number, link.kind) for link in order.booking.receipts],
         refunded=money(order.returned_amount, order.currency) if order.returned_amount else None,
         is_processing=order.status == "PENDING" and order.payment.is_processing,
         payment_failed=order.has_failed_payment or None,
@@ -523,6 +581,7 @@ def event_view(event_id: str, event: Event) -> EventView:
         date=event.date,
         title=event.title,
         buyer_limit=event.buyer_limit,
+        refund_policy=policy_view(event.refund_policy),
     )
 
 
@@ -541,8 +600,3 @@ def admission_view(admission: Admission) -> AdmissionView:
 
 def _format_time(moment: datetime | None) -> str | None:
     return None if moment is None else instant_text(moment)
-
-
-def money(amount: int, currency: str) -> MoneyView:
-    """Convert an amount in minor units to its response schema, which uses major units."""
-    return MoneyView(major(amount, currency), currency)

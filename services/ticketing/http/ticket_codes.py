@@ -12,8 +12,8 @@ from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown
 from services.kit.http.schemas import Input, about
 from services.ticketing.application.reissues import ReissueUseCases
 from services.ticketing.domain import ticket_codes
+from services.ticketing.http.refund_schemas import EXAMPLE_ID
 from services.ticketing.http.schemas import (
-    EXAMPLE_ID,
     EXAMPLE_LINK,
     AdmissionView,
     Generation,

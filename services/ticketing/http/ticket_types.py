@@ -88,7 +88,7 @@ class TicketTypeController(Controller):
     @put(
         "/{type_id:str}",
         security=BEARER,
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(400, 401, 403, 404, 503, codes={409: ["payout-account-required"]}),
         summary="Update a ticket type",
         operation_id="updateTicketType",
         legacy=True,
@@ -180,7 +180,9 @@ class EventController(Controller):
     @post(
         "/{event_id:str}/ticket-types",
         security=BEARER,
-        responses=documented(400, 401, 409, 503, codes={403: ["email-not-verified"]}),
+        responses=documented(
+            400, 401, 503, codes={403: ["email-not-verified"], 409: ["payout-account-required"]}
+        ),
         summary="Create a ticket type",
         operation_id="createTicketType",
         legacy=True,

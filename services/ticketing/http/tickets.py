@@ -200,7 +200,7 @@ class OrderController(Controller):
         self, order_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> Response[bytes]:
         """Return the order's tickets as a PDF with one page per ticket."""
-        return _document(await tickets.order_pdf(caller, order_id), f"order-{order_id}.pdf")
+        return document(await tickets.order_pdf(caller, order_id), f"order-{order_id}.pdf")
 
     @post(
         "/cancellation",
@@ -219,8 +219,8 @@ class OrderController(Controller):
     @post(
         "/refund",
         status_code=200,
-        responses=documented(400, 401, 403, 404, 409, 503),
-        summary="Refund tickets of an order",
+        responses=documented(400, 401, 403, 404, 409, 422, 503),
+        summary="Refund an order",
         operation_id="refundOrder",
     )
     async def refund(
@@ -230,9 +230,22 @@ class OrderController(Controller):
         refunds: Refunds,
         orders: Orders,
         data: JSONBody[RefundInput | None] = None,
+        key: IdempotencyKey = None,
     ) -> OrderView:
-        """Revoke tickets and refund them asynchronously. Only the event's creator can do this."""
-        await refunds.refund(caller, order_id, (data or RefundInput()).ticket_ids)
+        """Refund tickets or an amount asynchronously. Only the event's creator can do this.
+
+        Refunded tickets are revoked, and their refund includes the booking fee. After the event's
+        payout, a refund is deducted from the organizer's next payout.
+        """
+        body = data or RefundInput()
+        if body.amount is None:
+            await refunds.refund(caller, order_id, body.ticket_ids)
+        elif body.ticket_ids is not None:
+            raise InvalidError("amount: expected either amount or ticketIds", field="amount")
+        elif key is None:
+            raise InvalidError("Idempotency-Key: is required with amount", field="Idempotency-Key")
+        else:
+            await refunds.refund_amount(caller, order_id, body.amount, key)
         return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
 
     @post(
@@ -286,7 +299,7 @@ class TicketController(Controller):
     ) -> Response[bytes]:
         """Return the ticket as a PDF with its QR code."""
         name = f"ticket-{ticket_id}.pdf"
-        return _document(await tickets.ticket_pdf(caller, ticket_id), name)
+        return document(await tickets.ticket_pdf(caller, ticket_id), name)
 
     @get(
         "/pkpass",
@@ -300,7 +313,7 @@ class TicketController(Controller):
     ) -> Response[bytes]:
         """Return an active ticket as a wallet pass, or 404 if Apple Wallet is not configured."""
         package = await tickets.ticket_pass(caller, ticket_id)
-        return _document(package, f"{ticket_id.replace('_', '-')}.pkpass", PKPASS)
+        return document(package, f"{ticket_id.replace('_', '-')}.pkpass", PKPASS)
 
     @put(
         "/verify",
@@ -466,9 +479,10 @@ class UserController(Controller):
     ) -> Response[bytes]:
         """Return the caller's active tickets for the event as a PDF with one page per ticket."""
         content = await tickets.event_pdf(caller, user_id, event_id)
-        return _document(content, f"tickets-{user_id}-{event_id}.pdf")
+        return document(content, f"tickets-{user_id}-{event_id}.pdf")
 
 
-def _document(content: bytes, name: str, media_type: str = PDF) -> Response[bytes]:
+def document(content: bytes, name: str, media_type: str = PDF) -> Response[bytes]:
+    """Return a response that displays a file in the browser."""
     headers = {"Content-Disposition": f'inline; filename="{name}"'}
     return Response(content, media_type=media_type, headers=headers)

@@ -1,6 +1,7 @@
 """Stores ticketing's local copies of events."""
 
 from collections.abc import Collection
+from datetime import datetime
 
 import msgspec
 from pymongo import IndexModel, ReturnDocument
@@ -11,6 +12,7 @@ from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
 from services.ticketing.domain.events import Event
+from services.ticketing.domain.refund_policies import RefundPolicy
 
 COLLECTION = "events"
 INDEXES: mongo.Indexes = {
@@ -41,6 +43,16 @@ class MongoEvents(MongoReplica[Event]):
     async def set_buyer_limit(self, event_id: str, limit: int) -> None:
         """Set how many tickets of an event one buyer may have."""
         await self._rows.update_one({"_id": event_id}, {"$set": {"buyerLimit": limit}})
+
+    async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None:
+        """Set the refund policy for new orders of an event."""
+        change = {"$set": {"refundPolicy": msgspec.to_builtins(policy)}}
+        await self._rows.update_one({"_id": event_id}, change)
+
+    async def set_moved_at(self, event_id: str, moved_at: datetime) -> None:
+        """Record when an event moved to another date or venue."""
+        change = {"$set": {"movedAt": moved_at}}
+        await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 
     async def remove_organizer(self, user_id: str) -> Collection[str]:
         """Remove a user as organizer from events, up to the transaction's write limit.

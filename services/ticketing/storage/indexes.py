@@ -8,6 +8,10 @@ from services.ticketing.storage import (
     lost_orders,
     orders,
     organizer_messages,
+    receipts,
+    reconciliation,
+    sellers,
+    settlements,
     ticket_types,
     webhook_events,
 )
@@ -20,5 +24,9 @@ INDEXES: Indexes = {
     **webhook_events.INDEXES,
     **ledger.INDEXES,
     **lost_orders.INDEXES,
+    **sellers.INDEXES,
+    **settlements.INDEXES,
+    **receipts.INDEXES,
+    **reconciliation.INDEXES,
     **revocations.INDEXES,
 }

@@ -1,16 +1,19 @@
-"""Stores the ledger, with one document for each order change that moves money."""
+"""Stores the ledger, with one document for each change that moves money."""
 
 from collections.abc import Collection, Mapping
 from datetime import datetime
 
 from pymongo import IndexModel
 
+from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.domain.orders import Order
 
 COLLECTION = "ledger"
-INDEXES: mongo.Indexes = {COLLECTION: [IndexModel("eventId"), IndexModel("at")]}
+INDEXES: mongo.Indexes = {
+    COLLECTION: [IndexModel("eventId"), IndexModel("at"), IndexModel("isMatched")]
+}
 
 
 class MongoLedger:
@@ -49,3 +52,33 @@ class MongoLedger:
         ]
         rows = await self._rows.aggregate(stages, session=mongo.session())
         return {row["_id"]: row["amount"] async for row in rows}
+
+
+class MongoJournal:
+    """Writes the ledger entries of settlements and of reconciliation.
+
+    These entries have neither ``eventId`` nor ``at``, because the sales monitor compares the
+    entries with those fields to the event's orders.
+    """
+
+    def __init__(self, database: Mongo) -> None:
+        self._rows = database[COLLECTION]
+
+    async def append(
+        self,
+        subject: str,
+        name: str,
+        currency: str,
+        amounts: Mapping[str, int],
+        *,
+        is_matched: bool = False,
+    ) -> None:
+        """Store a ledger entry in the caller's transaction. See `money_ports.Journal`."""
+        row = {
+            "_id": f"{subject}:{name}",
+            "currency": currency,
+            "moved": dict(amounts),
+            "recordedAt": utc_now(),
+            **({"isMatched": True} if is_matched else {}),
+        }
+        await mongo.insert(self._rows, [row])

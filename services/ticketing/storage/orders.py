@@ -1,7 +1,8 @@
 """Stores each order with its tickets as one document.
 
 ``dueAt`` is when a background job must release the order's hold or send its refund. A worker claims
-an order by moving ``dueAt`` into the future, so that other workers skip it.
+an order by moving ``dueAt`` into the future, so that other workers skip it. ``bookAt`` does the
+same for the bookkeeping job.
 """
 
 from collections.abc import AsyncIterator, Collection, Iterator, Sequence
@@ -21,6 +22,7 @@ from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
+from services.ticketing.domain.bookings import needs_booking
 from services.ticketing.domain.orders import SOLD, Due, Order, Ticket
 from services.ticketing.domain.ticket_types import TicketType
 
@@ -41,6 +43,7 @@ NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 BY_BUYER = [("userId", ASCENDING), *NEWEST]
 REFUND_DUE: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
 SETTLED: Document = {"status": {"$in": ["COMPLETED", "CANCELLED"]}}
+HAS_PENDING_REFUND: Document = {"payment.refunds.state": "pending"}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("tickets.id", unique=True),
@@ -51,6 +54,8 @@ INDEXES: mongo.Indexes = {
         IndexModel(["status", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
         IndexModel(["eventId", "dueAt"], partialFilterExpression=REFUND_DUE),
         IndexModel("payment.id", partialFilterExpression={"payment.id": {"$exists": True}}),
+        IndexModel("bookAt", partialFilterExpression={"bookAt": {"$exists": True}}),
+        IndexModel("payment.refunds.state", partialFilterExpression=HAS_PENDING_REFUND),
     ]
 }
 
@@ -68,6 +73,7 @@ class MongoOrders:
         self._waiting_buyers: list[tuple[str, str]] = []
         self.hold_poller = Poller(partial(mongo.next_due, self._rows, {"status": "PENDING"}))
         self.refund_poller = Poller(partial(mongo.next_due, self._rows, SETTLED))
+        self.booking_poller = Poller(partial(mongo.next_due, self._rows, {}, "bookAt"))
 
     async def get(self, order_id: str) -> Order | None:
         """Return an order, or None. Concurrent calls outside a transaction share one query."""
@@ -118,14 +124,15 @@ class MongoOrders:
         if (group := mongo.group_state()) is not None:
             # Invalidate the event's orders that this transaction cached for the buyer limit check.
             group.pop(_stored_key(order.event_id), None)
-        query = {"_id": order.id}
-        session = mongo.session()
         if order.refundable_now:
-            await self._rows.update_one(query, _update_preserving_claim(order), session=session)
+            update = _update_preserving_claim(order)
             mongo.after_commit(self.refund_poller.wake)
         else:
             update = [{"$unset": "dueAt"}, *merge_update(order, _document(order))]
-            await self._rows.update_one(query, update, session=session)
+        if needs_booking(order):
+            update.append({"$set": {"bookAt": IMMEDIATELY}})
+            mongo.after_commit(self.booking_poller.wake)
+        await self._rows.update_one({"_id": order.id}, update, session=mongo.session())
 
     async def shorten_hold(
         self, order_id: str, until: datetime, *, unless_extended: bool = False

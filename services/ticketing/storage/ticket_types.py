@@ -128,7 +128,7 @@ class MongoTicketTypes:
         now = self._clock()
         return {
             **to_document(ticket_type),
-            "currentPrice": ticket_type.price_at(now),
+            "currentPrice": ticket_type.listed_price_at(now),
             "hasStock": ticket_type.free > 0,
             "repriceAt": ticket_type.offer_changes_at(now),
         }

@@ -1,0 +1,47 @@
+"""The rule for when a change of an event lets its buyers withdraw with a full refund.
+
+Ticketing enforces the rule and notifications announces it, so both use this module.
+"""
+
+from datetime import timedelta
+from typing import Final, Protocol
+
+from services.contracts import texts
+
+WITHDRAWAL_PERIOD: Final = timedelta(days=14)
+
+
+class Placed(Protocol):
+    """The date and venue of an event. Unknown values are None or empty."""
+
+    @property
+    def night_of(self) -> str | None:
+        """The local date of the evening that the event belongs to."""
+        ...
+
+    @property
+    def location_name(self) -> str | None:
+        """The name of the venue."""
+        ...
+
+    @property
+    def location_address(self) -> str | None:
+        """The street address of the venue."""
+        ...
+
+
+def is_move(before: Placed, after: Placed) -> bool:
+    """Return whether an event has moved to another night-of date or to another venue.
+
+    Another start time in the same night is not a move. Neither is a renamed venue at the same
+    address, or the announcement of a venue that was not known before.
+    """
+    if _differs(before.night_of, after.night_of):
+        return True
+    if before.location_address and after.location_address:
+        return _differs(before.location_address, after.location_address)
+    return _differs(before.location_name, after.location_name)
+
+
+def _differs(before: str | None, after: str | None) -> bool:
+    return bool(before and after and texts.folded(before) != texts.folded(after))

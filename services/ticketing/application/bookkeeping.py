@@ -1,0 +1,143 @@
+"""Books paid orders to their event's settlement, and issues their receipts and credit notes.
+
+This runs after the order's own transaction. A sale therefore never waits for the receipt number or
+the settlement, which all sales of a seller share.
+"""
+
+from dataclasses import dataclass
+from datetime import timedelta
+
+from msgspec.structs import replace
+from prometheus_client import Counter
+
+from services.contracts.messages import DELETED_USER_ID
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Replica, Transaction
+from services.ticketing.application.money_ports import Bookings, Receipts, Sellers, Settlements
+from services.ticketing.application.ports import Events, Orders
+from services.ticketing.application.settlement_writer import SettlementWriter
+from services.ticketing.domain import bookings, receipts, settlements
+from services.ticketing.domain.events import Event, User
+from services.ticketing.domain.orders import Order
+from services.ticketing.domain.receipts import Receipt
+from services.ticketing.domain.sellers import SellerDetails
+from services.ticketing.domain.settlements import Settlement
+from services.ticketing.domain.totals import Booking, ReceiptLink, Totals, add_taxes
+
+BOOKINGS = Counter(
+    "eventonight_bookings_total", "Payments, refunds and disputes booked to a settlement."
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Bookkeeping:
+    """Books the difference between an order's totals and what was last booked for it."""
+
+    events: Events
+    users: Replica[User]
+    orders: Orders
+    bookings: Bookings
+    sellers: Sellers
+    settlements: Settlements
+    settlement_writer: SettlementWriter
+    receipts: Receipts
+    payout_delay: timedelta
+    transaction: Transaction
+    clock: Clock = utc_now
+
+    async def run(self) -> None:
+        """Book orders in the background until cancelled."""
+        await self.bookings.poller.run(self.book_next)
+
+    async def book_next(self) -> bool:
+        """Book one order. Return False if none is waiting."""
+        order_id = await self.bookings.claim(self.clock())
+        if order_id is not None:
+            await self.book(order_id)
+        return order_id is not None
+
+    async def book_event(self, event_id: str) -> None:
+        """Book all orders of an event, including those that an older release did not queue."""
+        async for order in self.orders.iter_by_event(event_id):
+            if bookings.needs_booking(order):
+                await self.book(order.id)
+
+    async def book(self, order_id: str) -> None:
+        """Book an order in a new transaction. This is idempotent."""
+
+        async def work() -> bool:
+            order = await self.orders.get(order_id)
+            if order is None:
+                return False
+            is_changed = bookings.needs_booking(order)
+            booking = await self._book(order) if is_changed else order.booking
+            await self.bookings.finish(order_id, booking)
+            return is_changed
+
+        if await self.transaction(work):
+            BOOKINGS.inc()
+
+    async def _book(self, order: Order) -> Booking:
+        event = await self.events.get(order.event_id) or Event()
+        settlement = await self.settlements.get(order.event_id) or await self._open(order, event)
+        if settlement is None:
+            return Booking(is_excluded=True)
+        totals = bookings.totals_of(order)
+        changed = replace(
+            settlement, totals=settlement.totals.plus(totals).plus(order.booking.totals, -1)
+        )
+        changed = await self.settlement_writer.write(settlement, changed, order.id)
+        if not settlement.version or changed.is_due:
+            await self.settlements.wake(changed.id, changed.payable_at)
+        links = await self._issue_receipts(order, event, settlement.seller_id, totals)
+        return Booking(totals=totals, receipts=(*order.booking.receipts, *links))
+
+    async def _open(self, order: Order, event: Event) -> Settlement | None:
+        """Return an empty settlement, or None if there is no organizer to pay for the order."""
+        now = self.clock()
+        if event.creator_id in {"", DELETED_USER_ID} or bookings.is_excluded(order, event, now):
+            return None
+        return Settlement(
+            id=order.event_id,
+            seller_id=(await self.sellers.get_or_create(event.creator_id)).id,
+            currency=order.currency,
+            title=event.title,
+            payable_at=settlements.payable_at(event, self.payout_delay) or now + self.payout_delay,
+        )
+
+    async def _issue_receipts(
+        self, order: Order, event: Event, seller_id: str, totals: Totals
+    ) -> list[ReceiptLink]:
+        """Issue the order's receipt if it has none, and a credit note if its revenue has fallen."""
+        if not order.was_confirmed:
+            return []
+        issued = []
+        links = order.booking.receipts
+        receipt = await self.receipts.get(links[0].id) if links else None
+        documented = order.booking.totals.taxes
+        if receipt is None:
+            receipt = await self._new_receipt(order, event, seller_id)
+            documented = receipt.taxes
+            issued.append(receipt)
+        if credited := add_taxes(documented, totals.taxes, -1):
+            number = await self.receipts.next_number(seller_id)
+            issued.append(receipt.credit_note(number, credited, self.clock()))
+        for document in issued:
+            await self.receipts.insert(document)
+        return [document.link for document in issued]
+
+    async def _new_receipt(self, order: Order, event: Event, seller_id: str) -> Receipt:
+        seller = await self.sellers.get(seller_id)
+        details = seller.details
+        if details is None:
+            details = SellerDetails(
+                legal_name=(await self.users.get(seller.user_id) or User()).name
+            )
+        return receipts.for_order(
+            order,
+            event,
+            seller_id=seller_id,
+            seller=details,
+            number=await self.receipts.next_number(seller_id),
+            now=self.clock(),
+        )

@@ -1,0 +1,53 @@
+"""Transfers and balance transactions, as the payment provider reports them."""
+
+from datetime import datetime
+from typing import Literal
+
+import msgspec
+
+# - payment: a charge, refund or dispute.
+# - transfer: a payout to a seller.
+# - reversal: money that was taken back from a transfer.
+# - bank: money that moved between the platform's balance and its own bank account.
+# - fee: a fee that the provider charges separately.
+TransactionKind = Literal["payment", "transfer", "reversal", "bank", "fee", "other"]
+
+
+class TransferRejectedError(Exception):
+    """The provider has definitely not created a transfer. The message is its error code."""
+
+
+class Transfer(msgspec.Struct, frozen=True, kw_only=True):
+    """A transfer to a connected account. The amount is in minor units, before any reversal.
+
+    Args:
+        payout_id: the ID of the payout that the transfer was created for. It is empty if the
+            transfer was not created by this software.
+    """
+
+    id: str
+    payout_id: str
+    amount: int
+    currency: str
+    destination: str
+    created_at: datetime
+
+
+class BalanceTransaction(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A change of the platform's balance. It equals `amount` minus `fee`, in minor units.
+
+    Args:
+        amount: positive for money that came in.
+        currency: the upper-case ISO 4217 code.
+        payment_id: the PaymentIntent ID, for the kind "payment".
+        payout_id: the payout ID in the transfer's metadata, for "transfer" and "reversal".
+    """
+
+    id: str
+    kind: TransactionKind
+    amount: int
+    fee: int
+    currency: str
+    created_at: datetime
+    payment_id: str = ""
+    payout_id: str = ""
