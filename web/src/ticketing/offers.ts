@@ -46,8 +46,10 @@ export function useOffers(eventId: () => string) {
   return types;
 }
 
-function priceAt({ phases, lastTotalPrice }: TicketType, now: number): number {
-  return phases.find(({ until }) => now < parseUtc(until).getTime())?.totalPrice ?? lastTotalPrice;
+/** Returns the total for one ticket at a time. During an upgrade, old pods send no totals. */
+function priceAt({ phases, lastPrice, lastTotalPrice }: TicketType, time: number): number {
+  const phase = phases.find(({ until }) => time < parseUtc(until).getTime());
+  return phase ? (phase.totalPrice ?? phase.price) : (lastTotalPrice ?? lastPrice);
 }
 
 /** Returns the times at which a sale starts, ends or changes price, in epoch milliseconds. */
@@ -81,15 +83,14 @@ export function maxQuantity(type: TicketType): number {
 export function offerNotes(type: TicketType, now = clock.value()): string[] {
   const reason = unavailableReason(type, now);
   if (reason) return [reason];
-  const remainingPhases = type.phases.filter((phase) => now < parseUtc(phase.until).getTime());
-  const next = remainingPhases[1]?.totalPrice ?? type.lastTotalPrice;
+  const phase = type.phases.find(({ until }) => now < parseUtc(until).getTime());
   return [
     type.availableQuantity <= LOW_STOCK && t("ticketing.left", { count: type.availableQuantity }),
-    remainingPhases[0] &&
+    phase &&
       t("ticketing.phase", {
         price: priceLabel(type),
-        moment: formatDateTime(remainingPhases[0].until),
-        next: formatMoney(next, type.currency),
+        moment: formatDateTime(phase.until),
+        next: formatMoney(priceAt(type, parseUtc(phase.until).getTime()), type.currency),
       }),
     type.saleEnd && t("ticketing.saleUntil", { moment: formatDateTime(type.saleEnd) }),
     type.buyerLimit && t("ticketing.limit", { count: type.buyerLimit }),

@@ -54,7 +54,7 @@ const { mutate: retryRefund } = useRetryRefund();
         <OrderTickets v-if="order.status.value === 'COMPLETED'" :order="order" :event="event" />
         <OrderSummary :order="order">
           <template v-if="order.total.amount && order.status.value !== 'CANCELLED'">
-            <RefundPolicy :tiers="order.refundPolicy ?? []" />
+            <RefundPolicy v-if="order.refundPolicy" :tiers="order.refundPolicy" />
             <div v-if="order.status.value === 'COMPLETED'">
               <RefundRequest :order-id="id" :tickets="order.tickets" :event="event" />
             </div>
