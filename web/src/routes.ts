@@ -99,6 +99,18 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "organizer/payouts",
+    name: "organizerPayouts",
+    component: () => import("@/workspace/payouts/PayoutsPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "organizer/payouts/:id",
+    name: "statement",
+    component: () => import("@/workspace/payouts/StatementPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "organizer/attendees",
     name: "organizerAttendees",
     component: () => import("@/workspace/attendees/AttendeesPage.vue"),

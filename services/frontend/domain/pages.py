@@ -36,6 +36,7 @@ PAGES: Final = frozenset(
         *("notifications", "settings", "settings/:id"),
         *("welcome", "sign-in", "sign-up", "forgotten-password"),
         *("organizer/orders", "organizer/orders/:id", "organizer/attendees", "organizer/messages"),
+        *("organizer/payouts", "organizer/payouts/:id"),
         *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
     }
 )

@@ -52,3 +52,8 @@ function decimalSeparator(): string {
   const parts = new Intl.NumberFormat(locale.value).formatToParts(1.5);
   return parts.find((part) => part.type === "decimal")?.value ?? ".";
 }
+
+/** Returns how many decimals a payment in a currency can have. */
+export function currencyDigits(currency: string): number {
+  return ["CLP", "JPY", "KRW", "VND"].includes(currency) ? 0 : 2;
+}

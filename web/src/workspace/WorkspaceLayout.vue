@@ -1,17 +1,23 @@
 <script setup lang="ts">
 /** The frame of a workspace page. The navigation is a sidebar, or a row of tabs on small screens. */
-import { onMounted, useTemplateRef } from "vue";
+import { computed, onMounted, useTemplateRef } from "vue";
 import { useRoute } from "vue-router";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { session } from "@/users/session";
+import { usePaymentSettings } from "@/workspace/payouts/queries";
 import { SECTIONS } from "@/workspace/sections";
 
 const { title } = defineProps<{ title: string }>();
 
 const route = useRoute();
 const navigation = useTemplateRef("navigation");
+const { data: settings } = usePaymentSettings();
+// Most installations take payments, so assume so while loading. The tabs then do not shift.
+const sections = computed(() =>
+  SECTIONS.filter(({ needsPayments }) => !needsPayments || settings.value?.payoutMode !== "none"),
+);
 
 // Centre the current tab. `scrollIntoView` would also scroll the page.
 onMounted(() => {
@@ -25,7 +31,7 @@ onMounted(() => {
     <nav ref="navigation" :aria-label="t('workspace.title')">
       <p class="organization quiet small strong excerpt">{{ session?.profile.name }}</p>
       <RouterLink
-        v-for="{ routes, icon, label } in SECTIONS"
+        v-for="{ routes, icon, label } in sections"
         :key="label"
         :to="{ name: routes[0] }"
         :aria-current="routes.includes(String(route.name)) ? 'page' : undefined"

@@ -7,6 +7,8 @@ interface Section {
   routes: [string, ...string[]];
   icon: Icon;
   label: Key;
+  /** Whether the section is hidden on an installation without a payment provider. */
+  needsPayments?: boolean;
 }
 
 export const SECTIONS: Section[] = [
@@ -15,6 +17,12 @@ export const SECTIONS: Section[] = [
   { routes: ["organizerOrders", "organizerOrder"], icon: "ticket", label: "workspace.orders" },
   { routes: ["organizerAttendees"], icon: "person", label: "workspace.attendees" },
   { routes: ["organizerMessages"], icon: "chat", label: "workspace.messages" },
+  {
+    routes: ["organizerPayouts", "statement"],
+    icon: "bank",
+    label: "payouts.title",
+    needsPayments: true,
+  },
   { routes: ["organizerReviews"], icon: "star", label: "interactions.reviewTitle" },
   { routes: ["organizerSettings"], icon: "settings", label: "nav.settings" },
 ];

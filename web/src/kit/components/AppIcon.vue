@@ -3,6 +3,7 @@
 const PATHS = {
   alert: "M12 3l10 18H2zM12 10v5M12 18v.01",
   back: "M15 5l-7 7 7 7",
+  bank: "M3 9l9-5 9 5zM6 12v5M12 12v5M18 12v5M3 20h18",
   bell: "M6 16V10a6 6 0 0 1 12 0v6l2 2H4zM10 21h4",
   calendar: "M4 6h16v14H4zM4 10h16M8 3v4M16 3v4",
   chart: "M4 20h16M7 16v-5M12 16V6M17 16v-8",

@@ -6,7 +6,7 @@ import { formatDateTime } from "@/kit/time";
 import { downloadReceipt, hasPendingRefund } from "@/ticketing/orders/documents";
 import type { Order } from "@/ticketing/types";
 
-const { order } = defineProps<{ order: Order }>();
+const { order, isSeller } = defineProps<{ order: Order; isSeller?: boolean }>();
 </script>
 
 <template>
@@ -21,7 +21,7 @@ const { order } = defineProps<{ order: Order }>();
         <p class="number">{{ formatPrice(refund.amount) }}</p>
       </li>
     </ul>
-    <p v-if="hasPendingRefund(order) || order.refunded" class="quiet small">
+    <p v-if="!isSeller && (hasPendingRefund(order) || order.refunded)" class="quiet small">
       {{ t("returns.paymentMethod") }}
     </p>
   </section>

@@ -4,6 +4,7 @@ import { ref } from "vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { useRefundAll } from "@/ticketing/sales/sales";
+import PayoutWarning from "@/workspace/payouts/PayoutWarning.vue";
 
 const { eventId } = defineProps<{ eventId: string }>();
 
@@ -26,11 +27,13 @@ function refund(): void {
     </p>
     <ModalDialog v-model="isOpen" :title="t('ticketing.refundAll')">
       <p>{{ t("ticketing.refundAllWarning") }}</p>
-      <p>
-        <button type="button" class="button danger" @click="refund">
-          {{ t("ticketing.refundAll") }}
-        </button>
-      </p>
+      <PayoutWarning v-slot="{ isChecking }" :event-id="eventId"
+        ><p>
+          <button type="button" class="button danger" :disabled="isChecking" @click="refund">
+            {{ t("ticketing.refundAll") }}
+          </button>
+        </p></PayoutWarning
+      >
     </ModalDialog>
   </div>
 </template>

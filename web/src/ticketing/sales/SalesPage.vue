@@ -9,12 +9,14 @@ import { formatDay, formatTimeRange } from "@/kit/time";
 import SalesReport from "@/ticketing/sales/SalesReport.vue";
 import { userId } from "@/users/session";
 import EventLinks from "@/workspace/events/EventLinks.vue";
+import { usePaymentSettings } from "@/workspace/payouts/queries";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const id = String(useRoute().params.id);
 const eventQuery = useEvent(() => id);
 const isCreator = computed(() => eventQuery.data.value?.creatorId === userId.value);
 const query = computed(() => ({ event: eventQuery.data.value?.eventId }));
+const { data: settings } = usePaymentSettings();
 </script>
 
 <template>
@@ -35,6 +37,12 @@ const query = computed(() => ({ event: eventQuery.data.value?.eventId }));
             <RouterLink :to="{ name: 'organizerMessages', query }" class="chip">{{
               t("workspace.messages")
             }}</RouterLink>
+            <RouterLink
+              v-if="settings && settings.payoutMode !== 'none'"
+              :to="{ name: 'statement', params: { id: event.eventId } }"
+              class="chip"
+              >{{ t("statement.title") }}</RouterLink
+            >
           </template>
         </EventLinks>
       </div>

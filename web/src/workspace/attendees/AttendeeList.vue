@@ -91,7 +91,7 @@ function download(): Promise<void> {
           ><LoadMoreButton :list="searchResults"
         /></QueryResult>
         <LoadMoreButton v-else :list="attendees" />
-        <AttendeeRefund v-model="attendeeToRefund" />
+        <AttendeeRefund v-model="attendeeToRefund" :event-id="eventId" />
       </template>
     </QueryResult>
   </section>

@@ -5,7 +5,9 @@ import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { useRefund, type Attendee } from "@/ticketing/sales/sales";
+import PayoutWarning from "@/workspace/payouts/PayoutWarning.vue";
 
+const { eventId } = defineProps<{ eventId: string }>();
 const attendee = defineModel<Attendee>();
 const { mutate } = useRefund();
 
@@ -35,11 +37,13 @@ function refund(): void {
           })
         }}
       </p>
-      <p>
-        <button type="button" class="button danger" @click="refund">
-          {{ t("ticketing.refund") }}
-        </button>
-      </p>
+      <PayoutWarning v-slot="{ isChecking }" :event-id="eventId"
+        ><p>
+          <button type="button" class="button danger" :disabled="isChecking" @click="refund">
+            {{ t("ticketing.refund") }}
+          </button>
+        </p></PayoutWarning
+      >
     </template>
   </ModalDialog>
 </template>

@@ -7,7 +7,10 @@ import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
 import { typeName } from "@/ticketing/offers";
+import { usePollForDocuments } from "@/ticketing/orders/documents";
+import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
 import { useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
+import PriceBreakdown from "@/ticketing/prices/PriceBreakdown.vue";
 import { useOrder } from "@/ticketing/queries";
 import { ticketStatusLabel } from "@/ticketing/ticketStatus";
 import type { Order } from "@/ticketing/types";
@@ -20,6 +23,7 @@ import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 const id = String(useRoute().params.id);
 const query = useOrder(id);
 const order = query.data;
+usePollForDocuments(() => order.value, query.refetch);
 const canResend = computed(
   () =>
     order.value?.buyerName && order.value.tickets.some(({ status }) => status.value === "ACTIVE"),
@@ -48,7 +52,7 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
           {{ t("orders.retryRefund") }}
         </button>
       </p>
-      <dl class="panel">
+      <dl class="facts panel">
         <div>
           <dt>{{ t("orders.buyer") }}</dt>
           <dd v-if="data.buyerName">
@@ -98,16 +102,18 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
         <p class="row apart strong">
           {{ t("checkout.total") }} <span class="number">{{ format(data.total) }}</span>
         </p>
+        <PriceBreakdown :breakdown="data" />
         <p v-if="data.refunded" class="row apart">
           {{ t("orders.status.refunded") }} <span class="number">{{ format(data.refunded) }}</span>
         </p>
       </section>
+      <OrderDocuments :order="data" is-seller />
     </QueryResult>
   </WorkspaceLayout>
 </template>
 
 <style scoped>
-dl {
+.facts {
   display: grid;
   grid-template-columns: repeat(auto-fit, minmax(8.5rem, 1fr));
   gap: 1rem;

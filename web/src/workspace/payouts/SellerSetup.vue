@@ -1,0 +1,58 @@
+<script setup lang="ts">
+/** The payout account and the seller details. */
+import { nextTick, ref, useTemplateRef } from "vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { t } from "@/kit/language";
+import PayoutAccount from "@/workspace/payouts/PayoutAccount.vue";
+import { useSeller } from "@/workspace/payouts/queries";
+import SellerForm from "@/workspace/payouts/SellerForm.vue";
+
+const { isManual } = defineProps<{ isManual: boolean }>();
+
+const seller = useSeller();
+const isEditing = ref(false);
+const account = useTemplateRef<HTMLElement>("account");
+const details = useTemplateRef<HTMLElement>("details");
+
+async function edit(): Promise<void> {
+  isEditing.value = true;
+  await nextTick();
+  details.value?.querySelector("input")?.focus();
+}
+
+/** Closes the form and moves focus to the next step. */
+function onSaved(): void {
+  isEditing.value = false;
+  const needsAccount = !isManual && seller.data.value?.accountState === "none";
+  (needsAccount ? account : details).value?.focus();
+}
+</script>
+
+<template>
+  <div class="stack large">
+    <section ref="account" class="stack" tabindex="-1" :aria-label="t('payouts.account')">
+      <h2>{{ t("payouts.account") }}</h2>
+      <p v-if="isManual" class="panel">{{ t("payouts.manual") }}</p>
+      <QueryResult v-else v-slot="{ data }" :query="seller">
+        <PayoutAccount :seller="data" class="panel" />
+      </QueryResult>
+    </section>
+    <section ref="details" class="stack" tabindex="-1" :aria-label="t('seller.title')">
+      <h2>{{ t("seller.title") }}</h2>
+      <QueryResult v-slot="{ data }" :query="seller">
+        <div v-if="data.details && !isEditing" class="panel stack">
+          <div>
+            <p class="strong">{{ data.details.legalName }}</p>
+            <p>{{ data.details.address }} ({{ data.details.country }})</p>
+            <p>{{ data.details.email }}</p>
+            <p v-if="data.details.vatNumber">{{ data.details.vatNumber }}</p>
+          </div>
+          <p>
+            <button type="button" class="button" @click="edit">{{ t("seller.edit") }}</button>
+          </p>
+        </div>
+        <SellerForm v-else class="panel" :details="data.details ?? null" @saved="onSaved" />
+      </QueryResult>
+    </section>
+  </div>
+</template>

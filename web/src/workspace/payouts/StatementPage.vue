@@ -1,0 +1,64 @@
+<script setup lang="ts">
+/** The statement of one event: how its sales add up to the payout. */
+import { computed } from "vue";
+import { useRoute } from "vue-router";
+import EmptyNotice from "@/kit/components/EmptyNotice.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { t } from "@/kit/language";
+import { formatDateTime } from "@/kit/time";
+import PayoutList from "@/workspace/payouts/PayoutList.vue";
+import PayoutStatus from "@/workspace/payouts/PayoutStatus.vue";
+import { downloadStatement, usePaymentSettings, useSettlement } from "@/workspace/payouts/queries";
+import StatementTable from "@/workspace/payouts/StatementTable.vue";
+import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
+
+const eventId = String(useRoute().params.id);
+const query = useSettlement(eventId);
+const { data: settings } = usePaymentSettings();
+const hint = computed(() => {
+  const state = query.data.value?.state;
+  if (state === "failed" || state === "unknown") return t(`statement.hint.${state}`);
+  if (state !== "due" || !settings.value) return "";
+  return t(settings.value.payoutMode === "manual" ? "payouts.manual" : "statement.hint.due");
+});
+</script>
+
+<template>
+  <WorkspaceLayout :title="t('statement.title')">
+    <template v-if="query.data.value" #actions>
+      <button type="button" class="button" @click="downloadStatement(eventId, 'pdf')">
+        {{ t("statement.pdf") }}
+      </button>
+      <button type="button" class="button" @click="downloadStatement(eventId, 'csv')">
+        {{ t("statement.csv") }}
+      </button>
+    </template>
+    <QueryResult v-slot="{ data }" :query="query">
+      <EmptyNotice v-if="!data" :text="t('payouts.empty')" />
+      <div v-else class="statement stack large">
+        <section class="stack">
+          <h2>{{ data.eventTitle || t("event.untitled") }}</h2>
+          <p class="row">
+            <PayoutStatus :state="data.state" />
+            <span v-if="data.dueAt" class="quiet small">{{
+              t("payouts.dueAt", { date: formatDateTime(data.dueAt) })
+            }}</span>
+          </p>
+          <p v-if="hint" class="notice">{{ hint }}</p>
+          <div class="panel"><StatementTable :settlement="data" /></div>
+          <p class="quiet small">{{ t("statement.vatHint") }}</p>
+        </section>
+        <section v-if="data.payouts.length" class="stack">
+          <h2>{{ t("payouts.transfers") }}</h2>
+          <PayoutList class="panel" :settlement="data" />
+        </section>
+      </div>
+    </QueryResult>
+  </WorkspaceLayout>
+</template>
+
+<style scoped>
+.statement {
+  max-inline-size: 42rem;
+}
+</style>
