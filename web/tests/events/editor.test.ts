@@ -50,7 +50,12 @@ const TYPE = {
   eventId: "1",
   type: "Standard",
   price: 15.5,
+  basePrice: 15.5,
   lastPrice: 15.5,
+  lastTotalPrice: 15.5,
+  fee: 0,
+  passesFee: false,
+  vatRate: 0,
   currency: "EUR",
   availableQuantity: 90,
   soldQuantity: 10,
@@ -195,7 +200,8 @@ describe("ticket types", () => {
     const edited = ticket({ phases: [{ until: "2030-05-01T12:00", price: 20 }] });
     const { phases = [], price } = ticketBody(edited, when, "EUR");
     expect(phases).toEqual([{ until: "2030-05-01T10:00:00Z", price: 20 }]);
-    const view = { ...TYPE, price: 20, lastPrice: price, phases };
+    const storedPhases = phases.map((phase) => ({ ...phase, totalPrice: phase.price }));
+    const view = { ...TYPE, price: 20, lastPrice: price, phases: storedPhases };
     expect(toTicketFields(view, when)).toMatchObject({ price: 30, phases: edited.phases });
   });
 
@@ -235,7 +241,7 @@ describe("a duplicate", () => {
     ...TYPE,
     saleStart: "2030-05-01T10:00:00Z",
     saleEnd: "2030-06-01T22:00:00Z",
-    phases: [{ until: "2030-05-31T10:00:00Z", price: 10 }],
+    phases: [{ until: "2030-05-31T10:00:00Z", price: 10, totalPrice: 10 }],
   };
   const copy = duplicateForm(toForm(EVENT, [type], ZONE), "2030-10-28");
 

@@ -13,6 +13,7 @@ vi.mock("@/kit/pictures", () => ({}));
 vi.mock("@/events/editor/saving/requests", () => ({
   updateEvent: vi.fn(),
   saveTicketTypes: vi.fn(),
+  saveRefundPolicy: vi.fn(),
   fetchTicketTypes: vi.fn(),
 }));
 vi.mock("@pinia/colada", () => ({
@@ -25,7 +26,12 @@ vi.mock("@pinia/colada", () => ({
 
 import { ApiError } from "@/api/errors";
 import { useSaving, type Saving } from "@/events/editor/saving/saving";
-import { updateEvent, saveTicketTypes, fetchTicketTypes } from "@/events/editor/saving/requests";
+import {
+  updateEvent,
+  saveRefundPolicy,
+  saveTicketTypes,
+  fetchTicketTypes,
+} from "@/events/editor/saving/requests";
 import { newTicket } from "@/events/editor/tickets/tickets";
 import { fetchEvent, type Event } from "@/events/queries";
 
@@ -40,7 +46,12 @@ const TYPE = {
   eventId: "1",
   type: "Standard",
   price: 15,
+  basePrice: 15,
   lastPrice: 15,
+  lastTotalPrice: 15,
+  fee: 0,
+  passesFee: false,
+  vatRate: 0,
   currency: "EUR",
   availableQuantity: 90,
   soldQuantity: 10,
@@ -232,4 +243,27 @@ it("keeps an end date that was saved before the end time was entered", async () 
     await saving.save();
   }
   expect(vi.mocked(updateEvent).mock.lastCall?.[1].when.endDay).toBe("2030-06-09");
+});
+
+it("keeps paid tickets and the refund policy until the payout account is active", async () => {
+  const saving = openEditor();
+  const tiers = [{ hoursBefore: 24, percent: 100 }];
+  saving.form.tickets.push({ ...newTicket("Early"), price: 10 });
+  saving.form.refundPolicy = tiers;
+  const conflict = new ApiError(409, "", "price", "payout-account-required");
+  vi.mocked(saveTicketTypes).mockRejectedValueOnce(conflict);
+  expect(await saving.save()).toBe(false);
+  expect(await saving.save()).toBe(true);
+  expect(vi.mocked(saveTicketTypes).mock.lastCall?.[1].created).toMatchObject([{ name: "Early" }]);
+  expect(saveRefundPolicy).toHaveBeenLastCalledWith("1", tiers);
+});
+
+it("sends a reverted refund policy if the response to its change was lost", async () => {
+  const saving = openEditor();
+  saving.form.refundPolicy = [{ hoursBefore: 24, percent: 100 }];
+  vi.mocked(saveRefundPolicy).mockRejectedValueOnce(new ApiError(0, "no connection"));
+  await saving.save();
+  saving.form.refundPolicy = [];
+  await saving.save();
+  expect(saveRefundPolicy).toHaveBeenLastCalledWith("1", []);
 });

@@ -10,14 +10,16 @@ import EventPreview from "@/events/editor/EventPreview.vue";
 import LineupFields from "@/events/editor/lineup/LineupFields.vue";
 import PosterField from "@/events/editor/poster/PosterField.vue";
 import PublishPanel from "@/events/editor/PublishPanel.vue";
+import RefundPolicyFields from "@/events/editor/refunds/RefundPolicyFields.vue";
 import { useLeaveGuard } from "@/events/editor/saving/leaveGuard";
 import SaveState from "@/events/editor/saving/SaveState.vue";
 import { useSaving, type EditorData } from "@/events/editor/saving/saving";
 import ScheduleFields from "@/events/editor/schedule/ScheduleFields.vue";
 import TagFields from "@/events/editor/TagFields.vue";
 import TextFields from "@/events/editor/TextFields.vue";
+import PayoutNotice from "@/events/editor/tickets/PayoutNotice.vue";
 import TicketList from "@/events/editor/tickets/TicketList.vue";
-import { rescheduleTicket } from "@/events/editor/tickets/tickets";
+import { isPaidTicket, rescheduleTicket } from "@/events/editor/tickets/tickets";
 import VenueFields from "@/events/editor/venue/VenueFields.vue";
 import VisibilityFields from "@/events/editor/VisibilityFields.vue";
 import { t } from "@/kit/language";
@@ -25,6 +27,7 @@ import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
+import { usePaymentSettings } from "@/workspace/payouts/queries";
 
 const { start } = defineProps<{ start: EditorData }>();
 const emit = defineEmits<{ created: [id: string] }>();
@@ -39,6 +42,18 @@ const isPublishing = ref(false);
 const isOwner = computed(
   () => !id.value || (start.event.creatorId ?? userId.value) === userId.value,
 );
+const { data: paymentSettings } = usePaymentSettings();
+const hasPaidTickets = computed(() => form.tickets.some(isPaidTicket));
+const showsRefundPolicy = computed(
+  () =>
+    form.refundPolicy.length > 0 ||
+    (hasPaidTickets.value && paymentSettings.value?.payoutMode !== "none"),
+);
+const needsPayoutAccount = computed(() => failure.value?.code === "payout-account-required");
+
+function saveRejectedDraft(): void {
+  if (isDraft.value && needsPayoutAccount.value) void save();
+}
 
 function selectPoster(image: Blob): void {
   URL.revokeObjectURL(poster.value);
@@ -59,6 +74,7 @@ async function publish(): Promise<void> {
   isPublishing.value = false;
   if (!isSaved) {
     if (failure.value?.code === "event-has-orders") return showToast(t("editor.hasOrders"), "bad");
+    if (needsPayoutAccount.value) return showToast(t("editor.payoutRequired"), "bad");
     const isInUse = failure.value?.status === 409;
     return showToast(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
   }
@@ -96,6 +112,18 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
           v-model="form.tickets"
           v-model:currency="form.currency"
           :is-public="!isDraft"
+          :stored-types="start.types"
+        >
+          <PayoutNotice
+            v-if="hasPaidTickets"
+            :is-rejected="needsPayoutAccount"
+            @activated="saveRejectedDraft"
+          />
+        </TicketList>
+        <RefundPolicyFields
+          v-if="showsRefundPolicy"
+          id="event-refundPolicy"
+          v-model="form.refundPolicy"
         />
       </template>
       <LineupFields id="event-lineup" v-model="form.lineup" />

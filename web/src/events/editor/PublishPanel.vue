@@ -29,7 +29,10 @@ const unmet = computed(() =>
   unmetRequirements(form, hasPoster, new Date().toISOString(), isDraft ? undefined : saved.when),
 );
 const checklist = computed(() =>
-  REQUIREMENTS.filter((name) => (name !== "tickets" && name !== "lineup") || form[name].length > 0),
+  REQUIREMENTS.filter(
+    (name) =>
+      (name !== "tickets" && name !== "refundPolicy" && name !== "lineup") || form[name].length > 0,
+  ),
 );
 const zone = computed(() => zoneLabel(form.when.timeZone));
 const impact = computed(() => changeImpact(saved, form));
@@ -77,6 +80,9 @@ function publish(): void {
     <template v-else-if="isChanged">
       <p v-if="impact.isMoved" class="notice small">
         {{ t("editor.movedHint", { sold: sold() }) }}
+      </p>
+      <p v-if="impact.allowsWithdrawal && sold() > 0" class="notice bad small">
+        {{ t("editor.withdrawalHint") }}
       </p>
       <ScheduleChanges v-if="impact.isMoved" :form="form" :saved="saved" />
       <p v-for="ticket in impact.withdrawn" :key="ticket.id" class="notice bad small">

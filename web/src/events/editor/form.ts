@@ -1,7 +1,9 @@
 /** The event form model: conversion to and from the API, validation and three-way merging. */
 import type { components } from "@/api/types/events";
 import { actBody, hasName, toActFields, type ActFields } from "@/events/editor/lineup/lineup";
+import { sortedTiers, validatePolicy, type Tier } from "@/events/editor/refunds/policy";
 import {
+  nightOf,
   toUtcRange,
   toSchedule,
   moveToFutureWeek,
@@ -17,8 +19,15 @@ import {
   type TicketFields,
   type TicketType,
 } from "@/events/editor/tickets/tickets";
-import { toLocation, toPlace, validatePlace, type Place } from "@/events/editor/venue/place";
+import {
+  formatAddress,
+  toLocation,
+  toPlace,
+  validatePlace,
+  type Place,
+} from "@/events/editor/venue/place";
 import type { Event } from "@/events/queries";
+import { searchKey } from "@/kit/language";
 
 export interface Form {
   title: string;
@@ -35,6 +44,7 @@ export interface Form {
   collaborators: string[];
   currency: string;
   tickets: TicketFields[];
+  refundPolicy: Tier[];
 }
 type EventBody = components["schemas"]["EventInput"];
 
@@ -43,7 +53,12 @@ const OPTIONAL = ["description", "minimumAge", "lastEntry", "dressCode", "access
 const OPTIONAL_IN_DRAFT = ["title", "location", ...OPTIONAL] as const;
 
 /** Converts an event and its ticket types to form values. Missing fields get defaults. */
-export function toForm(event: Partial<Event>, types: TicketType[], defaultZone: string): Form {
+export function toForm(
+  event: Partial<Event>,
+  types: TicketType[],
+  defaultZone: string,
+  refundPolicy: Tier[] = [],
+): Form {
   const when = toSchedule(event, defaultZone);
   return {
     title: event.title ?? "",
@@ -60,6 +75,7 @@ export function toForm(event: Partial<Event>, types: TicketType[], defaultZone: 
     collaborators: [...(event.collaboratorIds ?? []), ...(event.invitedIds ?? [])],
     currency: types[0]?.currency ?? "EUR",
     tickets: types.map((type) => toTicketFields(type, when)),
+    refundPolicy: sortedTiers(refundPolicy),
   };
 }
 
@@ -80,16 +96,21 @@ export function saveableForm(form: Form, saved: Form, isDraft: boolean): Form {
   // Only a draft may have an empty title or venue.
   const isTitleValid = form.title.trim() ? form.title.trim().length >= MIN_TITLE : isDraft;
   const isPlaceValid = !validatePlace(form.place) && (isDraft || toLocation(form.place) !== null);
+  const tickets = form.tickets.flatMap((ticket) => {
+    const before = saved.tickets.find(({ id }) => id === ticket.id);
+    return validateTicket(ticket, form.tickets) ? (before ?? []) : ticket;
+  });
+  // The ticketing service may not know a new draft until its first ticket type is saved.
+  const canSavePolicy = tickets.length > 0 || saved.refundPolicy.length > 0;
+  const isPolicyValid = canSavePolicy && !validatePolicy(form.refundPolicy);
   return {
     ...form,
     title: isTitleValid ? form.title : saved.title,
     when,
     place: isPlaceValid ? form.place : saved.place,
     lineup: form.lineup.filter(hasName),
-    tickets: form.tickets.flatMap((ticket) => {
-      const before = saved.tickets.find(({ id }) => id === ticket.id);
-      return validateTicket(ticket, form.tickets) ? (before ?? []) : ticket;
-    }),
+    tickets,
+    refundPolicy: isPolicyValid ? form.refundPolicy : saved.refundPolicy,
   };
 }
 
@@ -286,7 +307,15 @@ function withRecoveredIds(base: Form, edited: Form, saved: TicketFields[]): Tick
   });
 }
 
-export const REQUIREMENTS = ["poster", "title", "date", "place", "tickets", "lineup"] as const;
+export const REQUIREMENTS = [
+  "poster",
+  "title",
+  "date",
+  "place",
+  "tickets",
+  "refundPolicy",
+  "lineup",
+] as const;
 export type Requirement = (typeof REQUIREMENTS)[number];
 
 /** Returns the publishing requirements that the form does not meet. `now` is an ISO time in UTC. */
@@ -305,6 +334,7 @@ export function unmetRequirements(
     date: !validateSchedule(form.when) && date !== null && date > now.slice(0, 19),
     place: !validatePlace(form.place) && toLocation(form.place) !== null,
     tickets: form.tickets.every((ticket) => !validateTicket(ticket, form.tickets)),
+    refundPolicy: !validatePolicy(form.refundPolicy),
     lineup: form.lineup.every(hasName),
   };
   return REQUIREMENTS.filter((name) => !isMet[name]);
@@ -313,6 +343,8 @@ export function unmetRequirements(
 /** How changes to a published event affect its ticket holders. */
 export interface ChangeImpact {
   isMoved: boolean;
+  /** Whether buyers may withdraw with a full refund. */
+  allowsWithdrawal: boolean;
   /** The removed ticket types, whose sold tickets will be refunded. */
   withdrawn: TicketFields[];
 }
@@ -323,6 +355,18 @@ export function changeImpact(saved: Form, form: Form): ChangeImpact {
     isMoved:
       !isEqual(toUtcRange(saved.when), toUtcRange(form.when)) ||
       !isEqual(toLocation(saved.place), toLocation(form.place)),
+    allowsWithdrawal: isOtherNightOrVenue(saved, form),
     withdrawn: removed,
   };
+}
+
+/** Mirrors `is_move` in services/contracts/moves.py, which decides whether buyers may withdraw. */
+function isOtherNightOrVenue(saved: Form, form: Form): boolean {
+  const differs = (before: string, after: string) =>
+    Boolean(before && after) && searchKey(before) !== searchKey(after);
+  const addressOf = ({ place }: Form) => formatAddress(toLocation(place) ?? {});
+  if (differs(nightOf(saved.when), nightOf(form.when))) return true;
+  return addressOf(saved) && addressOf(form)
+    ? differs(addressOf(saved), addressOf(form))
+    : differs(saved.place.name, form.place.name);
 }

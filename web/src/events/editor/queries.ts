@@ -1,7 +1,7 @@
 /** Queries for the event editor's initial data and suggestions. */
 import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { body, events, users } from "@/api/client";
-import { fetchTicketTypes } from "@/events/editor/saving/requests";
+import { fetchRefundPolicy, fetchTicketTypes } from "@/events/editor/saving/requests";
 import type { EditorData } from "@/events/editor/saving/saving";
 import { userId } from "@/users/session";
 
@@ -17,7 +17,11 @@ export function useEditorData(id: () => string) {
     query: async (): Promise<EditorData> => {
       const params = { path: { event_id: id() } };
       const event = await body(events.GET("/{event_id}", { params }));
-      return { event, types: await fetchTicketTypes(id()) };
+      const [types, refundPolicy] = await Promise.all([
+        fetchTicketTypes(id()),
+        fetchRefundPolicy(id()),
+      ]);
+      return { event, types, refundPolicy };
     },
     enabled: () => id() !== "",
     staleTime: Infinity,

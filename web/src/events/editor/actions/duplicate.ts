@@ -6,8 +6,10 @@ import { duplicateForm, eventBody, toForm, isEqual, type Form } from "@/events/e
 import {
   saveTicketTypes,
   createDraft,
+  fetchRefundPolicy,
   fetchTicketTypes,
   resumeDraft,
+  saveRefundPolicy,
   uploadPoster,
   type DraftAttempt,
 } from "@/events/editor/saving/requests";
@@ -28,8 +30,12 @@ export function useDuplicate() {
   const cache = useQueryCache();
   return useMutation({
     mutation: async ({ eventId }: Pick<Event, "eventId">) => {
-      const [event, types] = await Promise.all([fetchEvent(eventId), fetchTicketTypes(eventId)]);
-      const original = toForm(event, types, "UTC");
+      const [event, types, refundPolicy] = await Promise.all([
+        fetchEvent(eventId),
+        fetchTicketTypes(eventId),
+        fetchRefundPolicy(eventId),
+      ]);
+      const original = toForm(event, types, "UTC", refundPolicy);
       const today = toWallTime(new Date().toISOString(), original.when.timeZone).day;
       const form = duplicateForm(original, today);
       const id = await createCopy(eventId, form);
@@ -38,6 +44,7 @@ export function useDuplicate() {
       if (hasOwnPoster(event)) await copyPoster(event.poster ?? "", id).catch(warn);
       await saveTicketTypes(id, changes, form, () => undefined).catch(warn);
       if (types.length) await copyBuyerLimit(eventId, id).catch(warn);
+      if (types.length && refundPolicy.length) await saveRefundPolicy(id, refundPolicy).catch(warn);
       return id;
     },
     onSuccess: async (id) => {

@@ -11,6 +11,7 @@ const { state, failure } = defineProps<{ state: SaveState; failure: ApiError | n
 
 const isError = computed(() => state === "failed" || state === "refused");
 const text = computed(() => {
+  if (failure?.code === "payout-account-required") return t("editor.state.payoutRequired");
   // The payment provider's minimum price is available only from the error message.
   const [, minimum, currency] = /at least ([\d.]+) ([A-Z]{3})/.exec(failure?.message ?? "") ?? [];
   return currency

@@ -2,6 +2,7 @@
 import { body, events, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import { eventBody, toForm, isEqual, type Form, type TicketChanges } from "@/events/editor/form";
+import { sortedTiers, type Tier } from "@/events/editor/refunds/policy";
 import { toSchedule } from "@/events/editor/schedule/schedule";
 import { ticketBody, type TicketFields } from "@/events/editor/tickets/tickets";
 import { fetchEvent, type Event } from "@/events/queries";
@@ -78,6 +79,22 @@ export function uploadPoster(id: string, picture: Blob) {
 export function fetchTicketTypes(id: string) {
   const params = { path: { event_id: id } };
   return body(ticketing.GET("/events/{event_id}/ticket-types", { params }));
+}
+
+/** Fetches the refund policy. It is empty if the ticketing service does not know the event yet. */
+export async function fetchRefundPolicy(id: string): Promise<Tier[]> {
+  const params = { path: { event_id: id } };
+  try {
+    return (await body(ticketing.GET("/events/{event_id}", { params }))).refundPolicy ?? [];
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404) return [];
+    throw error;
+  }
+}
+
+export function saveRefundPolicy(id: string, tiers: Tier[]) {
+  const options = { params: { path: { event_id: id } }, body: { tiers: sortedTiers(tiers) } };
+  return body(ticketing.PUT("/events/{event_id}/refund-policy", options));
 }
 
 /** Saves ticket type changes in sequence. `onSaved` gets each type's ID, or "" after a deletion. */

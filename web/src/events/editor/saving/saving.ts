@@ -5,6 +5,7 @@ import { ApiError } from "@/api/errors";
 import { enqueue } from "@/api/queue";
 import * as content from "@/events/editor/form";
 import type { Form } from "@/events/editor/form";
+import type { Tier } from "@/events/editor/refunds/policy";
 import { deleteBackup, saveBackup, loadBackup } from "@/events/editor/saving/backup";
 import * as store from "@/events/editor/saving/requests";
 import {
@@ -25,14 +26,15 @@ const MAX_RETRY_MS = 60_000;
 export interface EditorData {
   event: Partial<Event>;
   types: TicketType[];
+  refundPolicy?: Tier[];
 }
 
 export type SaveState = "new" | "saved" | "partly" | "saving" | "changed" | "failed" | "refused";
 
-export function useSaving({ event, types }: EditorData) {
+export function useSaving({ event, types, refundPolicy: tiers }: EditorData) {
   const id = ref(event.eventId ?? "");
   const status = ref(event.status ?? "DRAFT");
-  const saved = shallowRef(content.toForm(event, types, deviceTimeZone()));
+  const saved = shallowRef(content.toForm(event, types, deviceTimeZone(), tiers));
   const backup = loadBackup(id.value);
   const form = reactive(
     copy(backup ? content.restoreBackup(saved.value, backup.base, backup.edited) : saved.value),
@@ -71,6 +73,7 @@ export function useSaving({ event, types }: EditorData) {
   // The last forms sent without a success response. The server may or may not have stored them.
   let unconfirmedEvent: Form | undefined;
   let unconfirmedTickets: Form | undefined;
+  let isPolicyUnconfirmed = false;
   // Saves are queued under a random key, because a new event has no ID yet.
   const queueKey = crypto.randomUUID();
 
@@ -123,10 +126,11 @@ export function useSaving({ event, types }: EditorData) {
     try {
       if (picture.value) await sendPicture(picture.value);
       await sendTickets(sent);
+      await sendRefundPolicy(sent);
     } catch (error) {
       // Record the event fields as saved, so that reverting one of them counts as a change.
-      const { tickets, currency } = saved.value;
-      if (!isStatusChange) saved.value = { ...sent, tickets, currency };
+      const { tickets, currency, refundPolicy } = saved.value;
+      if (!isStatusChange) saved.value = { ...sent, tickets, currency, refundPolicy };
       throw error;
     }
     // Publish last, after the poster and the ticket types are saved.
@@ -150,8 +154,8 @@ export function useSaving({ event, types }: EditorData) {
         ...content.fieldsEditedSinceAttempt(current, unconfirmedEvent, form),
       };
     Object.assign(form, copy(content.mergeEventFields(current, saved.value, form)));
-    const { tickets, currency } = saved.value;
-    saved.value = { ...current, tickets, currency };
+    const { tickets, currency, refundPolicy } = saved.value;
+    saved.value = { ...current, tickets, currency, refundPolicy };
     if (stored.status === "PUBLISHED") status.value = stored.status;
     return stored;
   }
@@ -186,6 +190,14 @@ export function useSaving({ event, types }: EditorData) {
       onTicketSaved,
     );
     unconfirmedTickets = undefined;
+  }
+
+  async function sendRefundPolicy({ refundPolicy }: Form): Promise<void> {
+    if (!isPolicyUnconfirmed && content.isEqual(refundPolicy, saved.value.refundPolicy)) return;
+    isPolicyUnconfirmed = true;
+    await store.saveRefundPolicy(id.value, refundPolicy);
+    isPolicyUnconfirmed = false;
+    saved.value = { ...saved.value, refundPolicy };
   }
 
   /** Fetches the ticket types and merges changes made elsewhere or by an unconfirmed save. */

@@ -1,19 +1,27 @@
 <script setup lang="ts">
 /** The fields of one ticket type: name, price, quantity and collapsible advanced options. */
 import { computed, reactive, useId } from "vue";
+import FeeFields from "@/events/editor/tickets/FeeFields.vue";
 import PhaseFields from "@/events/editor/tickets/PhaseFields.vue";
 import PriceInput from "@/events/editor/tickets/PriceInput.vue";
-import type { TicketFields, TicketProblem } from "@/events/editor/tickets/tickets";
+import {
+  isPaidTicket,
+  type TicketFields,
+  type TicketProblem,
+  type TicketType,
+} from "@/events/editor/tickets/tickets";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 
 const {
   currency,
   problem = undefined,
+  stored = undefined,
   isNameFixed,
 } = defineProps<{
   currency: string;
   problem?: TicketProblem;
+  stored?: TicketType;
   isNameFixed: boolean;
 }>();
 const ticket = defineModel<TicketFields>({ required: true });
@@ -95,6 +103,13 @@ function errorOf(...problems: TicketProblem[]): string {
         />
       </FormField>
     </div>
+    <FeeFields
+      v-if="isPaidTicket(ticket) || problem === 'vat'"
+      v-model="ticket"
+      :currency="currency"
+      :stored="stored"
+      :error="errorOf('vat')"
+    />
     <details :open="hasAdvancedOptions">
       <summary>{{ t("editor.advancedSettings") }}</summary>
       <div class="stack">

@@ -1,25 +1,40 @@
 <script setup lang="ts">
-/** Edits the ticket types of an event. An event with free entry needs none. */
-import { computed, nextTick, useTemplateRef } from "vue";
+/** Edits the ticket types of an event. An event with free entry needs none. The slot holds notices. */
+import { computed, nextTick, useTemplateRef, watchEffect } from "vue";
 import TicketRow from "@/events/editor/tickets/TicketFields.vue";
-import { newTicket, validateTicket, type TicketFields } from "@/events/editor/tickets/tickets";
+import {
+  newTicket,
+  validateTicket,
+  type TicketFields,
+  type TicketType,
+} from "@/events/editor/tickets/tickets";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
+import { usePaymentSettings } from "@/workspace/payouts/queries";
 
-const { isPublic } = defineProps<{ isPublic: boolean }>();
+const { isPublic, storedTypes } = defineProps<{ isPublic: boolean; storedTypes: TicketType[] }>();
 const tickets = defineModel<TicketFields[]>({ required: true });
 const currency = defineModel<string>("currency", { required: true });
 
-const CURRENCIES = ["EUR", "GBP", "CHF", "USD", "CZK", "DKK", "NOK", "PLN", "SEK"];
 const MAX_TYPES = 50;
 const list = useTemplateRef<HTMLElement>("list");
 const adding = useTemplateRef<HTMLElement>("adding");
 // All ticket types share one currency, which is locked once more than one type is saved.
 const isCurrencyLocked = computed(() => tickets.value.filter(({ id }) => id).length > 1);
+const { data: settings } = usePaymentSettings();
+const currencies = computed(() => settings.value?.currencies ?? []);
+
+// Replace the default currency if the installation does not settle in it. Saved prices keep theirs.
+watchEffect(() => {
+  const [first] = currencies.value;
+  const isNew = tickets.value.length > 0 && tickets.value.every(({ id }) => !id);
+  if (first && isNew && !currencies.value.includes(currency.value)) currency.value = first;
+});
 
 async function add(): Promise<void> {
-  tickets.value.push(newTicket(tickets.value.length ? "" : t("editor.standard")));
+  const previous = tickets.value.at(-1);
+  tickets.value.push(newTicket(previous ? "" : t("editor.standard"), previous));
   await nextTick();
   list.value?.querySelector<HTMLElement>("li:last-child input")?.focus();
 }
@@ -40,11 +55,13 @@ function remove(key: string): void {
           v-model="tickets[index]!"
           :currency="currency"
           :problem="validateTicket(ticket, tickets)"
+          :stored="storedTypes.find(({ id }) => id === ticket.id)"
           :is-name-fixed="isPublic && ticket.id !== ''"
           @remove="remove(ticket.key)"
         />
       </li>
     </ul>
+    <slot />
     <div class="row apart">
       <button
         ref="adding"
@@ -57,7 +74,7 @@ function remove(key: string): void {
       </button>
       <FormField v-if="tickets.length" v-slot="{ bind }" :label="t('editor.currency')">
         <select v-bind="bind" v-model="currency" :disabled="isCurrencyLocked">
-          <option v-for="code in new Set([...CURRENCIES, currency])" :key="code">{{ code }}</option>
+          <option v-for="code in new Set([...currencies, currency])" :key="code">{{ code }}</option>
         </select>
       </FormField>
     </div>

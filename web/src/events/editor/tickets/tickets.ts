@@ -20,7 +20,11 @@ export interface TicketFields {
   name: string;
   /** Not editable in this app. The value set by other API clients is preserved. */
   description?: string | null;
+  /** The organizer's regular price. It never includes a fee that is passed on to the buyer. */
   price: number | null;
+  /** The VAT included in the price, in percent. It is `null` while the input is not a number. */
+  vatRate: number | null;
+  passesFee: boolean;
   quantity: number | null;
   buyerLimit: number | null;
   saleStart: string;
@@ -33,12 +37,15 @@ export interface TicketFields {
   held: number;
 }
 
-export function newTicket(name: string): TicketFields {
+/** Returns an empty ticket type with the VAT rate and fee option of the previous one, if any. */
+export function newTicket(name: string, previous?: TicketFields): TicketFields {
   return {
     key: crypto.randomUUID(),
     id: "",
     name,
     price: null,
+    vatRate: previous?.vatRate ?? 0,
+    passesFee: previous?.passesFee ?? false,
     quantity: 100,
     buyerLimit: null,
     saleStart: "",
@@ -61,6 +68,8 @@ export function toTicketFields(type: TicketType, { timeZone }: Schedule): Ticket
     name: type.type,
     description: type.description,
     price: type.lastPrice,
+    vatRate: type.vatRate,
+    passesFee: type.passesFee,
     quantity: type.requestedQuantity ?? type.totalQuantity,
     buyerLimit: type.buyerLimit ?? null,
     saleStart: toLocal(type.saleStart),
@@ -86,6 +95,8 @@ export function ticketBody(
     description: ticket.description,
     price: ticket.price ?? 0,
     currency,
+    vatRate: ticket.vatRate ?? 0,
+    passesFee: ticket.passesFee,
     quantity: ticket.quantity ?? 0,
     buyerLimit: ticket.buyerLimit || null,
     saleStart: utc(ticket.saleStart),
@@ -120,9 +131,15 @@ export function rescheduleTicket(
   };
 }
 
-const MAX_PRICE = 999_999.99;
+/** Returns whether a ticket type costs money, at its regular price or in any price phase. */
+export function isPaidTicket({ price, phases }: TicketFields): boolean {
+  return Boolean(price) || phases.some((phase) => phase.price);
+}
 
-export type TicketProblem = "name" | "twice" | "price" | "quantity" | "sale" | "phases";
+const MAX_PRICE = 999_999.99;
+const MAX_VAT_RATE = 50;
+
+export type TicketProblem = "name" | "twice" | "price" | "vat" | "quantity" | "sale" | "phases";
 
 /** Returns a ticket type's first validation error, or undefined if the type is valid. */
 export function validateTicket(
@@ -134,6 +151,7 @@ export function validateTicket(
   if (others.some((other) => other.key !== ticket.key && normalizedName(other) === name))
     return "twice";
   if (!isValidPrice(ticket.price)) return "price";
+  if (!isValidVatRate(ticket.vatRate)) return "vat";
   if (!ticket.quantity || ticket.quantity < 1) return "quantity";
   if (ticket.saleStart && ticket.saleEnd && ticket.saleStart >= ticket.saleEnd) return "sale";
   const ends = ticket.phases.map(({ until }) => until);
@@ -146,6 +164,11 @@ export function validateTicket(
 /** Returns whether a price is within the limit and has at most two decimals. */
 function isValidPrice(price: number | null): boolean {
   return price !== null && price <= MAX_PRICE && Number(price.toFixed(2)) === price;
+}
+
+function isValidVatRate(rate: number | null): boolean {
+  // The rate is undefined in a backup that an earlier release wrote.
+  return rate !== null && (!rate || (rate <= MAX_VAT_RATE && Number(rate.toFixed(2)) === rate));
 }
 
 /** Normalizes a ticket type's name for case-insensitive comparison. */
