@@ -5,6 +5,7 @@ import { expect, test, type Page } from "@playwright/test";
 import { encode } from "uqr";
 import { signUp } from "./kit/accounts";
 import { api, session } from "./kit/api";
+import { onboard } from "./kit/payouts";
 
 test.describe.configure({ mode: "serial" });
 
@@ -32,6 +33,7 @@ async function createTicketType(data: object): Promise<string> {
 test.beforeAll(async ({ browser }) => {
   partner = await signUp(browser, "Organization", `${runId}p`);
   organizer = await signUp(browser, "Organization", runId);
+  await onboard(organizer);
   member = await signUp(browser, "Member", runId);
   const event = JSON.stringify({
     creatorId: (await session(organizer)).id,

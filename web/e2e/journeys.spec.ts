@@ -5,6 +5,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { waitUntilLoaded } from "./kit/pages";
 import { signUp, PASSWORD } from "./kit/accounts";
+import { onboard } from "./kit/payouts";
 
 const runId = Date.now().toString(36);
 const TITLE = `Notte ${runId}`;
@@ -21,6 +22,7 @@ let eventPath = "";
 
 test.beforeAll(async ({ browser }) => {
   organization = await signUp(browser, "Organization", runId);
+  await onboard(organization);
   member = await signUp(browser, "Member", runId);
 });
 

@@ -3,6 +3,7 @@ import { expect, test, type Page } from "@playwright/test";
 import { locators, tabTo, typeInto, activate } from "./kit/keyboard";
 import { visit } from "./kit/pages";
 import { signUp } from "./kit/accounts";
+import { onboard } from "./kit/payouts";
 
 const runId = `k${Date.now().toString(36)}`;
 const TITLE = `Tastiera ${runId}`;
@@ -15,6 +16,7 @@ let member: Page;
 
 test.beforeAll(async ({ browser }) => {
   organization = await signUp(browser, "Organization", runId);
+  await onboard(organization);
   member = await signUp(browser, "Member", runId);
 });
 

@@ -1,12 +1,14 @@
 /** Follows an event's details from the editor to the event page and into a duplicate. */
 import { expect, test } from "@playwright/test";
 import { signUp } from "./kit/accounts";
+import { onboard } from "./kit/payouts";
 
 test("an event keeps its flyer, line-up and sale window when published and duplicated", async ({
   browser,
 }) => {
   test.setTimeout(120_000);
   const page = await signUp(browser, "Organization", `flyer${Date.now().toString(36)}`);
+  await onboard(page);
   const field = (label: string) => page.getByLabel(label, { exact: true });
   const click = (name: string) => page.getByRole("button", { name, exact: true }).click();
   const saleStart = page.locator("[type=datetime-local]").first();
@@ -22,6 +24,9 @@ test("an event keeps its flyer, line-up and sale window when published and dupli
   await field("Venue name").fill("Teatro Brina");
   await click("Add ticket type");
   await field("Price (EUR)").fill("15");
+  await field("VAT rate (%)").fill("10");
+  await field("Platform fee").selectOption("Pass on to the buyer");
+  await field("If a buyer returns a ticket").selectOption("week");
   await page.locator("#event-tickets summary").click();
   await saleStart.fill("2099-05-25T12:00");
   await click("Add artist");
@@ -43,6 +48,10 @@ test("an event keeps its flyer, line-up and sale window when published and dupli
   await page.getByRole("link", { name: "Edit", exact: true }).click();
   await click("Duplicate event");
   await expect(field("Date")).toHaveValue("2099-06-08");
+  await expect(field("Price (EUR)")).toHaveValue("15");
+  await expect(field("VAT rate (%)")).toHaveValue("10");
+  await expect(field("Platform fee")).toHaveValue("true");
+  await expect(field("If a buyer returns a ticket")).toHaveValue("week");
   await expect(field("Artist")).toHaveValue("Mara Volt");
   await expect(field("Minimum age")).toHaveValue("21");
   await expect(saleStart).toHaveValue("2099-06-01T12:00");

@@ -5,6 +5,7 @@ import { expect, test, type Page } from "@playwright/test";
 import { horizontalOverflow } from "./kit/layout";
 import { waitUntilLoaded } from "./kit/pages";
 import { signUp, PASSWORD } from "./kit/accounts";
+import { onboard } from "./kit/payouts";
 
 const runId = Date.now().toString(36);
 const LONG_WORD = "Donaudampfschifffahrt".repeat(4);
@@ -24,6 +25,7 @@ async function save(page: Page, label: string, text: string): Promise<void> {
 
 test.beforeAll(async ({ browser }) => {
   firstTab = await signUp(browser, "Organization", `tabs-${runId}`);
+  await onboard(firstTab);
   await firstTab.getByRole("link", { name: "Create your first event" }).click();
   await firstTab.getByLabel("Title").fill("Twice");
   await expect(firstTab).toHaveURL(/draft=/);

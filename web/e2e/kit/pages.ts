@@ -51,6 +51,7 @@ export const PAGES: Record<Role, string[]> = {
     "organizer/orders",
     "organizer/attendees",
     "organizer/messages",
+    "organizer/payouts",
     "organizer/reviews",
     "organizer/settings",
     "chat",
