@@ -58,6 +58,7 @@ nav:
           - guides/venues.md
           - guides/organizer-workspace.md
           - guides/orders-and-attendees.md
+          - guides/get-paid.md
       - Members:
           - guides/find-events.md
           - guides/buy-tickets.md
