@@ -147,23 +147,23 @@ EVENT_MOVED: Final = {
 PAYOUT_SUBJECTS: Final[Mapping[str, Mapping[str, str]]] = {
     "sent": {
         "en": "Your payout for {eventName} is on its way",
-        "it": "Il tuo versamento per {eventName} è in arrivo",
+        "it": "Il tuo accredito per {eventName} è in arrivo",
         "de": "Deine Auszahlung für {eventName} ist unterwegs",
-        "es": "Tu pago por {eventName} está en camino",
+        "es": "Tu cobro por {eventName} está en camino",
         "fr": "Ton versement pour {eventName} est en route",
     },
     "offset": {
         "en": "Your payout for {eventName} was offset against your debt",
-        "it": "Il versamento per {eventName} è stato compensato con il tuo debito",
+        "it": "L'accredito per {eventName} è stato compensato con il tuo debito",
         "de": "Deine Auszahlung für {eventName} wurde mit offenen Beträgen verrechnet",
-        "es": "Tu pago por {eventName} se ha compensado con tu deuda",
+        "es": "Tu cobro por {eventName} se ha compensado con tu deuda",
         "fr": "Ton versement pour {eventName} a été affecté à ton solde dû",
     },
     "failed": {
         "en": "Your payout for {eventName} failed",
-        "it": "Il versamento per {eventName} non è riuscito",
+        "it": "L'accredito per {eventName} non è riuscito",
         "de": "Deine Auszahlung für {eventName} ist fehlgeschlagen",
-        "es": "Tu pago por {eventName} ha fallado",
+        "es": "Tu cobro por {eventName} ha fallado",
         "fr": "Ton versement pour {eventName} a échoué",
     },
     "blocked": {
@@ -175,32 +175,32 @@ PAYOUT_SUBJECTS: Final[Mapping[str, Mapping[str, str]]] = {
     },
     "debt": {
         "en": "Refunds or disputes for {eventName} will reduce your next payout",
-        "it": "Rimborsi o contestazioni per {eventName} ridurranno il prossimo versamento",
+        "it": "Rimborsi o contestazioni per {eventName} ridurranno il prossimo accredito",
         "de": "Erstattungen oder Anfechtungen für {eventName} mindern deine nächste Auszahlung",
-        "es": "Los reembolsos o disputas de {eventName} reducirán tu próximo pago",
+        "es": "Los reembolsos o disputas de {eventName} reducirán tu próximo cobro",
         "fr": "Des remboursements ou litiges pour {eventName} réduiront ton prochain versement",
     },
 }
 PAYOUTS: Final[Mapping[str, Mapping[str, str]]] = {
     "sent": {
         "en": "We have sent you {amount}. The statement is on your payouts page.",
-        "it": "Ti abbiamo versato {amount}. Trovi il rendiconto nella pagina dei versamenti.",
+        "it": "Ti abbiamo accreditato {amount}. Trovi il rendiconto nella pagina degli accrediti.",
         "de": "Wir haben dir {amount} überwiesen. Die Abrechnung findest du unter Auszahlungen.",
-        "es": "Te hemos enviado {amount}. La liquidación está en tu página de pagos.",
+        "es": "Te hemos enviado {amount}. La liquidación está en tu página de cobros.",
         "fr": "Nous t'avons versé {amount}. Le relevé se trouve sur ta page des versements.",
     },
     "offset": {
         "en": "Nothing is left to pay out. The statement is on your payouts page.",
-        "it": "Non resta nulla da versare. Trovi il rendiconto nella pagina dei versamenti.",
+        "it": "Non resta nulla da accreditare. Trovi il rendiconto nella pagina degli accrediti.",
         "de": "Es bleibt nichts auszuzahlen. Die Abrechnung findest du unter Auszahlungen.",
-        "es": "No queda nada por pagar. La liquidación está en tu página de pagos.",
+        "es": "No queda nada por pagar. La liquidación está en tu página de cobros.",
         "fr": "Il ne reste rien à verser. Le relevé se trouve sur ta page des versements.",
     },
     "failed": {
         "en": "The payment provider rejected the payout of {amount}. We still owe you this "
         "amount and will retry every day. Please check your payout account.",
-        "it": "Il gestore dei pagamenti ha rifiutato il versamento di {amount}. L'importo ti "
-        "spetta ancora e riproveremo ogni giorno. Controlla il tuo conto per i versamenti.",
+        "it": "Il gestore dei pagamenti ha rifiutato l'accredito di {amount}. L'importo ti "
+        "spetta ancora e riproveremo ogni giorno. Controlla il tuo conto per gli accrediti.",
         "de": "Der Zahlungsanbieter hat die Auszahlung von {amount} abgelehnt. Der Betrag steht "
         "dir weiterhin zu, und wir versuchen es täglich erneut. Bitte prüfe dein Auszahlungskonto.",
         "es": "El proveedor de pagos ha rechazado el pago de {amount}. Te seguimos debiendo este "
@@ -211,11 +211,11 @@ PAYOUTS: Final[Mapping[str, Mapping[str, str]]] = {
     "blocked": {
         "en": "A payout of {amount} is due, but you have no active payout account. "
         "We will send the money once your account is active.",
-        "it": "Ti spetta un versamento di {amount}, ma non hai un conto attivo per riceverlo. "
+        "it": "Ti spetta un accredito di {amount}, ma non hai un conto attivo per riceverlo. "
         "Invieremo il denaro quando il conto sarà attivo.",
         "de": "Eine Auszahlung von {amount} ist fällig, aber du hast kein aktives "
         "Auszahlungskonto. Wir überweisen das Geld, sobald dein Konto aktiv ist.",
-        "es": "Tienes un pago pendiente de {amount}, pero no tienes una cuenta de cobro activa. "
+        "es": "Tienes un cobro pendiente de {amount}, pero no tienes una cuenta de cobro activa. "
         "Enviaremos el dinero cuando tu cuenta esté activa.",
         "fr": "Un versement de {amount} t'est dû, mais tu n'as pas de compte de versement actif. "
         "Nous enverrons l'argent une fois ton compte activé.",
@@ -223,13 +223,13 @@ PAYOUTS: Final[Mapping[str, Mapping[str, str]]] = {
     "debt": {
         "en": "Payments were refunded or disputed after your payout. You now owe a total of "
         "{amount} for this event. We will deduct it from your next payout in this currency.",
-        "it": "Alcuni pagamenti sono stati rimborsati o contestati dopo il versamento. Per questo "
-        "evento devi in totale {amount}, che detrarremo dal prossimo versamento in questa valuta.",
+        "it": "Alcuni pagamenti sono stati rimborsati o contestati dopo l'accredito. Per questo "
+        "evento devi in totale {amount}, che detrarremo dal prossimo accredito in questa valuta.",
         "de": "Nach deiner Auszahlung wurden Zahlungen erstattet oder angefochten. Für dieses "
         "Event sind insgesamt {amount} offen. Wir ziehen den Betrag von deiner nächsten "
         "Auszahlung in dieser Währung ab.",
-        "es": "Ha habido reembolsos o disputas después de tu pago. Ahora debes un total de "
-        "{amount} por este evento. Lo descontaremos de tu próximo pago en esta moneda.",
+        "es": "Ha habido reembolsos o disputas después de tu cobro. Ahora debes un total de "
+        "{amount} por este evento. Lo descontaremos de tu próximo cobro en esta moneda.",
         "fr": "Des paiements ont été remboursés ou contestés après ton versement. Tu dois au total "
         "{amount} pour cet événement. Nous déduirons ce montant de ton prochain versement dans "
         "cette devise.",
