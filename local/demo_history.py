@@ -180,12 +180,16 @@ def _move_event(databases: Mapping[str, Database], event: Event) -> None:
     by_id = {"_id": event.target}
     attendance = {"kind": "attendance", "target": event.target}
     reminders = {"type": "reminder", "metadata.eventId": event.target}
+    order_ids = databases["ticketing"].orders.distinct("_id", {"eventId": event.target})
     reminder_texts = {f"metadata.{name}": text for name, text in texts.items()}
     for service, collection, query, fields in (
         ("events", "events", by_id, {"date": start, "endDate": end, "endsAt": end}),
         ("events", "user_relations", attendance, {"until": end}),
         ("ticketing", "events", by_id, {**texts, "nightOf": event.night}),
         ("ticketing", "ticket_types", {"eventId": event.target}, {"eventStart": start}),
+        ("ticketing", "receipts", {"orderId": {"$in": order_ids}}, {"eventDate": texts["date"]}),
+        # A past `dueAt` makes the payout job derive the payout date from the new end.
+        ("ticketing", "settlements", by_id, {"dueAt": event.seeded_at}),
         ("interactions", "events", by_id, {"startsAt": start}),
         ("notifications", "events", by_id, texts),
         ("notifications", "notifications", reminders, reminder_texts),

@@ -89,12 +89,12 @@ class Api:
                 raise SeedError(f"POST {path}: {response.text[:200]}")
             await asyncio.sleep(0.5)
 
-    async def pay(self, checkout_url: str) -> bool:
-        """Pay on the payment simulator's checkout page. Return False for any other URL."""
-        page = httpx.URL(checkout_url)
+    async def submit_simulator_page(self, page_url: str, choice: str) -> bool:
+        """Submit a page of the payment simulator. Return False for any other URL."""
+        page = httpx.URL(page_url)
         if not page.host.startswith("payments."):
             return False
         host = {"Host": page.netloc.decode()}
         url = f"{self.gateway}{page.path}"
-        await self._client.post(url, data={"do": "pay"}, headers=host, timeout=CALL_SECONDS)
+        await self._client.post(url, data={"do": choice}, headers=host, timeout=CALL_SECONDS)
         return True

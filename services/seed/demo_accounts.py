@@ -9,6 +9,24 @@ DATA_DIRECTORY = Path(__file__).with_name("data")
 PASSWORD = "notteBuona24!"  # noqa: S105 - the demo accounts' password is public
 
 
+class Seller(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """An organization's details on receipts, and the terms of all its ticket sales.
+
+    Attributes:
+        vat_rate: the VAT in percent that its prices include.
+        passes_fee: whether buyers pay the platform fee on top of the price.
+        refund_policy: the percentage refunded, keyed by the deadline in hours before the start.
+    """
+
+    legal_name: str
+    address: str
+    country: str
+    vat_number: str
+    vat_rate: int
+    passes_fee: bool = False
+    refund_policy: dict[int, int] = {}
+
+
 class DemoAccount(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A demo account. `logo` and `palette` select its picture, and `follows` lists usernames."""
 
@@ -22,6 +40,7 @@ class DemoAccount(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     interests: tuple[str, ...] = ()
     follows: tuple[str, ...] = ()
     birth_year: int = 0
+    seller: Seller | None = None
 
     @property
     def email(self) -> str:

@@ -87,6 +87,7 @@ class DemoEvent(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         orders: the number of orders, each from a different member.
         regulars: members who are always among the buyers.
         refunds: how many of the orders the organizer refunds.
+        returns: in how many of the orders the buyer returns a ticket under the refund policy.
         reissues: in how many of the orders the organizer reissues a ticket's code.
         message: the `subject` and `text` of a message to the ticket holders.
         reviews: the reviews by author. The authors are among the buyers.
@@ -112,6 +113,7 @@ class DemoEvent(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     orders: int = 2
     regulars: tuple[str, ...] = ()
     refunds: int = 0
+    returns: int = 0
     reissues: int = 0
     message: dict[str, str] | None = None
     reviews: dict[str, Review] = {}

@@ -12,7 +12,7 @@ from typing import Any
 
 import httpx
 
-from services.seed import artwork, interactions
+from services.seed import artwork, interactions, sellers
 from services.seed.api import Api, SeedError, Session
 from services.seed.conversations import CONVERSATIONS
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, ORGANIZATIONS, PASSWORD, DemoAccount
@@ -47,11 +47,14 @@ def accounts() -> list[dict[str, str]]:
 class Seed:
     """One seeding run."""
 
-    def __init__(self, api: Api) -> None:
+    def __init__(self, api: Api, settings: sellers.PaymentSettings) -> None:
         self._api = api
+        self._settings = settings
         self._is_backdated = api.journal.path is not None
         self._events = demo_events()
         self._sessions: dict[str, Session] = {}
+        # Whether each organization can create paid ticket types, by username.
+        self._can_charge: dict[str, bool] = {}
         # The events in the API's format, by organizer and title.
         self._stored: dict[tuple[str, str], Any] = {}
         self._new_events = 0
@@ -68,6 +71,7 @@ class Seed:
         for account in ORGANIZATIONS:
             await self._load_events(account.username)
             await self._save_venues(account.username)
+            await self._set_up_seller(account)
         # Past events come first, so that they have ended when the rest is loaded.
         await self._seed_events("past")
         for account in MEMBERS:
@@ -152,6 +156,13 @@ class Seed:
             body = {"location": venue.location, "timeZone": venue.city.time_zone}
             await self._api.call("PUT", path, json=body, headers=organizer.headers, expected={200})
 
+    async def _set_up_seller(self, account: DemoAccount) -> None:
+        session = self._sessions[account.username]
+        can_charge = await sellers.set_up(self._api, self._settings, account, session)
+        self._can_charge[account.username] = can_charge
+        if not can_charge:
+            _print_progress(f"{account.username} has no payout account: skipping paid tickets")
+
     async def _seed_events(self, *states: str) -> None:
         await asyncio.gather(
             *(self._seed_event(event) for event in self._events if event.state in states)
@@ -174,7 +185,16 @@ class Seed:
             headers = self._sessions[username].headers
             await self._api.call("PUT", path, headers=headers, expected={204, 404})
         start = datetime.fromisoformat(stored["date"]).replace(tzinfo=UTC)
-        new_orders = await Sale(self._api, self._sessions, event, event_id, start).run()
+        sale = Sale(
+            api=self._api,
+            sessions=self._sessions,
+            event=event,
+            event_id=event_id,
+            start=start,
+            settings=self._settings,
+            can_charge=self._can_charge[event.organizer],
+        )
+        new_orders = await sale.run()
         self._new_orders += new_orders
         if event.state == "cancelled":
             headers = self._sessions[event.organizer].headers
@@ -265,7 +285,8 @@ async def seed(
         headers["Host"] = host
     async with httpx.AsyncClient(headers=headers, transport=transport) as client:
         await _wait_until_ready(client, gateway, wait)
-        await Seed(Api(gateway, client, Journal(journal))).run()
+        api = Api(gateway, client, Journal(journal))
+        await Seed(api, await sellers.load_settings(api)).run()
 
 
 async def _wait_until_ready(client: httpx.AsyncClient, gateway: str, wait: float) -> None:

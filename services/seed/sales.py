@@ -9,8 +9,9 @@ from random import Random
 from typing import Any, NamedTuple
 
 from services.seed.api import SYNC_SECONDS, Api, SeedError, Session
-from services.seed.demo_accounts import ACCOUNTS, MEMBERS
+from services.seed.demo_accounts import ACCOUNTS, MEMBERS, Seller
 from services.seed.events import DemoEvent, TicketType
+from services.seed.sellers import PaymentSettings
 
 # This member buys only where listed in `regulars`, which keeps her ticket list short.
 SHOWCASE_MEMBER = "alice95"
@@ -22,7 +23,7 @@ LAST_NAMES = ("Monti", "Haddad", "Fabbri", "Novak", "Serra", "Brandt", "Guidi", 
 
 
 class PlannedOrder(NamedTuple):
-    """An order to place, and what the organizer then does with it."""
+    """An order to place, and what the organizer or the buyer then does with it."""
 
     buyer: str
     type_name: str
@@ -30,6 +31,7 @@ class PlannedOrder(NamedTuple):
     is_checked_in: bool
     is_refunded: bool
     is_reissued: bool
+    has_return: bool
 
 
 def planned_orders(event: DemoEvent) -> list[PlannedOrder]:
@@ -49,6 +51,7 @@ def planned_orders(event: DemoEvent) -> list[PlannedOrder]:
             or (event.state == "running" and index % NOT_CHECKED_IN_EVERY > 0),
             is_refunded=index >= event.orders - event.refunds,
             is_reissued=index < event.reissues,
+            has_return=index < event.returns,
         )
         for index, (buyer, size) in enumerate(zip(buyers, cycle(TICKETS_PER_ORDER)))
     ]
@@ -56,17 +59,29 @@ def planned_orders(event: DemoEvent) -> list[PlannedOrder]:
 
 @dataclass(frozen=True)
 class Sale:
-    """The ticket sale of one event. With Stripe, orders that cost money stay unpaid."""
+    """The ticket sale of one event. With Stripe, orders that cost money stay unpaid.
+
+    Unless the organizer `can_charge`, only free ticket types are created.
+    """
 
     api: Api
     sessions: dict[str, Session]
     event: DemoEvent
     event_id: str
     start: datetime
+    settings: PaymentSettings
+    can_charge: bool
 
     @property
     def _organizer(self) -> Session:
         return self.sessions[self.event.organizer]
+
+    @property
+    def _seller(self) -> Seller:
+        seller = ACCOUNTS[self.event.organizer].seller
+        if seller is None:
+            raise SeedError(f"{self.event.organizer} has events but no seller details")
+        return seller
 
     @property
     def _path(self) -> str:
@@ -77,13 +92,16 @@ class Sale:
         stored_types = await self.api.get(f"{self._path}/ticket-types", self._organizer)
         type_ids = {ticket_type["type"]: ticket_type["id"] for ticket_type in stored_types}
         for ticket_type in self.event.tickets:
-            if ticket_type.name not in type_ids:
+            if ticket_type.name not in type_ids and (self.can_charge or not ticket_type.price):
                 type_ids[ticket_type.name] = await self._create_type(ticket_type)
         missing = [
             planned
             for planned in planned_orders(self.event)
-            if not stored_types or not await self._has_ordered(self.sessions[planned.buyer])
+            if planned.type_name in type_ids
+            and (not stored_types or not await self._has_ordered(self.sessions[planned.buyer]))
         ]
+        if type_ids and (missing or not stored_types):
+            await self._set_refund_policy()
         placed = await asyncio.gather(
             *(self._place(planned, type_ids[planned.type_name]) for planned in missing)
         )
@@ -96,8 +114,10 @@ class Sale:
             "type": ticket_type.name,
             "description": ticket_type.description,
             "price": ticket_type.price,
-            "currency": self.event.venue.city.currency,
+            "currency": self.settings.currency_or_default(self.event.venue.city.currency),
             "quantity": ticket_type.quantity,
+            "vatRate": self._seller.vat_rate,
+            "passesFee": self._seller.passes_fee,
             "phases": [
                 {"until": (self.start - timedelta(days=days)).isoformat(), "price": price}
                 for days, price in ticket_type.phases.items()
@@ -107,6 +127,18 @@ class Sale:
         headers = self._organizer.headers
         response = await self.api.call("POST", path, json=body, headers=headers, expected={201})
         return str(response.json()["id"])
+
+    async def _set_refund_policy(self) -> None:
+        is_free = not any(ticket_type.price for ticket_type in self.event.tickets)
+        if is_free or self.settings.payout_mode == "none":
+            return
+        tiers = [
+            {"hoursBefore": hours, "percent": percent}
+            for hours, percent in self._seller.refund_policy.items()
+        ]
+        path = f"{self._path}/refund-policy"
+        headers = self._organizer.headers
+        await self.api.call("PUT", path, json={"tiers": tiers}, headers=headers, expected={204})
 
     async def _has_ordered(self, buyer: Session) -> bool:
         path = f"ticketing/users/{buyer.id}/orders"
@@ -133,12 +165,14 @@ class Sale:
         )
         if not checkout.is_success:
             return False
-        is_paid = await self.api.pay(checkout.json()["redirectUrl"])
+        is_paid = await self.api.submit_simulator_page(checkout.json()["redirectUrl"], "pay")
         order = await self._get_order(checkout.json()["orderId"], awaits_webhook=is_paid)
         if order["status"]["value"] == "COMPLETED":
             await self._apply_organizer_action(planned, order)
+            if planned.has_return:
+                await self._return_ticket(buyer, order)
             # Refunds are processed in the background, so refunded orders must not be backdated.
-            if not planned.is_refunded and self.event.state != "cancelled":
+            if not (planned.is_refunded or planned.has_return or self.event.state == "cancelled"):
                 self.api.journal.add(
                     "order",
                     self.event_id,
@@ -181,6 +215,23 @@ class Sale:
             for ticket_id in order["ticketIds"]:
                 path = f"ticketing/tickets/{ticket_id}/admission"
                 await self.api.call("POST", path, json=body, headers=headers, expected={200})
+
+    async def _return_ticket(self, buyer: Session, order: Any) -> None:
+        path = f"ticketing/orders/{order['id']}"
+        ticket_id = order["ticketIds"][-1]
+        quote = await self.api.call(
+            "GET",
+            f"{path}/return-quote",
+            params={"ticketIds": ticket_id},
+            headers=buyer.headers,
+            expected={200, 409},  # Nothing is refundable without a payment provider.
+        )
+        if quote.is_success:
+            body = {"ticketIds": [ticket_id], "expectedAmount": quote.json()["amount"]["amount"]}
+            # A 409 means that an earlier attempt succeeded, but its response was lost.
+            await self.api.call(
+                "POST", f"{path}/return", json=body, headers=buyer.headers, expected={200, 202, 409}
+            )
 
     async def _message_holders(self) -> None:
         await self.api.call(

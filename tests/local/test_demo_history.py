@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from pymongo import MongoClient
 
-from client import Person, local_date
+from client import Person, eventually, local_date
 from in_process.backend import Backend
 from local import demo_history
 from local.demo_history import Database, Document
@@ -68,6 +68,12 @@ async def attend(backend: Backend, club: Person, event_id: str, journal: Journal
     order = await backend.buy(member, await backend.sell(club, event_id, type=member.id[:8]))
     await backend.ticketing("PUT", f"/tickets/{order['ticketIds'][0]}/verify", headers=club.auth)
     journal.add("order", event_id, user_id=member.id, order_id=order["id"], price_since=None)
+
+    async def is_booked() -> bool:
+        receipts = backend.databases["ticketing"]["receipts"]
+        return await receipts.find_one({"orderId": order["id"]}) is not None
+
+    await eventually(is_booked)
     await backend.drain()
     return member
 
@@ -108,6 +114,21 @@ async def check_statistics(backend: Backend, club: Person, start: datetime) -> N
     assert 15 < sum(views.values()) < 30
 
 
+async def check_money(backend: Backend, club: Person, event_id: str, start: datetime) -> None:
+    """Check that the payout has become due, and that the receipts name the new date."""
+
+    async def is_due() -> bool:
+        path = f"/events/{event_id}/settlement"
+        response = await backend.ticketing("GET", path, headers=club.auth)
+        return bool(response.json()["state"] == "due")
+
+    await eventually(is_due, seconds=30)
+    ticketing = backend.databases["ticketing"]
+    order_ids = await ticketing["orders"].distinct("_id", {"eventId": event_id})
+    dates = await ticketing["receipts"].distinct("eventDate", {"orderId": {"$in": order_ids}})
+    assert dates == [start.replace(tzinfo=None).isoformat()]
+
+
 async def test_backdating_twice_moves_only_the_journals_records_once(
     backend: Backend, databases: Databases, tmp_path: Path
 ) -> None:
@@ -136,3 +157,4 @@ async def test_backdating_twice_moves_only_the_journals_records_once(
     assert snapshot(databases, event_id, club.id) == after
     check_changed_fields(before, after, visitor)
     await check_statistics(backend, club, start)
+    await check_money(backend, club, event_id, start)

@@ -1,4 +1,5 @@
 # All people and organizations are fictional. `logo` is a style in artwork/avatar.typ.
+# The VAT numbers are placeholders, and the VAT rates are examples.
 
 - username: alice95
   role: member
@@ -167,6 +168,13 @@
   palette: dusk
   logo: sun
   bio: House, disco and long sets in small Bologna rooms. Run by five friends and one rotary mixer.
+  seller:
+    legal_name: Ultimaluce Eventi S.r.l.
+    address: Via Ferrarese, 40128 Bologna
+    country: IT
+    vat_number: IT00000000001
+    vat_rate: 22
+    refund_policy: {168: 100, 48: 50}
 
 - username: cassastorta
   role: organization
@@ -175,6 +183,14 @@
   palette: acid
   logo: speaker
   bio: Bass-heavy club nights north of the tracks in Bologna, on a sound system we built ourselves.
+  seller:
+    legal_name: Cassa Storta S.r.l.
+    address: Via Stalingrado, 40128 Bologna
+    country: IT
+    vat_number: IT00000000002
+    vat_rate: 22
+    passes_fee: true
+    refund_policy: {72: 80}
 
 - username: gattolento
   role: organization
@@ -183,6 +199,13 @@
   palette: ivory
   logo: cat
   bio: A cellar under the porticoes with a piano, a kitchen and no hurry.
+  seller:
+    legal_name: Circolo Gatto Lento APS
+    address: Via del Pratello, 40122 Bologna
+    country: IT
+    vat_number: IT00000000003
+    vat_rate: 10
+    refund_policy: {24: 100}
 
 - username: rumoregentile
   role: organization
@@ -191,6 +214,13 @@
   palette: lemon
   logo: bolt
   bio: Independent gigs in Bologna. Loud bands, kind crowds, fair fees.
+  seller:
+    legal_name: Rumore Gentile Soc. Coop.
+    address: Via Mascarella, 40126 Bologna
+    country: IT
+    vat_number: IT00000000004
+    vat_rate: 10
+    refund_policy: {336: 100, 72: 50}
 
 - username: nachtpegel
   role: organization
@@ -199,6 +229,14 @@
   palette: silver
   logo: levels
   bio: Techno, trance and deep listening in Berlin. No photos on the dance floor.
+  seller:
+    legal_name: Nachtpegel Veranstaltungen GmbH
+    address: Köpenicker Straße, 10997 Berlin
+    country: DE
+    vat_number: DE000000005
+    vat_rate: 7
+    passes_fee: true
+    refund_policy: {48: 100}
 
 - username: kiezfalter
   role: organization
@@ -207,6 +245,13 @@
   palette: plum
   logo: moth
   bio: A queer-run Neukölln collective for discos, gigs and cabaret.
+  seller:
+    legal_name: Kiezfalter Kultur UG
+    address: Weserstraße, 12045 Berlin
+    country: DE
+    vat_number: DE000000006
+    vat_rate: 7
+    refund_policy: {168: 100, 24: 50}
 
 - username: lowceiling
   role: organization
@@ -215,6 +260,13 @@
   palette: concrete
   logo: block
   bio: Jungle, garage and dubstep in London's basements and railway arches.
+  seller:
+    legal_name: Low Ceiling Society Ltd
+    address: Kingsland Road, London E8
+    country: GB
+    vat_number: GB000000007
+    vat_rate: 20
+    passes_fee: true
 
 - username: marmaladetransit
   role: organization
@@ -223,6 +275,13 @@
   palette: apricot
   logo: script
   bio: Soul, jazz and Afrobeats from south of the river. Come early, bring your mum.
+  seller:
+    legal_name: Marmalade Transit Ltd
+    address: Rye Lane, London SE15
+    country: GB
+    vat_number: GB000000008
+    vat_rate: 20
+    refund_policy: {72: 100}
 
 - username: eventonight
   role: organization

@@ -267,6 +267,7 @@ events:
   tickets:
   - {name: General admission, price: 24, quantity: 120, phases: {10: 16, 3: 20}}
   orders: 6
+  returns: 1
   description: |
     One DJ, seven hours, and the booth in the middle of the floor. **Odile Marovent** played our very first party to forty people. Now she gets the whole night.
 

@@ -1,0 +1,107 @@
+"""Runs the seed's seller setup and ticket sales against the services, in each payout mode."""
+
+from collections.abc import AsyncIterator
+from datetime import UTC, datetime
+from typing import Any
+
+import httpx
+import pytest
+
+from client import local_date
+from in_process.backend import Backend, running
+from servers import Servers
+from services.kit.runtime.settings import load
+from services.seed import sellers
+from services.seed.api import Api, Session
+from services.seed.demo_accounts import ACCOUNTS
+from services.seed.events import demo_events
+from services.seed.journal import Journal
+from services.seed.sales import Sale, planned_orders
+
+EVENT = next(event for event in demo_events() if event.returns)
+ORGANIZATION = ACCOUNTS[EVENT.organizer]
+ENVIRONMENTS = {
+    "connect": {"PAYOUT_MODE": "connect", "SETTLEMENT_CURRENCIES": "USD"},
+    "manual": {"PAYOUT_MODE": "manual"},
+    "none": {"PAYMENTS_PROVIDER": "none"},
+}
+
+
+class Gateway(httpx.AsyncHTTPTransport):
+    """Routes requests to the in-process services and the payment simulator, like the gateway."""
+
+    def __init__(self, backend: Backend) -> None:
+        super().__init__()
+        self._servers = backend.servers
+
+    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+        path = request.url.raw_path.decode()
+        if path.startswith("/api/"):
+            service, _, rest = path.removeprefix("/api/").partition("/")
+            request.url = httpx.URL(f"{self._servers.url(service)}/{rest}")
+        else:
+            request.url = httpx.URL(f"{self._servers.url('payments')}/pay{path}")
+        return await super().handle_async_request(request)
+
+
+@pytest.fixture
+async def installation(
+    servers: Servers, mode: str, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[Backend]:
+    def load_with_mode(kind: Any, environment: dict[str, str]) -> Any:
+        return load(kind, environment | ENVIRONMENTS[mode])
+
+    monkeypatch.setattr("in_process.backend.load", load_with_mode)
+    async with running(servers, ("users", "events", "media", "ticketing")) as backend:
+        yield backend
+
+
+@pytest.fixture
+async def api(installation: Backend) -> AsyncIterator[Api]:
+    async with httpx.AsyncClient(transport=Gateway(installation)) as client:
+        yield Api(f"http://{installation.servers.setup.paths.host}", client, Journal(None))
+
+
+async def sign_up_buyers(backend: Backend) -> dict[str, Session]:
+    buyers = {planned.buyer: await backend.register() for planned in planned_orders(EVENT)}
+    return {username: Session(buyer.id, buyer.auth) for username, buyer in buyers.items()}
+
+
+async def returning_order(api: Api, sessions: dict[str, Session]) -> Any:
+    (buyer,) = (sessions[order.buyer] for order in planned_orders(EVENT) if order.has_return)
+    (order,) = (await api.get(f"ticketing/users/{buyer.id}/orders", buyer))["items"]
+    return order
+
+
+@pytest.mark.parametrize("mode", ENVIRONMENTS)
+async def test_sale_seeded_twice_creates_orders_and_return_once(
+    installation: Backend, api: Api, mode: str
+) -> None:
+    club = await installation.register("organization")
+    organizer = Session(club.id, club.auth)
+    sessions = {EVENT.organizer: organizer, **await sign_up_buyers(installation)}
+    date = local_date(days=15)
+    event_id = await installation.create_event(club, date=date)
+    await installation.drain()
+    settings = await sellers.load_settings(api)
+    assert settings.payout_mode == mode
+
+    new_orders = []
+    for _ in range(2):
+        sale = Sale(
+            api=api,
+            sessions=sessions,
+            event=EVENT,
+            event_id=event_id,
+            start=datetime.fromisoformat(date).replace(tzinfo=UTC),
+            settings=settings,
+            can_charge=await sellers.set_up(api, settings, ORGANIZATION, organizer),
+        )
+        new_orders.append(await sale.run())
+
+    assert new_orders == [EVENT.orders, 0]
+    order = await returning_order(api, sessions)
+    assert [tax["rate"] for tax in order["taxes"]] == [22]
+    if mode != "none":
+        assert len(order["refundPolicy"]) == 2
+        assert [refund["amount"]["amount"] for refund in order["refunds"]] == [16]
