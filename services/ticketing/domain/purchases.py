@@ -21,6 +21,7 @@ from services.ticketing.domain.orders import (
     Order,
     Ticket,
 )
+from services.ticketing.domain.refund_policies import RefundPolicy
 from services.ticketing.domain.ticket_types import TicketType
 
 MAX_ATTENDEE_NAME = 200
@@ -44,6 +45,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     cancel_url: str
     expected_total: float | None = None
     expected_currency: str | None = None
+    expected_refund_policy: RefundPolicy | None = None
 
     @property
     def quantities(self) -> Counter[str]:
@@ -54,7 +56,9 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     def digest(self) -> str:
         """A SHA-256 hash of the purchase, used to recognize a repeated request."""
         # A retry after a price change still refers to the order that was placed before it.
-        purchase = replace(self, expected_total=None, expected_currency=None)
+        purchase = replace(
+            self, expected_total=None, expected_currency=None, expected_refund_policy=None
+        )
         return hashlib.sha256(msgspec.json.encode(purchase)).hexdigest()
 
     def validated(self) -> "Purchase":
@@ -97,13 +101,13 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
                 raise ConflictError(message, code="in-carts")
 
     def check_total(self, order: Order) -> None:
-        """Check that an order costs what the buyer expects.
+        """Check that an order has the total and the refund policy that the buyer expects.
 
         The fixed fee applies once per order, so a client that adds up the listed prices expects
         more than the total. An order with a booking fee may therefore cost less than expected.
 
         Raises:
-            ConflictError: with the code ``price-changed``.
+            ConflictError: with the code ``price-changed`` or ``policy-changed``.
         """
         total = money.major(order.total, order.currency)
         # Clients add prices as floating-point numbers, so the sum can be slightly off.
@@ -112,6 +116,9 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         if not is_expected or self.expected_currency not in {None, order.currency}:
             message = f"expectedTotal: the total is now {total:.2f} {order.currency}"
             raise ConflictError(message, code="price-changed", field="expectedTotal")
+        if self.expected_refund_policy not in {None, order.refund_policy or ()}:
+            message = "expectedRefundPolicy: the event's refund policy has changed"
+            raise ConflictError(message, code="policy-changed", field="expectedRefundPolicy")
 
     def to_order(
         self,

@@ -68,12 +68,15 @@ def build_payment_settings(settings: TicketingSettings) -> PaymentSettings:
     Raises:
         SettingsError: a currency is not supported, or a fee is out of range.
     """
+    codes = tuple(filter(None, settings.settlement_currencies.split(",")))
+    fees = dict(pair.split("=") for pair in filter(None, settings.platform_fee_fixed.split(",")))
+    for name, values in (("SETTLEMENT_CURRENCIES", codes), ("PLATFORM_FEE_FIXED", fees)):
+        if unknown := set(values) - money.DIGITS.keys():
+            raise SettingsError(f"{name}: unsupported currency {', '.join(sorted(unknown))}")
+    currencies = codes or PaymentSettings().currencies
+    if settings.payments_provider == "none":
+        return PaymentSettings(currencies=currencies)
     try:
-        codes = filter(None, settings.settlement_currencies.split(","))
-        currencies = tuple(map(money.currency, codes)) or PaymentSettings().currencies
-        if settings.payments_provider == "none":
-            return PaymentSettings(currencies=currencies)
-        fees = (pair.split("=") for pair in filter(None, settings.platform_fee_fixed.split(",")))
         return PaymentSettings(
             payout_mode=settings.payout_mode,
             payout_delay=timedelta(days=settings.payout_delay_days),
@@ -81,10 +84,10 @@ def build_payment_settings(settings: TicketingSettings) -> PaymentSettings:
                 "PLATFORM_FEE_PERCENT", settings.platform_fee_percent, maximum=MAX_FEE_PERCENT
             ),
             fixed_fees={
-                code: money.minor("PLATFORM_FEE_FIXED", float(amount), money.currency(code))
-                for code, amount in fees
+                code: money.minor("PLATFORM_FEE_FIXED", float(amount), code)
+                for code, amount in fees.items()
             },
             currencies=currencies,
         )
     except InvalidError as error:
-        raise SettingsError(f"invalid payment settings: {error}") from error
+        raise SettingsError(str(error)) from error

@@ -9,7 +9,7 @@ from services.kit.http.schemas import Input, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
 from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import Order
-from services.ticketing.domain.refund_policies import MAX_HOURS, MAX_TIERS, RefundPolicy
+from services.ticketing.domain.refund_policies import MAX_HOURS, MAX_TIERS, RefundPolicy, Tier
 from services.ticketing.domain.returns import Reason
 from services.ticketing.domain.totals import ReceiptKind, Tax
 
@@ -43,6 +43,10 @@ class RefundTierInput(Input, frozen=True, forbid_unknown_fields=True):
         Annotated[int, Meta(ge=1, le=100)],
         about("Percentage of the amount paid that is refunded, including the booking fee.", 100),
     ]
+
+    def tier(self) -> Tier:
+        """Convert the request's value to a `Tier`."""
+        return Tier(self.hours_before, self.percent)
 
 
 class RefundPolicyInput(Input, frozen=True, forbid_unknown_fields=True):

@@ -8,6 +8,7 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody, QueryParameter
 
 from services.contracts.errors import InvalidError
+from services.kit.caching.response_cache import invalidating
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, Visitor, reject_unknown_parameters
 from services.kit.http.schemas import View, about
@@ -16,7 +17,6 @@ from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.money_reports import MoneyReports
 from services.ticketing.application.quotes import QuoteUseCases
 from services.ticketing.domain.orders import MAX_TICKETS
-from services.ticketing.domain.refund_policies import Tier
 from services.ticketing.http import schemas
 from services.ticketing.http.orders import Orders
 from services.ticketing.http.refund_schemas import (
@@ -83,6 +83,7 @@ class RefundController(Controller):
     @put(
         "/events/{event_id:str}/refund-policy",
         status_code=204,
+        middleware=[invalidating],
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
         summary="Set the refund policy",
@@ -96,8 +97,7 @@ class RefundController(Controller):
         events: NamedDependency[EventUseCases],
     ) -> None:
         """Set the policy for new orders, as the event's creator. Existing orders keep theirs."""
-        tiers = [Tier(tier.hours_before, tier.percent) for tier in data.tiers]
-        await events.set_refund_policy(caller, event_id, tiers)
+        await events.set_refund_policy(caller, event_id, [item.tier() for item in data.tiers])
 
     @get(
         "/orders/{order_id:str}/return-quote",

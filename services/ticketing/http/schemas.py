@@ -29,6 +29,7 @@ from services.ticketing.domain.events import Event
 from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import Order, OrderStatus, Ticket
 from services.ticketing.domain.purchases import Item, Purchase
+from services.ticketing.domain.refund_policies import MAX_TIERS
 from services.ticketing.domain.ticket_codes import MAX_GENERATION
 from services.ticketing.domain.ticket_types import MAX_NAME, MAX_QUANTITY, TicketType
 from services.ticketing.domain.totals import MAX_VAT_PERCENT
@@ -38,6 +39,7 @@ from services.ticketing.http.refund_schemas import (
     MoneyView,
     ReceiptView,
     RefundPolicyView,
+    RefundTierInput,
     RefundView,
     TaxView,
     money,
@@ -203,9 +205,14 @@ class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
     expected_currency: Annotated[
         str | None, about("The currency shown to the buyer. Another one causes a 409.", "USD")
     ] = None
+    expected_refund_policy: Annotated[
+        Annotated[list[RefundTierInput], Meta(max_length=MAX_TIERS)] | None,
+        about("The refund policy shown to the buyer. Another one causes a 409.", []),
+    ] = None
 
     def purchase(self) -> Purchase:
         """Convert the request body to a `Purchase`."""
+        tiers = self.expected_refund_policy
         return Purchase(
             user_id=self.user_id,
             items=[Item(item.ticket_type_id, item.attendee_name) for item in self.items],
@@ -213,6 +220,7 @@ class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
             cancel_url=self.cancel_url,
             expected_total=self.expected_total,
             expected_currency=self.expected_currency,
+            expected_refund_policy=None if tiers is None else tuple(item.tier() for item in tiers),
         )
 
 

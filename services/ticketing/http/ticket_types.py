@@ -38,7 +38,7 @@ from services.ticketing.http.schemas import (
 
 
 def _mark_cacheable(event_id: str, types: Sequence[TicketType], now: datetime) -> None:
-    """Mark a ticket type list as cacheable for anonymous users until the next price change."""
+    """Mark an event or its ticket types as cacheable for guests until the next price change."""
     changes = [ticket_type.reprices_at(now) for ticket_type in types]
     mark_public(
         Public(
@@ -151,14 +151,17 @@ class EventController(Controller):
 
     @get(
         "/{event_id:str}",
+        middleware=[cacheable_for_guests],
         responses=documented(403, 404, 503),
         summary="Get an event",
         operation_id="getEvent",
         legacy=True,
     )
     async def event(self, event_id: FromPath[str], visitor: Visitor, types: Types) -> EventView:
-        """Return ticketing's copy of an event, including its ticket limit per buyer."""
-        return schemas.event_view(event_id, await types.visible_event(visitor, event_id))
+        """Return ticketing's copy of an event, including its refund policy and buyer limit."""
+        event = await types.visible_event(visitor, event_id)
+        _mark_cacheable(event_id, (), utc_now())
+        return schemas.event_view(event_id, event)
 
     @get(
         "/{event_id:str}/ticket-types",

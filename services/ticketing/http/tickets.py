@@ -92,6 +92,7 @@ class CheckoutController(Controller):
                     "buyer-limit",
                     "too-many-unpaid",
                     "price-changed",
+                    "policy-changed",
                     "sale-not-started",
                     "sale-ended",
                     "payment-rejected",

@@ -47,6 +47,7 @@ MEANINGS: Final = {
     "payment-rejected": "The payment provider rejected the Checkout Session.",
     "payout-account-required": "Paid tickets need an active payout account.",
     "payouts-manual": "This installation pays organizers by bank transfer.",
+    "policy-changed": "The refund policy differs from `expectedRefundPolicy`.",
     "price-changed": "The price differs from `expectedTotal` or `expectedCurrency`.",
     "replaced": "The ticket was reissued, so this code is no longer valid.",
     "sale-ended": "The sale period of a ticket type has ended.",
