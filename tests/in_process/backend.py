@@ -8,7 +8,7 @@ a full stack needs to start. There is no gateway and no Redis.
 import asyncio
 import inspect
 import uuid
-from collections.abc import AsyncIterator, Collection, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import replace
 from typing import Any, cast
@@ -35,11 +35,14 @@ from services.users.gateways.keycloak import Keycloak
 class _BackendServers(Servers):
     """The ports and payment simulator of one backend, which shares the run's mongod and S3."""
 
-    def __init__(self, shared: Servers, mongodb_url: str, names: Sequence[str]) -> None:
+    def __init__(
+        self, shared: Servers, mongodb_url: str, names: Sequence[str], settings: Mapping[str, str]
+    ) -> None:
         super().__init__(parent=shared.folder)
         self._shared = shared
         self._mongodb_url = mongodb_url
         self._names = names
+        self._settings = settings
         self._database_prefix = f"t_{uuid.uuid4().hex[:12]}"
 
     def environment(self, service: str) -> dict[str, str]:
@@ -69,6 +72,7 @@ class _BackendServers(Servers):
             "PAYMENTS_URL": self.url("payments"),
             "PAYMENTS_SECRET_KEY": payment_keys["secretKey"],
             "PAYMENTS_WEBHOOK_SECRET": payment_keys["webhookSecret"],
+            **self._settings,
         }
 
 
@@ -178,7 +182,11 @@ class Backend(Client):
 
 @asynccontextmanager
 async def running(
-    shared: Servers, names: Sequence[str], *, disabled_jobs: Collection[str] = ()
+    shared: Servers,
+    names: Sequence[str],
+    *,
+    disabled_jobs: Collection[str] = (),
+    settings: Mapping[str, str] | None = None,
 ) -> AsyncIterator[Backend]:
     """Run services for the duration of a block.
 
@@ -186,12 +194,13 @@ async def running(
         shared: the servers of the test run.
         names: the services to run. `Backend.register` needs users, and posters need media.
         disabled_jobs: the names of background jobs that must not run.
+        settings: environment variables that replace the defaults.
 
     Raises:
         AssertionError: on exit, if a consumer failed to handle a message.
     """
     mongodb_url, _ = await asyncio.gather(shared.mongodb(), shared.object_store())
-    servers = _BackendServers(shared, mongodb_url, names)
+    servers = _BackendServers(shared, mongodb_url, names, settings or {})
     async with AsyncExitStack() as cleanup:
         cleanup.push_async_callback(servers.stop)
         if "ticketing" in names:
@@ -203,8 +212,8 @@ async def running(
         for name in names:
             backend.databases[name] = Mongo(servers.environment(name)["MONGO_URL"], service="test")
             cleanup.push_async_callback(backend.databases[name].close)
-            service, settings = backend._build(name, disabled_jobs)
-            serving = asyncio.create_task(_serve(service, settings, stop))
+            service, loaded = backend._build(name, disabled_jobs)
+            serving = asyncio.create_task(_serve(service, loaded, stop))
             cleanup.push_async_callback(asyncio.wait_for, serving, timeout=60)
             cleanup.callback(stop.set)
         await eventually(backend._is_ready, seconds=60)
