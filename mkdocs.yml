@@ -122,6 +122,7 @@ nav:
           - wording.md
   - Explanation:
       - architecture.md
+      - money.md
       - performance.md
       - chaos-results.md
       - search.md
