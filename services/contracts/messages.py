@@ -272,7 +272,7 @@ class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     - ``creatorId``: the organizer to notify. Set only for refunds issued directly at the payment
       provider.
     - ``amount``: the refund in major units of ``currency``, or 0 for free tickets.
-    - ``reason``: ``amount`` if the organizer refunded an amount and all tickets stay valid, or
+    - ``reason``: ``amount`` if an amount was refunded and all tickets stay valid, or
       ``returned`` if the buyer returned tickets. Otherwise absent.
     - ``retained``: the part of the returned tickets' price that the refund policy does not refund.
     """

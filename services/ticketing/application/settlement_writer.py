@@ -46,7 +46,9 @@ class SettlementWriter:
             if added_debt:
                 await self.sellers.save(seller.with_added_debt(after.currency, added_debt))
             if outcomes and seller.user_id:
-                messages = [_message(after, seller.user_id, *outcome) for outcome in outcomes]
+                # A later payout must not repeat the deduction that the first one reported.
+                netted = after.netted - (before.netted if before.paid else 0)
+                messages = [_message(after, seller.user_id, *item, netted) for item in outcomes]
                 key = f"settlement:{after.id}"
                 await self.outbox.append(*messages, key=key, version=after.version)
         return after
@@ -67,13 +69,15 @@ def _outcomes(before: Settlement, after: Settlement) -> Iterator[tuple[str, int]
         yield "debt", after.debt
 
 
-def _message(settlement: Settlement, user_id: str, outcome: str, amount: int) -> PayoutUpdated:
+def _message(
+    settlement: Settlement, user_id: str, outcome: str, amount: int, netted: int
+) -> PayoutUpdated:
     return PayoutUpdated(
         event_id=settlement.id,
         event_name=settlement.title,
         creator_id=user_id,
         outcome=outcome,
         amount=major(amount, settlement.currency),
-        netted=major(settlement.netted, settlement.currency),
+        netted=major(netted, settlement.currency),
         currency=settlement.currency,
     )
