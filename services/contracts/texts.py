@@ -53,6 +53,7 @@ INVISIBLE: Final = re.compile(
 )
 FORBIDDEN_URL_CHARACTERS: Final = frozenset('<>"`\\')
 LABEL: Final = r"[^\W_](?:[\w-]{0,61}[^\W_])?"
+EMAIL: Final = re.compile(rf"[^@\s\"(),:;<>\[\]\\]{{1,64}}@(?:{LABEL}\.)+{LABEL}")
 # Fast path: a plain ASCII URL needs no per-character check.
 _ASCII_URL = re.compile(r"[!#-;=?-\[\]^_a-~]+")
 _HOST = re.compile(rf"(?:{LABEL}\.)*{LABEL}\.?")

@@ -32,7 +32,6 @@ MAX_HANDLE_STEM = 40
 # Marks a handle in a URL, so that a handle can never be mistaken for a user ID or an API route.
 HANDLE_PREFIX = "@"
 
-_EMAIL = re.compile(rf"[^@\s\"(),:;<>\[\]\\]{{1,64}}@(?:{texts.LABEL}\.)+{texts.LABEL}")
 _LANGUAGE = re.compile(r"([a-z]{2})(-[A-Za-z0-9]{2,8})*")
 _LOOKALIKES = frozenset({"LATIN", "CYRILLIC", "GREEK", "ARMENIAN", "CHEROKEE", "COPTIC"})
 
@@ -160,7 +159,7 @@ def registration(
     if role not in ROLES:
         raise InvalidError(f"role: expected one of {', '.join(ROLES)}", field="role")
     address = unicodedata.normalize("NFKC", texts.plain("email", email, MAX_NAME))
-    if not _EMAIL.fullmatch(address) or "=?" in address:  # "=?" starts a MIME encoded word.
+    if not texts.EMAIL.fullmatch(address) or "=?" in address:  # "=?" starts a MIME encoded word.
         raise InvalidError("email: expected an address like name@example.com", field="email")
     if name is not None:
         name = texts.line("name", name, MAX_NAME)
@@ -195,7 +194,7 @@ def _unreserved_username(username: str, address: str) -> str:
     name = new_username(username)
     # Sign-in accepts a username or an email address, so using another person's address as a
     # username would lock that person out.
-    if _EMAIL.fullmatch(sign_in_name(name)) and sign_in_name(name) != sign_in_name(address):
+    if texts.EMAIL.fullmatch(sign_in_name(name)) and sign_in_name(name) != sign_in_name(address):
         raise InvalidError("username: an e-mail address must be your own", field="username")
     if sign_in_name(name).startswith(SERVICE_ACCOUNT_PREFIX):
         raise InvalidError(

@@ -37,7 +37,7 @@ class SellerDetails(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         if not re.fullmatch(r"[A-Z]{2}", self.country):
             raise InvalidError("country: expected a two-letter code such as IT", field="country")
         email = texts.plain("email", self.email, MAX_EMAIL)
-        if not re.fullmatch(r"[^@\s]+@[^@\s]+\.[^@\s]+", email):
+        if not texts.EMAIL.fullmatch(email):
             raise InvalidError("email: expected an email address", field="email")
         vat_number = self.vat_number and texts.plain("vatNumber", self.vat_number, MAX_VAT_NUMBER)
         return SellerDetails(
