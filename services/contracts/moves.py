@@ -26,7 +26,7 @@ class Placed(Protocol):
 
     @property
     def location_address(self) -> str | None:
-        """The street address of the venue."""
+        """The venue's street and city, separated by a comma. Either can be missing."""
         ...
 
 
@@ -34,14 +34,26 @@ def is_move(before: Placed, after: Placed) -> bool:
     """Return whether an event has moved to another night-of date or to another venue.
 
     Another start time in the same night is not a move. Neither is a renamed venue at the same
-    address, or the announcement of a venue that was not known before.
+    address, or the announcement of a venue that was not known before. Removing the venue is a
+    move, or an organizer could remove it first and then announce another one.
     """
-    if _differs(before.night_of, after.night_of):
+    if after.night_of and _differs(before.night_of, after.night_of):
         return True
-    if before.location_address and after.location_address:
+    if _has_street(before.location_address):
         return _differs(before.location_address, after.location_address)
+    if _differs(_city(before.location_address), _city(after.location_address)):
+        return True
     return _differs(before.location_name, after.location_name)
 
 
+def _has_street(address: str | None) -> bool:
+    """Return whether an address is more than a city, which does not identify a venue."""
+    return any(character == "," or character.isdigit() for character in address or "")
+
+
+def _city(address: str | None) -> str:
+    return (address or "").rpartition(",")[2]
+
+
 def _differs(before: str | None, after: str | None) -> bool:
-    return bool(before and after and texts.folded(before) != texts.folded(after))
+    return bool(before and texts.folded(before) != texts.folded(after or ""))
