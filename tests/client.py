@@ -136,6 +136,30 @@ class Client:
         assert paid.status_code == 303, paid.text
         return await self.order(buyer, checkout.json()["orderId"], "COMPLETED")
 
+    async def receipts(self, buyer: Person, order_id: str, count: int = 1) -> list[dict[str, str]]:
+        """Wait until an order has `count` receipts and credit notes, and return them."""
+
+        async def issued_receipts() -> Any:
+            response = await self.ticketing("GET", f"/orders/{order_id}", headers=buyer.auth)
+            receipts = response.json()["receipts"]
+            return receipts if len(receipts) >= count else None
+
+        receipts: list[dict[str, str]] = await eventually(issued_receipts)
+        return receipts
+
+    async def set_seller(self, organizer: Person, **details: str) -> httpx.Response:
+        """Send an organization's seller details. Missing fields get valid values."""
+        body = {**seller_details(organizer), **details}
+        path = f"/organizations/{organizer.id}/seller"
+        return await self.ticketing("PUT", path, json=body, headers=organizer.auth)
+
+    async def set_refund_policy(self, organizer: Person, event_id: str, percent: int) -> None:
+        """Let new buyers return their tickets for a percentage, until the event starts."""
+        body = {"tiers": [{"hoursBefore": 0, "percent": percent}]}
+        path = f"/events/{event_id}/refund-policy"
+        response = await self.ticketing("PUT", path, json=body, headers=organizer.auth)
+        assert response.status_code == 204, response.text
+
     async def wait_for_cancellation(self, event_id: str, organizer: Person) -> None:
         """Wait until the ticketing service reports the event as cancelled."""
 
@@ -266,6 +290,16 @@ class Client:
             files["poster"] = ("poster.jpg", poster or picture(), "image/jpeg")
         headers = organizer.auth | ({"Idempotency-Key": key} if key else {})
         return await self.events("POST", "/", files=files, headers=headers)
+
+
+def seller_details(organizer: Person) -> dict[str, str]:
+    """Return a valid request body for an organization's seller details."""
+    return {
+        "legalName": "Notte Srl",
+        "address": "Via Roma 1, 47521 Cesena",
+        "country": "IT",
+        "email": organizer.email,
+    }
 
 
 def picture(kind: str = "JPEG", size: tuple[int, int] = (60, 80)) -> bytes:

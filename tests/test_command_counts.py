@@ -6,6 +6,7 @@ Background jobs, such as the outbox relay, are not counted. `make bench name=cos
 import uuid
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
+from typing import Any
 
 import httpx
 import pytest
@@ -61,6 +62,33 @@ async def sale(backend: Backend, listing: Listing) -> Request:
     return lambda: backend.checkout(buyer, listing.ticket_type_id)
 
 
+async def quote(backend: Backend, listing: Listing) -> Request:
+    path = f"/events/{listing.event_id}/quote?tickets={listing.ticket_type_id}:2"
+    return lambda: backend.ticketing("GET", path)
+
+
+async def _booked_order(backend: Backend, listing: Listing) -> tuple[Person, dict[str, Any]]:
+    buyer = await backend.register()
+    type_id = await backend.sell(listing.organizer, listing.event_id, type=uuid.uuid4().hex)
+    await backend.set_refund_policy(listing.organizer, listing.event_id, 100)
+    order = await backend.buy(buyer, type_id)
+    await backend.receipts(buyer, order["id"])
+    return buyer, order
+
+
+async def ticket_return(backend: Backend, listing: Listing) -> Request:
+    buyer, order = await _booked_order(backend, listing)
+    body = {"ticketIds": order["ticketIds"], "expectedAmount": order["total"]["amount"]}
+    path = f"/orders/{order['id']}/return"
+    return lambda: backend.ticketing("POST", path, json=body, headers=buyer.auth)
+
+
+async def balance(backend: Backend, listing: Listing) -> Request:
+    await _booked_order(backend, listing)
+    path = f"/organizations/{listing.organizer.id}/balance"
+    return lambda: backend.ticketing("GET", path, headers=listing.organizer.auth)
+
+
 async def chat_message(backend: Backend, listing: Listing) -> Request:
     member = await backend.register()
     conversation_id = await backend.start_conversation(member, listing.organizer)
@@ -103,6 +131,10 @@ async def fewest(count: Callable[[], Awaitable[Commands]]) -> Commands:
         (uncached_read, 1, 0),
         (like, 31, 3),
         (sale, 39, 4),
+        (quote, 2, 0),
+        # Up to three of these commands store webhook events, if the refund is sent quickly.
+        (ticket_return, 45, 4),
+        (balance, 2, 0),
         (chat_message, 14, 2),
     ],
 )

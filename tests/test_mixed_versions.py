@@ -6,14 +6,19 @@ from typing import Any
 import msgspec
 import pytest
 
+from client import eventually
 from in_process.backend import Backend
 from services.chat.storage.messages import MongoMessages
 from services.events.storage.events import MongoEvents
+from services.kit.runtime.clock import utc_now
 from services.kit.storage.documents import merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.notifications.domain import QuietHours
 from services.notifications.storage.delivery_schedule import preferences
+from services.ticketing.storage.bookings import MongoBookings
 from services.ticketing.storage.orders import MongoOrders
+from services.ticketing.storage.sellers import MongoSellers
+from services.ticketing.storage.settlements import MongoSettlements
 from services.ticketing.storage.ticket_types import MongoTicketTypes
 from services.users.storage import MongoUsers
 
@@ -110,6 +115,98 @@ async def test_saving_event_ticket_type_and_order_preserves_new_fields(backend: 
     orders = MongoOrders(database)
     paths = ["new", "payment.new", "tickets.1.new"]
     await assert_new_fields_survive(database, "orders", query, paths, (orders.get, orders.save))
+
+
+async def test_saving_seller_settlement_and_booking_preserves_new_fields(backend: Backend) -> None:
+    organizer = await backend.register("organization")
+    buyer = await backend.register()
+    event_id = await backend.create_event(organizer)
+    await backend.drain()
+    await backend.set_seller(organizer)
+    await backend.set_refund_policy(organizer, event_id, 50)
+    order_id = (await backend.buy(buyer, await backend.sell(organizer, event_id, vatRate=7)))["id"]
+    await backend.receipts(buyer, order_id)
+
+    database = backend.databases["ticketing"]
+    sellers = MongoSellers(database)
+    paths = ["new", "details.new"]
+    await assert_new_fields_survive(
+        database, "sellers", {"userId": organizer.id}, paths, (sellers.get, sellers.save)
+    )
+    settlements = MongoSettlements(database)
+    payout = {"id": "payout_1", "amount": 1, "state": "failed", "createdAt": utc_now()}
+    await database["settlements"].update_one({"_id": event_id}, {"$push": {"payouts": payout}})
+    paths = ["new", "totals.new", "totals.taxes.0.new", "payouts.0.new"]
+    await assert_new_fields_survive(
+        database, "settlements", {"_id": event_id}, paths, (settlements.get, settlements.save)
+    )
+    types = MongoTicketTypes(database)
+    await assert_new_fields_survive(
+        database, "ticket_types", {"eventId": event_id}, ["fee.new"], (types.get, types.save)
+    )
+    orders = MongoOrders(database)
+    bookings = MongoBookings(database, orders.booking_poller)
+    paths = ["refundPolicy.0.new", "booking.new", "booking.totals.new", "booking.receipts.0.new"]
+    for save in (orders.save, lambda order: bookings.finish(order.id, order.booking)):
+        await assert_new_fields_survive(
+            database, "orders", {"_id": order_id}, paths, (orders.get, save)
+        )
+
+
+async def test_refund_preserves_new_fields_of_earlier_refund_and_receipt(backend: Backend) -> None:
+    organizer = await backend.register("organization")
+    event_id = await backend.create_event(organizer)
+    await backend.drain()
+    order = await backend.buy(organizer, await backend.sell(organizer, event_id), 2)
+    await backend.receipts(organizer, order["id"])
+    database = backend.databases["ticketing"]
+
+    async def refund(index: int) -> None:
+        body = {"ticketIds": [order["ticketIds"][index]]}
+        path = f"/orders/{order['id']}/refund"
+        await backend.ticketing("POST", path, json=body, headers=organizer.auth)
+        await backend.receipts(organizer, order["id"], count=index + 2)
+        query = {"_id": order["id"], f"payment.refunds.{index}.state": "succeeded"}
+        await eventually(lambda: database["orders"].find_one(query))
+
+    await refund(0)
+    added = {"payment.refunds.0.new": 1}
+    await database["orders"].update_one({"_id": order["id"]}, {"$set": added})
+    change = {"$set": {"new": 1, "seller.new": 1, "lines.0.new": 1}}
+    await database["receipts"].update_one({"orderId": order["id"], "kind": "receipt"}, change)
+    await refund(1)
+
+    assert await database["orders"].count_documents({"_id": order["id"], **added}) == 1
+    assert await database["receipts"].count_documents({"orderId": order["id"], "new": 1}) == 1
+
+
+async def test_order_and_ticket_type_of_release_0_1_0_can_be_refunded_and_sold(
+    backend: Backend,
+) -> None:
+    organizer = await backend.register("organization")
+    event_id = await backend.create_event(organizer)
+    await backend.drain()
+    type_id = await backend.sell(organizer, event_id)
+    order_id = (await backend.buy(organizer, type_id))["id"]
+    await backend.receipts(organizer, order_id)
+    database = backend.databases["ticketing"]
+    await database["ticket_types"].update_one(
+        {"_id": type_id}, [{"$unset": ["fee", "passesFee", "vatRate"]}]
+    )
+    await database["orders"].update_one(
+        {"_id": order_id}, [{"$unset": ["booking", "refundPolicy"]}]
+    )
+    await database["receipts"].delete_one({"orderId": order_id})
+    await database["settlements"].delete_one({"_id": event_id})
+    await database["ledger"].delete_one({"_id": f"{order_id}:settlement-1"})
+
+    await backend.ticketing("POST", f"/orders/{order_id}/refund", headers=organizer.auth)
+    await backend.receipts(organizer, order_id, count=2)
+    await backend.receipts(organizer, (await backend.buy(organizer, type_id))["id"])
+
+    path = f"/events/{event_id}/settlement"
+    settlement = (await backend.ticketing("GET", path, headers=organizer.auth)).json()
+    assert [settlement[field] for field in ("received", "refunded", "owed")] == [30, 15, 15]
 
 
 async def test_saving_profile_and_chat_message_preserves_new_fields(backend: Backend) -> None:

@@ -4,9 +4,11 @@ import json
 import uuid
 from typing import Any
 
+import httpx
 import pytest
 
 from client import Client
+from in_process.backend import Backend
 from services import catalogue
 
 
@@ -80,3 +82,25 @@ def _forbids_empty(schema: dict[str, Any]) -> bool:
         or schema.get("minLength", 0) > 0
         or "" not in schema.get("enum", [""])
     )
+
+
+async def test_openapi_example_bodies_of_money_routes_are_accepted(backend: Backend) -> None:
+    organizer = await backend.register("organization")
+    event_id = await backend.create_event(organizer)
+    await backend.drain()
+
+    async def send(method: str, path: str, order_id: str = "", **fields: Any) -> httpx.Response:
+        url = path.format(user_id=organizer.id, event_id=event_id, order_id=order_id)
+        body = example_body("ticketing", method, path) | fields
+        return await backend.ticketing(method.upper(), url, json=body, headers=organizer.auth)
+
+    for path in ("/organizations/{user_id}/seller", "/events/{event_id}/refund-policy"):
+        response = await send("put", path)
+        assert response.is_success, (path, response.text)
+    response = await send("post", "/organizations/{user_id}/seller/onboarding")
+    assert response.json()["code"] == "payouts-manual"
+    type_id = await backend.sell(organizer, event_id)
+    for path in ("/orders/{order_id}/return", "/orders/{order_id}/refund"):
+        order = await backend.buy(organizer, type_id)
+        response = await send("post", path, order["id"], ticketIds=order["ticketIds"])
+        assert response.is_success, (path, response.text)

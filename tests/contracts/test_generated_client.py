@@ -99,6 +99,18 @@ async def test_generated_client_buys_ticket(backend: Backend) -> None:
     ticket = await api("ticketing.tickets.get_ticket", ticket_id=order.ticket_ids[0])
     assert "/verify/" in ticket.code
 
+    quote = await api(
+        "ticketing.orders.get_quote", event_id=event_id, tickets=f"{ticket_type.id}:1"
+    )
+    assert quote.total == order.total
+    (receipt,) = await backend.receipts(organizer, order.id)
+    pdf = await api("ticketing.orders.get_receipt_pdf", receipt_id=receipt["id"])
+    assert pdf.payload.read().startswith(b"%PDF")
+    settlement = await call(
+        backend, organizer.access, "ticketing.payouts.get_settlement", event_id=event_id
+    )
+    assert (settlement.state.value, settlement.owed) == ("accruing", order.total.amount)
+
     problem = await api("ticketing.orders.list_user_orders", user_id=buyer.id, cursor="?")
     assert (problem.code, problem.errors[0].field) == ("invalid", "cursor")
 

@@ -7,7 +7,8 @@ import time
 import uuid
 from typing import Any
 
-from scene import Call, RouteCase, Scene, request
+from client import seller_details
+from scene import Call, RouteCase, Scene, json_request, request
 
 TERMS = {"price": 15, "quantity": 100, "buyerLimit": 100}
 
@@ -108,14 +109,21 @@ async def _refund_all(scene: Scene, _: RouteCase) -> Call:
 @request("ticketing GET /orders/{order_id}")
 @request("ticketing GET /orders/{order_id}/pdf")
 @request("ticketing POST /orders/{order_id}/cancellation")
-@request("ticketing POST /orders/{order_id}/refund")
 @request("ticketing POST /orders/{order_id}/refund/retry")
 @request("ticketing POST /orders/{order_id}/resend")
 @request("ticketing GET /internal/orders/{order_id}/pdf")
 async def _order_request(scene: Scene, route_case: RouteCase) -> Call:
     _, order_id = await _paid_order(scene, route_case)
-    options: dict[str, Any] = {"json": {}} if route_case.path.endswith("refund") else {}
-    return Call(route_case.path.format(order_id=order_id), options)
+    return Call(route_case.path.format(order_id=order_id))
+
+
+@request("ticketing POST /orders/{order_id}/refund")
+async def _refund(scene: Scene, route_case: RouteCase) -> Call:
+    _, order_id = await _paid_order(scene, route_case)
+    path = route_case.path.format(order_id=order_id)
+    if route_case.case == "amount":
+        return Call(path, {"json": {"amount": 1}}, headers={"Idempotency-Key": "goodwill"})
+    return Call(path, {"json": {}})
 
 
 @request("ticketing GET /tickets/{ticket_id}")
@@ -201,3 +209,74 @@ async def _message(scene: Scene, route_case: RouteCase) -> Call:
         await scene.client.buy(scene.owner, type_id)
     body = {"subject": "New entrance", "text": "Please use the garden gate."}
     return Call(f"/events/{event_id}/messages", {"json": body})
+
+
+@request("ticketing GET /events/{event_id}/quote")
+async def _quote(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id = await _type(scene, route_case.case)
+    return Call(route_case.path.format(event_id=event_id), {"params": {"tickets": f"{type_id}:2"}})
+
+
+@request("ticketing PUT /events/{event_id}/refund-policy")
+async def _refund_policy(scene: Scene, route_case: RouteCase) -> Call:
+    event_id = await scene.event(route_case.case, fresh=route_case.allowed)
+    body = {"tiers": [{"hoursBefore": 48, "percent": 100}]}
+    return Call(route_case.path.format(event_id=event_id), {"json": body})
+
+
+async def _returnable_order(scene: Scene, case: str, *, fresh: bool = False) -> dict[str, Any]:
+    """Return a paid order that has a receipt and a refund policy. Pass `fresh` to modify it."""
+    buyer = scene.users["member" if case == "bought by member" else "owner"]
+    key = f"returnable order of {buyer.id}"
+    order_id = None if fresh else scene.cached_ids.get(key)
+    if order_id is None:
+        event_id, type_id = await _type(scene, fresh=True)
+        await scene.client.set_refund_policy(scene.owner, event_id, 100)
+        order_id = (await scene.client.buy(buyer, type_id))["id"]
+        await scene.client.receipts(buyer, order_id)
+        if not fresh:
+            scene.cached_ids[key] = order_id
+    return await scene.client.order(buyer, order_id, "COMPLETED")
+
+
+@request("ticketing GET /orders/{order_id}/return-quote")
+@request("ticketing GET /receipts/{receipt_id}/pdf")
+@request("ticketing GET /events/{event_id}/settlement")
+@request("ticketing GET /events/{event_id}/settlement/pdf")
+@request("ticketing GET /events/{event_id}/settlement/csv")
+@request("ticketing GET /organizations/{user_id}/balance")
+@request("ticketing GET /organizations/{user_id}/settlements")
+async def _booked_order_request(scene: Scene, route_case: RouteCase) -> Call:
+    order = await _returnable_order(scene, route_case.case)
+    path = route_case.path.format(
+        user_id=scene.owner.id,
+        event_id=await scene.event("draft") if route_case.case == "draft" else order["eventId"],
+        order_id=order["id"],
+        receipt_id=order["receipts"][0]["id"],
+    )
+    return Call(path)
+
+
+@request("ticketing POST /orders/{order_id}/return")
+async def _return_tickets(scene: Scene, route_case: RouteCase) -> Call:
+    order = await _returnable_order(scene, route_case.case, fresh=route_case.allowed)
+    body = {"ticketIds": order["ticketIds"], "expectedAmount": order["total"]["amount"]}
+    return Call(route_case.path.format(order_id=order["id"]), {"json": body})
+
+
+@request("ticketing GET /organizations/{user_id}/seller")
+async def _seller(scene: Scene, route_case: RouteCase) -> Call:
+    (await scene.client.set_seller(scene.owner)).raise_for_status()
+    return Call(route_case.path.format(user_id=scene.owner.id))
+
+
+@request("ticketing PUT /organizations/{user_id}/seller")
+async def _update_seller(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.format(user_id=scene.owner.id)
+    return Call(path, {"json": seller_details(scene.owner)})
+
+
+# Test stacks use manual payouts, so the owner passes the access check and then gets a 409.
+json_request(
+    "ticketing POST /organizations/{user_id}/seller/onboarding", returnUrl="http://localhost/x"
+)

@@ -3,6 +3,7 @@
 import asyncio
 from datetime import timedelta
 from typing import Any
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 from msgspec.structs import replace
@@ -38,6 +39,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.ticketing import messaging
 from services.ticketing.application.event_replica import get_event
+from services.ticketing.application.seller_data import SellerData
 from services.ticketing.application.ticket_types import PhaseTerms, Terms
 from services.ticketing.application.tickets import TicketUseCases, UnsignedTicket
 from services.ticketing.application.user_data import UserData
@@ -141,6 +143,12 @@ class Context(UseCases):
             orders=self.orders,
             order_writer=self.order_writer,
             sent_messages=SentMessages(self.database),
+            # These users are not sellers. `tests/privacy` covers the data of sellers.
+            seller_data=SellerData(
+                sellers=Mock(find_by_user=AsyncMock(return_value=None)),
+                settlements=Mock(),
+                receipts=Mock(),
+            ),
         )
         erasure = Erasure(
             "ticketing",
