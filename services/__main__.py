@@ -177,7 +177,7 @@ def _parse_limit(text: str) -> int:
 def _add_payout_actions(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(handler=money)
     actions = parser.add_subparsers(dest="action", required=True)
-    actions.add_parser("list", help="list the settlements that are due and not paid")
+    actions.add_parser("list", help="list unpaid settlements and organizers' debts")
     record = actions.add_parser("record", help="record a bank transfer to an organizer")
     record.add_argument("event_id", metavar="EVENT")
     record.add_argument("--amount", type=float, required=True, help="in major units, such as 64.50")

@@ -18,10 +18,12 @@ from services.ticketing.application.settlement_writer import SettlementWriter
 from services.ticketing.application.statement import Statement, StatementUseCases
 from services.ticketing.domain.money import major
 from services.ticketing.domain.reconciliation import Mismatch
+from services.ticketing.domain.sellers import Seller
 from services.ticketing.domain.settlements import Settlement
 from services.ticketing.storage.ledger import MongoJournal, MongoLedger
 from services.ticketing.storage.lost_orders import MongoLostOrders
 from services.ticketing.storage.orders import MongoOrders
+from services.ticketing.storage.receipts import MongoReceipts
 from services.ticketing.storage.reconciliation import MongoMatches
 from services.ticketing.storage.sellers import MongoSellers
 from services.ticketing.storage.settlements import MongoSettlements
@@ -88,24 +90,38 @@ async def run_payouts(
             settlements=settlements, settlement_writer=writer, transaction=database.transaction
         )
         if action == "record":
-            await _print_settlement(await commands.record(event_id, amount, reference), sellers)
+            await _print_settlement(await commands.record(event_id, amount, reference), database)
         elif action == "retry":
-            await _print_settlement(await commands.retry(event_id), sellers)
+            await _print_settlement(await commands.retry(event_id), database)
         else:
             async for settlement in settlements.iter_unpaid():
-                await _print_settlement(settlement, sellers)
+                await _print_settlement(settlement, database)
+            async for seller in sellers.iter_debtors():
+                debts = {code: major(debt, code) for code, debt in seller.debts.items() if debt}
+                _print_json({"state": "debt", **await _describe(seller, database), "debts": debts})
 
 
-async def _print_settlement(settlement: Settlement, sellers: MongoSellers) -> None:
-    seller = await sellers.get(settlement.seller_id)
+async def _describe(seller: Seller, database: Mongo) -> Mapping[str, object]:
+    """Identify a seller. After its account is deleted, only its receipts have its details."""
+    receipt = await MongoReceipts(database).latest(seller.id)
+    details = seller.details or (receipt.seller if receipt else None)
+    return {
+        "organizerId": seller.user_id or None,
+        "seller": details and details.legal_name,
+        "email": (details and details.email) or None,
+        "accountId": seller.account_id or None,
+        "accountState": seller.account_state,
+    }
+
+
+async def _print_settlement(settlement: Settlement, database: Mongo) -> None:
+    seller = await MongoSellers(database).get(settlement.seller_id)
     last_payout = settlement.payouts[-1] if settlement.payouts else None
     _print_json(
         {
             "eventId": settlement.id,
             "title": settlement.title,
-            "organizerId": seller.user_id or None,
-            "seller": seller.details and seller.details.legal_name,
-            "accountState": seller.account_state,
+            **await _describe(seller, database),
             "state": settlement.state,
             "dueAt": instant_text(settlement.payable_at),
             "currency": settlement.currency,

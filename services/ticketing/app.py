@@ -261,7 +261,7 @@ def build(settings: Settings) -> Service:
         events=event_use_cases, users=users, erasure=context.erasure(user_data)
     )
     payment_recovery = None
-    if provider is not None:
+    if provider is not None and accounting.workers is not None:
         payment_recovery = PaymentRecovery(
             orders=orders,
             lost_orders=lost_orders,
@@ -269,6 +269,7 @@ def build(settings: Settings) -> Service:
             refunds=refunds,
             lost_order_use_cases=lost_order_use_cases,
             provider=provider,
+            recover_payouts=accounting.workers.payouts.recover,
             link_origins=cancel_links,
             refunds_lost_orders=settings.recovery_orphaned_payments == "refund",
         )
@@ -403,7 +404,9 @@ def build_accounting(  # noqa: PLR0913 - one named argument per dependency
             settlements=settlements,
             settlement_writer=settlement_writer,
             receipts=receipts,
-            payout_delay=payment_settings.payout_delay,
+            journal=journal,
+            matches=matches,
+            payment_settings=payment_settings,
             transaction=database.transaction,
             clock=clock,
         )

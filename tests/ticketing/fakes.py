@@ -252,7 +252,14 @@ class Orders:
         return bool(self._of_type(ticket_type, {"USED"}))
 
     async def list_with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
-        return self._of_type(ticket_type, SOLD)[:limit]
+        return [
+            row
+            for row in self.rows.values()
+            if any(
+                ticket.type_id == ticket_type.id and (ticket.status in SOLD or ticket.retained)
+                for ticket in row.tickets
+            )
+        ][:limit]
 
     async def count_unpaid_tickets(self, user_id: str) -> int:
         user_orders = [row for row in self.rows.values() if row.user_id == user_id]

@@ -203,7 +203,7 @@ def test_move_allows_earlier_buyers_a_full_refund_for_14_days_at_most_until_the_
     [
         ({"night_of": "2099-05-02"}, True),
         ({"location_address": "Via Po 2"}, True),
-        ({"location_address": "", "location_name": "Arena"}, True),
+        ({"location_address": ""}, True),
         ({"location_name": "Arena"}, False),
         ({"location_address": "VIA ROMA 1"}, False),
         ({"date": "2099-05-01T23:30:00"}, False),
@@ -235,6 +235,13 @@ def test_amount_refund_keeps_tickets_and_caps_later_refunds_at_the_payment() -> 
     assert [ticket.status for ticket in goodwill.tickets] == ["ACTIVE", "ACTIVE"]
     assert returns.quote(goodwill, EVENT, None, NOW).amount == 2_007
     assert raised_error(lambda: orders.with_amount_refunded(goodwill, 2_008, "b"))[0] == "amount"
+
+
+def test_return_after_an_amount_refund_does_not_pay_that_amount_again() -> None:
+    order = paid_order(*[ticket_type(5_000, passes_fee=False)] * 2)
+    goodwill = orders.with_amount_refunded(order, 5_000, "key")
+
+    assert returns.quote(goodwill, EVENT, [order.tickets[0].id], NOW).amount == 2_500
 
 
 def test_dispute_holds_the_organizers_share_and_a_loss_beyond_the_balance_is_overdrawn() -> None:

@@ -240,6 +240,9 @@ async def test_sale_return_and_payout_give_a_statement_that_adds_up(shop: Shop) 
         ("succeeded", 17.52)
     ]
     assert "17.52" in await shop.text(f"GET /receipts/{order['receipts'][1]['id']}/pdf", shop.buyer)
+    sales = await shop.json("GET /events/{event}/sales", shop.club)
+    assert (sales["sold"], sales["revenue"]["amount"]) == (1, 52.55)
+    assert [(day["sold"], day["revenue"]["amount"]) for day in sales["days"]] == [(1, 52.55)]
     settlement = await shop.finish("sent")
     assert (settlement["revenue"], settlement["fee"], settlement["owed"]) == (52.55, 1.55, 0)
     assert [payout["amount"] for payout in settlement["payouts"]] == [51]

@@ -97,6 +97,7 @@ class Shop(Replica):
             refunds=self.refunds,
             lost_order_use_cases=self.lost_order_use_cases,
             provider=self.provider,
+            recover_payouts=AsyncMock(),
             link_origins=self.links,
             refunds_lost_orders=refunds,
         ).reconcile(restore, report)

@@ -25,6 +25,7 @@ LABELS = {
     "route": "route template, or unmatched: at most 60 per service",
     "routing_key": "message type: at most 40",
     "service": "service name: 8",
+    "currency": "ISO 4217 currency code",
     "state": "tickets: free, held, sold; payouts: failed, unknown",
     "status": "HTTP status code: at most 20",
     "version": "EvenToNight version: 1",

@@ -5,7 +5,6 @@ the settlement, which all sales of a seller share.
 """
 
 from dataclasses import dataclass
-from datetime import timedelta
 
 from msgspec.structs import replace
 from prometheus_client import Counter
@@ -13,12 +12,20 @@ from prometheus_client import Counter
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica, Transaction
-from services.ticketing.application.money_ports import Bookings, Receipts, Sellers, Settlements
+from services.ticketing.application.money_ports import (
+    Bookings,
+    Journal,
+    Matches,
+    Receipts,
+    Sellers,
+    Settlements,
+)
 from services.ticketing.application.ports import Events, Orders
 from services.ticketing.application.settlement_writer import SettlementWriter
 from services.ticketing.domain import bookings, receipts, settlements
 from services.ticketing.domain.events import Event, User
-from services.ticketing.domain.orders import Order
+from services.ticketing.domain.fees import PaymentSettings
+from services.ticketing.domain.orders import Order, balances
 from services.ticketing.domain.receipts import Receipt
 from services.ticketing.domain.sellers import SellerDetails
 from services.ticketing.domain.settlements import Settlement
@@ -41,7 +48,9 @@ class Bookkeeping:
     settlements: Settlements
     settlement_writer: SettlementWriter
     receipts: Receipts
-    payout_delay: timedelta
+    journal: Journal
+    matches: Matches
+    payment_settings: PaymentSettings
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -59,7 +68,7 @@ class Bookkeeping:
     async def book_event(self, event_id: str) -> None:
         """Book all orders of an event, including those that an older release did not queue."""
         async for order in self.orders.iter_by_event(event_id):
-            if bookings.needs_booking(order):
+            if self._needs_booking(order):
                 await self.book(order.id)
 
     async def book(self, order_id: str) -> None:
@@ -69,7 +78,7 @@ class Bookkeeping:
             order = await self.orders.get(order_id)
             if order is None:
                 return False
-            is_changed = bookings.needs_booking(order)
+            is_changed = self._needs_booking(order)
             booking = await self._book(order) if is_changed else order.booking
             await self.bookings.finish(order_id, booking)
             return is_changed
@@ -77,7 +86,28 @@ class Bookkeeping:
         if await self.transaction(work):
             BOOKINGS.inc()
 
+    def _needs_booking(self, order: Order) -> bool:
+        must_exclude = self._is_test_money(order) and not order.booking.is_excluded
+        return must_exclude or bookings.needs_booking(order)
+
+    def _is_test_money(self, order: Order) -> bool:
+        """Return whether an order was paid with test money, but payouts are real."""
+        return self.payment_settings.is_live and order.is_test and order.payment.received > 0
+
+    async def _exclude(self, order: Order) -> Booking:
+        settlement = await self.settlements.get(order.event_id)
+        # After a test payout, removing the sale would turn that payout into a real debt.
+        if settlement is not None and not settlement.paid and not settlement.netted:
+            changed = replace(settlement, totals=settlement.totals.plus(order.booking.totals, -1))
+            await self.settlement_writer.write(settlement, changed, order.id)
+        return Booking(receipts=order.booking.receipts, is_excluded=True)
+
     async def _book(self, order: Order) -> Booking:
+        if self._is_test_money(order):
+            return await self._exclude(order)
+        if any(ticket.retained for ticket in order.tickets):
+            # Release 0.1.0 does not know retained amounts, and books their refund wrongly.
+            await self.journal.reclassify(order, balances(order)["tickets"])
         event = await self.events.get(order.event_id) or Event()
         settlement = await self.settlements.get(order.event_id) or await self._open(order, event)
         if settlement is None:
@@ -95,14 +125,17 @@ class Bookkeeping:
     async def _open(self, order: Order, event: Event) -> Settlement | None:
         """Return an empty settlement, or None if there is no organizer to pay for the order."""
         now = self.clock()
-        if event.creator_id in {"", DELETED_USER_ID} or bookings.is_excluded(order, event, now):
+        if event.creator_id in {"", DELETED_USER_ID}:
             return None
+        if bookings.is_excluded(order, event, await self.matches.first_run_at() or now):
+            return None
+        delay = self.payment_settings.payout_delay
         return Settlement(
             id=order.event_id,
             seller_id=(await self.sellers.get_or_create(event.creator_id)).id,
             currency=order.currency,
             title=event.title,
-            payable_at=settlements.payable_at(event, self.payout_delay) or now + self.payout_delay,
+            payable_at=settlements.payable_at(event, delay) or now + delay,
         )
 
     async def _issue_receipts(

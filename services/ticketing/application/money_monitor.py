@@ -8,6 +8,7 @@ from prometheus_client import Gauge
 
 from services.kit.runtime.clock import Clock, utc_now
 from services.ticketing.application.money_ports import MoneyQueries
+from services.ticketing.domain.money import major
 from services.ticketing.domain.reconciliation import ALERT_AFTER
 from services.ticketing.domain.settlements import State
 
@@ -33,6 +34,11 @@ STUCK_PAYOUTS = Gauge(
     "Settlements whose last payout failed or has an unknown outcome.",
     ["state"],
 )
+DEBT = Gauge(
+    "eventonight_organizer_debt",
+    "What organizers owe after refunds and disputes that followed a payout, in major units.",
+    ["currency"],
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -55,4 +61,6 @@ class MoneyMonitor:
         PENDING_REFUNDS.set(await self.queries.count_stuck_refunds(now - SLOW_REFUND))
         for state in STUCK_STATES:
             STUCK_PAYOUTS.labels(state).set(await self.queries.count_settlements(state))
+        for currency, amount in (await self.queries.total_debts()).items():
+            DEBT.labels(currency).set(major(amount, currency))
         LAST_RECONCILED.set((await self.queries.last_reconciled_at() or now).timestamp())

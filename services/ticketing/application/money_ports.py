@@ -114,6 +114,10 @@ class Settlements(Protocol):
 
     def iter_by_seller(self, seller_id: str) -> AsyncIterator[Settlement]: ...
 
+    def iter_open(self) -> AsyncIterator[Settlement]:
+        """Return the settlements that can still have a payout."""
+        ...
+
 
 class Bookings(Protocol):
     """The queue of orders whose money has changed since it was last booked."""
@@ -170,6 +174,10 @@ class Journal(Protocol):
         """
         ...
 
+    async def reclassify(self, order: Order, tickets_balance: int) -> None:
+        """Move money between ``buyers`` and ``tickets`` until an order has this balance there."""
+        ...
+
 
 class Matches(Protocol):
     """The imported balance transactions, and the state of matching them with the ledger."""
@@ -178,6 +186,10 @@ class Matches(Protocol):
 
     async def claim_run(self, now: datetime) -> datetime | None:
         """Claim the hourly run if it is due. Return until when transactions were imported."""
+        ...
+
+    async def first_run_at(self) -> datetime | None:
+        """Return when a release with reconciliation first ran, or None if it is just starting."""
         ...
 
     async def set_imported_until(self, until: datetime) -> None: ...
@@ -221,6 +233,10 @@ class MoneyQueries(Protocol):
     async def count_mismatches_before(self, since: datetime) -> int: ...
     async def count_stuck_refunds(self, created_before: datetime) -> int: ...
     async def count_settlements(self, state: State) -> int: ...
+
+    async def total_debts(self) -> Mapping[str, int]:
+        """Return the sum of all sellers' debts, in minor units by currency."""
+        ...
 
     async def last_reconciled_at(self) -> datetime | None:
         """Return the end of the last complete run, or the start of the first one until then."""

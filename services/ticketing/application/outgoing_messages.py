@@ -67,7 +67,7 @@ def order_changed(
         keeps_tickets = has_other_tickets or any(ticket.counts_as_sold for ticket in after.tickets)
         creator_to_notify = creator_id if _is_external_refund(before, after) else None
         amount = major(_total_refund(after) - _total_refund(before), after.currency)
-        if after.status == "COMPLETED" and not _lost_tickets(before, after):
+        if after.has_tickets(*SOLD) and not _lost_tickets(before, after):
             reason = "amount"  # Also covers a partial refund in the provider's dashboard.
         retained = max(_retained(after) - _retained(before), 0)
         messages.append(

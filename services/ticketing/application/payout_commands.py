@@ -28,8 +28,8 @@ class PayoutCommands:
     async def record(self, event_id: str, amount: float, reference: str) -> Settlement:
         """Record a bank transfer in major units, once per reference.
 
-        The amount can exceed what is owed by now, because a refund may have followed the transfer.
-        The excess becomes the seller's debt.
+        The amount can exceed what is owed by now, because a refund or an automatic payout may have
+        followed the transfer. The excess becomes the seller's debt.
 
         Raises:
             NotFoundError: the event has no settlement.
@@ -41,7 +41,7 @@ class PayoutCommands:
 
         async def work() -> Settlement:
             settlement = await self._get(event_id)
-            unpaid = max(settlement.totals.received - settlement.paid, 0)
+            unpaid = settlement.totals.received - settlement.paid_by_bank
             minor_amount = money.minor("amount", amount, settlement.currency, maximum=2**53)
             for payout in settlement.payouts:
                 if payout.reference == reference:

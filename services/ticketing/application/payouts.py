@@ -55,6 +55,20 @@ class PayoutUseCases:
         """Process settlements in the background until cancelled."""
         await self.settlements.poller.run(self.process_next_due)
 
+    async def recover(self) -> None:
+        """Record the payouts that a restore lost, and then book the replayed refunds.
+
+        All debts are then known before the first payout. This never writes to the provider.
+
+        Raises:
+            UnavailableError: the provider is unavailable.
+        """
+        if self._sends_transfers:
+            async for settlement in self.settlements.iter_open():
+                await self._look_up_transfers(settlement.id)
+        while await self.bookkeeping.book_next():
+            pass
+
     async def process_next_due(self) -> bool:
         """Process one settlement. Return False if none is due.
 
@@ -76,7 +90,7 @@ class PayoutUseCases:
         if is_payable and await self._has_scheduled_refunds(event_id):
             return
         # The lookup precedes every payout, because a restore can lose the record of a transfer.
-        if settlement.in_flight or (is_payable and self._sends_transfers):
+        if settlement.in_flight or (is_due and self._sends_transfers):
             await self._look_up_transfers(event_id)
         is_checked = False
         if is_payable:

@@ -263,7 +263,7 @@ class Orders(Protocol):
         ...
 
     async def list_with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
-        """Return orders that contain active, used or disputed tickets of a ticket type."""
+        """Return orders with sold tickets of a type, or returned ones that retain money."""
         ...
 
     async def claim_due(self, due: Due, now: datetime) -> Order | None:

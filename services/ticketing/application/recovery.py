@@ -1,6 +1,6 @@
 """Reconciles restored orders with the payment provider, and checks stock and ledger (ADR 71)."""
 
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass
 from datetime import timedelta
 
@@ -42,6 +42,7 @@ class PaymentRecovery:
     refunds: RefundUseCases
     lost_order_use_cases: LostOrderUseCases
     provider: RecoveryProvider
+    recover_payouts: Callable[[], Awaitable[None]]
     link_origins: LinkOrigins
     refunds_lost_orders: bool
     clock: Clock = utc_now
@@ -71,6 +72,7 @@ class PaymentRecovery:
                 await self._apply_to_lost_order(record, restore, report)
             else:
                 await self._apply_to_order(order, record, report)
+        await self.recover_payouts()
         async for lost_order in self.lost_orders.iter_all():
             if lost_order.payment.balance:
                 await report(_orphaned_payment(lost_order))

@@ -17,7 +17,7 @@ from services.ticketing.application.orders import check_buyer_or_seller
 from services.ticketing.application.ports import Events, Orders, TicketTypes
 from services.ticketing.domain import money, orders, returns
 from services.ticketing.domain.events import Event
-from services.ticketing.domain.orders import SOLD, Order, TicketStatus
+from services.ticketing.domain.orders import Order, TicketStatus
 from services.ticketing.domain.returns import ReturnQuote
 
 BATCH = 50
@@ -244,12 +244,8 @@ class RefundUseCases:
         async def work() -> None:
             order = await self.orders.get(order_id)
             if order is not None:
-                ticket_ids = [
-                    ticket.id
-                    for ticket in order.tickets
-                    if ticket.type_id in type_ids and ticket.status in SOLD
-                ]
-                if ticket_ids:
-                    await self._revoke(order, ticket_ids, status)
+                changed = orders.with_types_refunded(order, type_ids, status)
+                if changed != order:
+                    await self._write(order, changed)
 
         await self.transaction(work)

@@ -40,10 +40,11 @@ def needs_booking(order: Order) -> bool:
     return totals_of(order) != order.booking.totals
 
 
-def is_excluded(order: Order, event: Event, now: datetime) -> bool:
+def is_excluded(order: Order, event: Event, upgraded_at: datetime) -> bool:
     """Return whether an order must not open a settlement for its event.
 
     Release 0.1.0 recorded no payouts, so the organizer of an event that ended under it may have
-    been paid by other means. Only its orders have no refund policy.
+    been paid by other means. Only its orders have no refund policy. `upgraded_at` is when a later
+    release first ran.
     """
-    return order.refund_policy is None and event.has_ended(now)
+    return order.refund_policy is None and event.has_ended(upgraded_at)

@@ -315,6 +315,11 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         return taxes_of((ticket.vat_rate, ticket.price) for ticket in self.tickets)
 
     @property
+    def is_test(self) -> bool:
+        """Whether the order was paid through the simulator or in Stripe's test mode."""
+        return self.payment.session_id.startswith("cs_test_")
+
+    @property
     def was_confirmed(self) -> bool:
         """Whether the tickets were valid at some time."""
         return not self.has_tickets("PENDING_PAYMENT", "PAYMENT_FAILED")
@@ -490,16 +495,13 @@ def with_full_refund_due(order: Order) -> Order:
     return replace(order, refund_due=order.payment.received)
 
 
-def refunded(
-    order: Order, ids: Collection[str] | None, status: TicketStatus, *, percent: int = 100
-) -> Order:
+def refunded(order: Order, ids: Collection[str] | None, status: TicketStatus) -> Order:
     """Return a copy of an order with tickets revoked and their price marked for refund.
 
     Args:
         order: the order.
         ids: the IDs of the tickets, which can be used ones. None selects all unused sold tickets.
         status: the new status of the tickets.
-        percent: how much of each ticket's price to refund.
 
     Raises:
         ConflictError: a ticket is not refundable.
@@ -512,12 +514,41 @@ def refunded(
     refundable = [ticket for ticket in chosen if ticket.status in refundable_statuses]
     if not refundable or (ids is not None and len(refundable) != len(chosen)):
         raise ConflictError("only valid tickets can be refunded; select used tickets by ID")
+    changed = order.with_ticket_status(SOLD, status, [ticket.id for ticket in refundable])
+    return _with_refund_due(changed, order.refund_due + sum(ticket.price for ticket in refundable))
+
+
+def returned(order: Order, ids: Collection[str], percent: int) -> Order:
+    """Return a copy of an order with valid tickets revoked, and a percentage marked for refund.
+
+    The percentage applies to each ticket's share of what is left of the payment. An earlier refund
+    of an amount is therefore not paid a second time.
+    """
+    unit = money.step(order.currency)
+    prices = [ticket.unrefunded_price for ticket in order.tickets]
+    shares = money.allocate(min(order.refundable, sum(prices)), prices, unit=unit)
+    due = max(order.refund_due, order.payment.refunded)
+    changed = order
+    for ticket, share in zip(order.tickets, shares, strict=True):
+        if ticket.id in ids:
+            due += money.fraction(share, percent, 100, unit=unit)
+            retained = ticket.price - money.fraction(ticket.price, percent, 100, unit=unit)
+            changed = changed.with_ticket(replace(ticket, status="REFUNDED", retained=retained))
+    return _with_refund_due(changed, due)
+
+
+def with_types_refunded(order: Order, type_ids: Collection[str], status: TicketStatus) -> Order:
+    """Return a copy of an order in which all tickets of some types are refunded in full.
+
+    This includes what a refund policy retained, or delaying a cancellation would earn money.
+    """
     due = order.refund_due
-    for ticket in refundable:
-        amount = money.fraction(ticket.price, percent, 100, unit=money.step(order.currency))
-        order = order.with_ticket(replace(ticket, status=status, retained=ticket.price - amount))
-        due += amount
-    return _with_refund_due(order, due)
+    changed = order
+    for ticket in order.tickets:
+        if ticket.type_id in type_ids and (ticket.status in SOLD or ticket.retained):
+            due += ticket.unrefunded_price
+            changed = changed.with_ticket(replace(ticket, status=status, retained=0))
+    return order if changed == order else _with_refund_due(changed, due)
 
 
 def with_amount_refunded(order: Order, amount: int, key: str) -> Order:

@@ -108,7 +108,7 @@ def for_order(
         lines=tuple(Line(*key, quantity) for key, quantity in quantities.items()),
         booking_fee=order.booking_fee,
         taxes=order.taxes,
-        is_test=order.payment.session_id.startswith("cs_test_"),
+        is_test=order.is_test,
     )
 
 

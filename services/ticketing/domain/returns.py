@@ -50,7 +50,7 @@ def quote(
     if not unused_ids or (ticket_ids is not None and len(unused_ids) != len(chosen)):
         raise _not_refundable("only valid, unused tickets can be returned")
     percent, reason, valid_until = _terms(order, event, now)
-    returned = orders.refunded(order, unused_ids, "REFUNDED", percent=percent)
+    returned = orders.returned(order, unused_ids, percent)
     return ReturnQuote(
         order=returned,
         ticket_ids=unused_ids,

@@ -76,6 +76,11 @@ class Settlement(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
         return sum(payout.amount for payout in self.payouts if payout.state == "sent")
 
     @property
+    def paid_by_bank(self) -> int:
+        """The part of `paid` that an administrator recorded as bank transfers."""
+        return sum(payout.amount for payout in self.payouts if not payout.destination)
+
+    @property
     def owed(self) -> int:
         """The amount still to be paid, including a payout in flight."""
         return self.totals.earned + self.debt - self.netted - self.paid
@@ -199,7 +204,6 @@ def balances(settlement: Settlement) -> Mapping[str, int]:
     """
     totals = settlement.totals
     vat = 0 if settlement.paid or settlement.netted else totals.vat
-    by_bank = sum(payout.amount for payout in settlement.payouts if not payout.destination)
     return {
         "tickets": totals.revenue,
         "platform_fee": -totals.fee,
@@ -208,8 +212,8 @@ def balances(settlement: Settlement) -> Mapping[str, int]:
         "organizer_payable": vat - settlement.owed,
         "organizer_debt": settlement.debt - settlement.netted,
         "dispute_losses": totals.overdrawn,
-        "provider": by_bank - settlement.paid - totals.overdrawn,
-        "bank": -by_bank,
+        "provider": settlement.paid_by_bank - settlement.paid - totals.overdrawn,
+        "bank": -settlement.paid_by_bank,
     }
 
 

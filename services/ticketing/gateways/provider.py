@@ -79,6 +79,7 @@ def build_payment_settings(settings: TicketingSettings) -> PaymentSettings:
     try:
         return PaymentSettings(
             payout_mode=settings.payout_mode,
+            is_live=settings.payments_secret_key.startswith(LIVE_KEYS),
             payout_delay=timedelta(days=settings.payout_delay_days),
             fee_rate=money.basis_points(
                 "PLATFORM_FEE_PERCENT", settings.platform_fee_percent, maximum=MAX_FEE_PERCENT

@@ -195,4 +195,4 @@ def format_location(event: Event) -> str:
 
 def was_simulated(printable: PrintableTicket) -> bool:
     """Return whether a ticket was paid through the simulator or in Stripe's test mode."""
-    return printable.order.payment.session_id.startswith("cs_test_")
+    return printable.order.is_test

@@ -181,8 +181,10 @@ class MongoOrders:
         return await self._rows.find_one(query, {"_id": 1}, session=mongo.session()) is not None
 
     async def list_with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
-        """Return orders that contain active, used or disputed tickets of a ticket type."""
-        rows = self._rows.find(_with_tickets(ticket_type, SOLD)).limit(limit)
+        """Return orders with sold tickets of a type, or returned ones that retain money."""
+        retaining = {"tickets": {"$elemMatch": {"typeId": ticket_type.id, "retained": {"$gt": 0}}}}
+        either = [_with_tickets(ticket_type, SOLD), retaining]
+        rows = self._rows.find({"eventId": ticket_type.event_id, "$or": either}).limit(limit)
         return [from_document(row, Order) async for row in rows]
 
     async def count_unpaid_tickets(self, user_id: str) -> int:

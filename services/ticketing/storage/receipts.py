@@ -24,6 +24,11 @@ class MongoReceipts:
         row = await self._rows.find_one({"_id": receipt_id}, {"pdf": 0}, session=mongo.session())
         return None if row is None else from_document(row, Receipt)
 
+    async def latest(self, seller_id: str) -> Receipt | None:
+        """Return a seller's most recent receipt or credit note, or None."""
+        row = await self._rows.find_one({"sellerId": seller_id}, {"pdf": 0}, sort=[("number", -1)])
+        return None if row is None else from_document(row, Receipt)
+
     async def insert(self, receipt: Receipt) -> None:
         """Store a new receipt."""
         await self._rows.insert_one(to_document(receipt), session=mongo.session())

@@ -18,7 +18,7 @@ from services.ticketing.domain.orders import Order
 from services.ticketing.domain.provider_records import BalanceTransaction
 from services.ticketing.domain.reconciliation import TOTAL, Mismatch
 from services.ticketing.domain.settlements import State
-from services.ticketing.storage import ledger, orders, settlements
+from services.ticketing.storage import ledger, orders, sellers, settlements
 from services.ticketing.storage.orders import BATCH, HAS_PENDING_REFUND, IMMEDIATELY
 
 TRANSACTIONS = "balance_transactions"
@@ -44,6 +44,7 @@ class MongoMatches:
         self._ledger = database[ledger.COLLECTION]
         self._orders = database[orders.COLLECTION]
         self._settlements = database[settlements.COLLECTION]
+        self._sellers = database[sellers.COLLECTION]
         self.poller = Poller(max_seconds=POLL_SECONDS)
 
     async def claim_run(self, now: datetime) -> datetime | None:
@@ -52,12 +53,18 @@ class MongoMatches:
         if run is None:
             # The first import starts before the first payment in the ledger.
             first = await mongo.next_due(self._ledger, {}, "at") or now
-            fields = {"dueAt": now, "finishedAt": now, "importedUntil": first - timedelta(days=1)}
+            fields = dict.fromkeys(("firstRunAt", "dueAt", "finishedAt"), now)
+            fields["importedUntil"] = first - timedelta(days=1)
             await self._runs.update_one(RUN, {"$setOnInsert": fields}, upsert=True)
         elif run["dueAt"] > now:
             return None
         run = await mongo.claim_due(self._runs, RUN, now, until=now + CLAIM_TIMEOUT)
         return None if run is None else run["importedUntil"]
+
+    async def first_run_at(self) -> datetime | None:
+        """Return when a release with reconciliation first ran, or None if it is just starting."""
+        run = await self._runs.find_one(RUN, session=mongo.session())
+        return None if run is None else run.get("firstRunAt")
 
     async def request_run(self) -> None:
         """Make the next run due immediately."""
@@ -181,6 +188,15 @@ class MongoMatches:
     async def count_settlements(self, state: State) -> int:
         """Count the settlements in a state."""
         return await self._settlements.count_documents({"state": state})
+
+    async def total_debts(self) -> Mapping[str, int]:
+        """Return the sum of all sellers' debts, in minor units by currency."""
+        stages: Sequence[Document] = [
+            {"$project": {"debts": {"$objectToArray": "$debts"}}},
+            {"$unwind": "$debts"},
+            {"$group": {"_id": "$debts.k", "amount": {"$sum": "$debts.v"}}},
+        ]
+        return {row["_id"]: row["amount"] async for row in await self._sellers.aggregate(stages)}
 
 
 def _unmatched_entries(subject: str) -> Document:

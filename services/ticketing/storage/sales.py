@@ -26,6 +26,10 @@ MIN_ID_PART = 8
 ADMITTED: Document = {"tickets.usedAt": {"$type": "date"}}
 ATTENDEES: Document = {"$or": [{"tickets.status": {"$in": ["ACTIVE", "USED"]}}, ADMITTED]}
 COUNTS_AS_SOLD: Document = {"$or": [{"tickets.status": {"$in": list(SOLD)}}, ADMITTED]}
+# A returned ticket is not sold, but the refund policy may have retained part of its price.
+HAS_REVENUE: Document = {"$or": [COUNTS_AS_SOLD, {"tickets.retained": {"$gt": 0}}]}
+IS_SOLD: Document = {"$in": ["$tickets.status", list(SOLD)]}
+SOLD_COUNT: Document = {"$cond": [{"$or": [IS_SOLD, "$tickets.usedAt"]}, 1, 0]}
 EARLIEST = {"createdAt": 1, "_id": 1}
 WITH_BUYER: Document = {
     "$lookup": {
@@ -102,7 +106,7 @@ class MongoSales:
         stages = [
             *with_revenue_share({"eventId": event_id}),
             *_tickets(event_id, {}),
-            group_totals(key),
+            group_totals(key, 1),
         ]
         rows = await self._rows.aggregate(stages)
         return [
@@ -130,8 +134,8 @@ class MongoSales:
         day = {"date": "$createdAt", "format": "%Y-%m-%d", "timezone": time_zone}
         stages = [
             *with_revenue_share({"eventId": event_id}),
-            *_tickets(event_id, COUNTS_AS_SOLD),
-            group_totals({"$dateToString": day}),
+            *_tickets(event_id, HAS_REVENUE),
+            group_totals({"$dateToString": day}, SOLD_COUNT),
             {"$sort": {"_id": -1}},
             {"$limit": MAX_DAYS},
         ]
@@ -190,7 +194,8 @@ def with_revenue_share(order_query: Document) -> list[Document]:
     lost = _sum("$payment.disputes", {"$eq": ["$$item.state", "lost"]}, "amount")
     returned = {"$add": [{"$max": ["$payment.refunded", "$refundDue", 0]}, lost]}
     balance = {"$max": [{"$subtract": ["$payment.received", returned]}, 0]}
-    sold_total = _sum("$tickets", {"$in": ["$$item.status", list(SOLD)]}, "price")
+    prices = _sum("$tickets", {"$in": ["$$item.status", list(SOLD)]}, "price")
+    sold_total = {"$add": [prices, {"$sum": "$tickets.retained"}]}
     paid = {"$and": [{"$gt": ["$payment.received", 0]}, {"$gt": [sold_total, 0]}]}
     share = {"$cond": [paid, {"$min": [{"$divide": [balance, sold_total]}, 1]}, 1]}
     return [{"$match": order_query}, {"$set": {"revenueShare": share}}]
@@ -202,11 +207,11 @@ def _sum(array: str, condition: Document, field: str) -> Document:
     return {"$sum": {"$map": {"input": {"$filter": chosen}, "in": f"$$this.{field}"}}}
 
 
-def group_totals(key: Document) -> Document:
-    """Return a `$group` stage that sums the ticket count, revenue and check-ins."""
-    is_sold = {"$in": ["$tickets.status", list(SOLD)]}
-    revenue = {"$cond": [is_sold, {"$multiply": ["$tickets.price", "$revenueShare"]}, 0]}
-    terms = {"count": 1, "amount": revenue, "admitted": {"$cond": ["$tickets.usedAt", 1, 0]}}
+def group_totals(key: Document, count: Document | int) -> Document:
+    """Return a `$group` stage that sums `count`, the revenue and the check-ins of tickets."""
+    price = {"$cond": [IS_SOLD, "$tickets.price", {"$ifNull": ["$tickets.retained", 0]}]}
+    revenue = {"$multiply": [price, "$revenueShare"]}
+    terms = {"count": count, "amount": revenue, "admitted": {"$cond": ["$tickets.usedAt", 1, 0]}}
     return {"$group": {"_id": key, **{name: {"$sum": term} for name, term in terms.items()}}}
 
 

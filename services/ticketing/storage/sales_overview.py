@@ -9,7 +9,12 @@ from pymongo import DESCENDING
 from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.application.sales_overview import DailySales, EventSales
 from services.ticketing.storage import events, orders, ticket_types
-from services.ticketing.storage.sales import COUNTS_AS_SOLD, group_totals, with_revenue_share
+from services.ticketing.storage.sales import (
+    HAS_REVENUE,
+    SOLD_COUNT,
+    group_totals,
+    with_revenue_share,
+)
 
 MAX_EVENTS = 5_000
 
@@ -51,16 +56,16 @@ class MongoSalesOverview:
     async def _totals(self, order_query: Document, key: Document) -> list[Document]:
         """Sum the sold tickets of the matching orders, grouped by `key` and by currency."""
         sums = {
-            "orders": {"$sum": 1},
+            "orders": {"$sum": {"$min": ["$count", 1]}},
             "sold": {"$sum": "$count"},
             "admitted": {"$sum": "$admitted"},
             "revenue": {"$sum": "$amount"},
         }
         stages = [
-            *with_revenue_share({**order_query, **COUNTS_AS_SOLD}),
+            *with_revenue_share({**order_query, **HAS_REVENUE}),
             {"$unwind": "$tickets"},
-            {"$match": COUNTS_AS_SOLD},
-            group_totals({"orderId": "$_id", "key": {**key, "currency": "$currency"}}),
+            {"$match": HAS_REVENUE},
+            group_totals({"orderId": "$_id", "key": {**key, "currency": "$currency"}}, SOLD_COUNT),
             {"$group": {"_id": "$_id.key", **sums}},
             {"$sort": {"_id": 1}},
         ]

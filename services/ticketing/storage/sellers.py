@@ -1,6 +1,7 @@
 """Stores sellers."""
 
 import uuid
+from collections.abc import AsyncIterator
 
 from pymongo import IndexModel, ReturnDocument
 
@@ -41,6 +42,13 @@ class MongoSellers:
             session=mongo.session(),
         )
         return from_document(row or {}, Seller)
+
+    async def iter_debtors(self) -> AsyncIterator[Seller]:
+        """Return the sellers that have a debt."""
+        async for row in self._rows.find({"debts": {"$exists": True}}):
+            seller = from_document(row, Seller)
+            if any(seller.debts.values()):
+                yield seller
 
     async def save(self, seller: Seller) -> None:
         """Store a seller that was read in the same transaction."""

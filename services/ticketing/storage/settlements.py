@@ -79,6 +79,10 @@ class MongoSettlements:
         """Return the settlements that are due and not paid, latest due date first."""
         return self._iter({"state": {"$in": ["due", "sending", "failed", "unknown"]}})
 
+    def iter_open(self) -> AsyncIterator[Settlement]:
+        """Return the settlements that can still have a payout."""
+        return self._iter({"$or": [{"state": {"$ne": "sent"}}, {"totals.held": {"$gt": 0}}]})
+
     async def _iter(self, query: Document) -> AsyncIterator[Settlement]:
         async for row in self._rows.find(query).sort(LATEST).batch_size(BATCH):
             yield from_document(row, Settlement)
