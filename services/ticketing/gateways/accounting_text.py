@@ -6,6 +6,7 @@ from datetime import UTC, datetime
 from zoneinfo import ZoneInfo
 
 import msgspec
+from babel import Locale
 from babel.dates import format_date
 from babel.numbers import format_currency, format_percent
 
@@ -71,7 +72,8 @@ class _Locale:
 
     def seller_lines(self, seller: SellerDetails) -> list[str]:
         vat_number = seller.vat_number and f"{self.label('vat number')} {seller.vat_number}"
-        lines = (seller.legal_name, seller.address, seller.country, seller.email, vat_number)
+        country = Locale(self.language).territories.get(seller.country, seller.country)
+        lines = (seller.legal_name, seller.address, country, seller.email, vat_number)
         return [line for line in lines if line]
 
     def tax_table(self, taxes: Sequence[Tax]) -> Table:
