@@ -39,6 +39,11 @@ dl {
   font-size: var(--step--1);
 }
 
+dl > div {
+  display: grid;
+  align-content: space-between;
+}
+
 dd {
   font: 700 var(--step-2) / 1.3 var(--display);
 }

@@ -28,7 +28,7 @@ const settlements = computed(() => uniqueItems(list.data.value, ({ eventId }) =>
       <ul v-else class="stack">
         <li v-for="settlement in settlements" :key="settlement.eventId" class="panel stack">
           <div>
-            <p class="row apart strong">
+            <p class="title row apart strong">
               <RouterLink :to="{ name: 'statement', params: { id: settlement.eventId } }">{{
                 settlement.eventTitle || t("event.untitled")
               }}</RouterLink>
@@ -50,3 +50,14 @@ const settlements = computed(() => uniqueItems(list.data.value, ({ eventId }) =>
     </QueryResult>
   </section>
 </template>
+
+<style scoped>
+.title {
+  flex-wrap: nowrap;
+  align-items: baseline;
+}
+
+.number {
+  flex: none;
+}
+</style>
