@@ -34,6 +34,7 @@ const offered = computed(() =>
 );
 const form = useTemplateRef("form");
 const payButton = useTemplateRef("payButton");
+const refundPolicy = useTemplateRef("refundPolicy");
 const items = useSelection(eventId, defaultItems());
 const isSubmitted = ref(false);
 const isWaiting = ref(false);
@@ -53,10 +54,13 @@ const { mutate, error, isLoading, reset } = useMutation({
   mutation: async () => {
     // The buyer can change the selection while the quote is loading.
     const selection = items.value;
+    // A quote that arrives after the click may contain a policy that the buyer has not seen.
+    const expectedRefundPolicy = total.value ? refundPolicy.value?.tiers : undefined;
     const expectedTotal = await pricing.confirmTotal();
     return buy(eventId, selection, () => (isWaiting.value = true), {
       expectedTotal,
       expectedCurrency: currency.value,
+      expectedRefundPolicy,
     });
   },
   onSuccess: ({ url }) => location.assign(url),
@@ -64,6 +68,7 @@ const { mutate, error, isLoading, reset } = useMutation({
     if (!(failure instanceof ApiError && [404, 409].includes(failure.status))) return;
     emit("changed");
     pricing.refetch();
+    void refundPolicy.value?.refetch();
   },
   onSettled: () => (isWaiting.value = false),
 });
@@ -149,7 +154,11 @@ async function pay(): Promise<void> {
     <CheckoutTotal :pricing="pricing" :currency="currency" :count="items.length" />
     <template v-if="types.some(({ price }) => price > 0)">
       <CurrencyChoice :event-currency="currency" />
-      <EventRefundPolicy :event-id="eventId" :quoted-tiers="quote?.refundPolicy" />
+      <EventRefundPolicy
+        ref="refundPolicy"
+        :event-id="eventId"
+        :quoted-tiers="quote?.refundPolicy"
+      />
     </template>
     <template v-if="session">
       <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>

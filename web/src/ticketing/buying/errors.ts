@@ -7,6 +7,7 @@ const BY_CODE: Record<string, Key> = {
   "in-carts": "ticketing.inCarts",
   "own-hold": "ticketing.ownHold",
   "price-changed": "ticketing.priceChanged",
+  "policy-changed": "ticketing.policyChanged",
   "paid-meanwhile": "ticketing.paidMeanwhile",
   "too-many-unpaid": "ticketing.tooManyUnpaid",
   "sale-not-started": "ticketing.availabilityChanged",

@@ -11,9 +11,9 @@ import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
 import { session, userId } from "@/users/session";
 
 export type Item = components["schemas"]["ItemInput"];
-type ShownPrice = Pick<
+type ShownTerms = Pick<
   components["schemas"]["PurchaseInput"],
-  "expectedTotal" | "expectedCurrency"
+  "expectedTotal" | "expectedCurrency" | "expectedRefundPolicy"
 >;
 
 interface Selection {
@@ -83,7 +83,7 @@ export async function buy(
   eventId: string,
   items: Item[],
   onWait: () => void,
-  shownPrice?: ShownPrice,
+  shownTerms?: ShownTerms,
 ): Promise<Hold> {
   const { key, unconfirmed } = saveSelection(eventId, items);
   if (unconfirmed && unconfirmed.key !== key) {
@@ -95,7 +95,7 @@ export async function buy(
   let purchase = saveSelection(eventId, items);
   for (let tries = 1; ; tries += 1) {
     try {
-      return await createCheckoutSession(eventId, purchase, shownPrice);
+      return await createCheckoutSession(eventId, purchase, shownTerms);
     } catch (error) {
       if (!(error instanceof ApiError) || tries === MAX_TRIES) throw error;
       if (error.code === "conflict") {
@@ -125,7 +125,7 @@ export async function releaseHold(eventId: string): Promise<void> {
 async function createCheckoutSession(
   eventId: string,
   { items, key }: Selection,
-  shownPrice?: ShownPrice,
+  shownTerms?: ShownTerms,
 ): Promise<Hold> {
   const updatePurchase = (changes: Partial<Purchase>) =>
     savePurchase(eventId, {
@@ -141,7 +141,7 @@ async function createCheckoutSession(
     params: { header: { "Idempotency-Key": key } },
     body: {
       userId: userId.value,
-      ...shownPrice,
+      ...shownTerms,
       items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || buyerName() })),
       // Omit the language, so that a retry after switching language sends an identical body.
       successUrl: `${location.origin}/orders/{ORDER_ID}/confirmation`,

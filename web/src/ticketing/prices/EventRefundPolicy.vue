@@ -21,6 +21,8 @@ const { data, error, refetch } = useQuery({
   },
 });
 const tiers = computed(() => quotedTiers ?? data.value);
+
+defineExpose({ tiers, refetch });
 </script>
 
 <template>
