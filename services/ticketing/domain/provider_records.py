@@ -40,7 +40,8 @@ class BalanceTransaction(msgspec.Struct, frozen=True, kw_only=True, rename="came
         amount: positive for money that came in.
         currency: the upper-case ISO 4217 code.
         payment_id: the PaymentIntent ID, for the kind "payment".
-        payout_id: the payout ID in the transfer's metadata, for "transfer" and "reversal".
+        payout_id: the payout ID in the transfer's metadata, for "transfer" and "reversal". For a
+            "transfer" without one, it is the transfer's ID.
     """
 
     id: str

@@ -279,6 +279,10 @@ def _balance_transaction(
     payment_id = source.get("payment_intent") or ""
     if kind == "payment" and not payment_id:  # For example, an adjustment that is not a dispute.
         kind = "other"
+    payout_id = _payout_id(source) if kind in {"transfer", "reversal"} else ""
+    if kind == "transfer" and not payout_id:
+        # A settlement records a transfer that was made by hand under the transfer's own ID.
+        payout_id = source.get("id", "")
     return BalanceTransaction(
         id=transaction["id"],
         kind=kind,
@@ -287,7 +291,7 @@ def _balance_transaction(
         currency=transaction["currency"].upper(),
         created_at=datetime.fromtimestamp(transaction["created"], UTC),
         payment_id=payment_id if kind == "payment" else "",
-        payout_id=_payout_id(source) if kind in {"transfer", "reversal"} else "",
+        payout_id=payout_id,
     )
 
 
