@@ -118,8 +118,8 @@ class Reconciliation:
     async def _book_repayment(self, reversal: BalanceTransaction) -> None:
         """Deduct a reversed transfer from the seller's debt. A larger reversal stays unmatched."""
         settlement = await self.settlements.get(event_id_of(reversal.payout_id))
-        unmatched, _ = await self.matches.unmatched_sums(reversal.id)
-        if settlement is None or not unmatched:
+        unmatched, adjusted = await self.matches.unmatched_sums(reversal.id)
+        if settlement is None or not unmatched or adjusted:
             return
         seller = await self.sellers.get(settlement.seller_id)
         if 0 < reversal.amount <= seller.debt(reversal.currency):
