@@ -21,6 +21,8 @@ from servers import Servers
 from services import catalogue
 from services.kit.storage.mongo import Mongo
 
+pytest.register_assert_rewrite("ticketing.money_audit")
+
 # A shell starts background jobs with SIGINT ignored, and child processes inherit that setting.
 # Restore the handler so that tests can interrupt their subprocesses.
 signal.signal(signal.SIGINT, signal.default_int_handler)
