@@ -1,12 +1,12 @@
 /**
- * Follows the money of one event, from payout onboarding to the payout.
+ * Follows the money from payout onboarding to a refund after the payout.
  *
- * The amounts assume the settings of manifests/local.yaml: a fee of 2.5 % plus 0.37 per order, and
- * no payout delay.
+ * The amounts assume the fee of manifests/local.yaml: 2.5 % plus 0.37 per order. An event with
+ * orders cannot be brought forward (ADR 52), so the payout tests use a past event of the demo.
  */
 import { readFile } from "node:fs/promises";
 import { expect, test, type Page } from "@playwright/test";
-import { signUp } from "./kit/accounts";
+import { signIn, signUp } from "./kit/accounts";
 import { api, session } from "./kit/api";
 import { violations } from "./kit/axe";
 
@@ -16,8 +16,7 @@ test.setTimeout(120_000);
 const SMOKE = { tag: "@smoke" };
 const runId = `m${Date.now().toString(36)}`;
 const TITLE = `Payday ${runId}`;
-// An event with orders cannot be brought forward, so the sale and the return must fit in this time.
-const SALE_SECONDS = 45;
+const WEEK_MS = 7 * 24 * 3_600_000;
 
 let organizer: Page;
 let buyer: Page;
@@ -36,23 +35,44 @@ test.beforeAll(async ({ browser }) => {
   ({ eventId } = await api(organizer, "POST", "events/", { multipart: { event, poster } }));
 });
 
-/** Publishes the event through the API, because the editor's times have no seconds. */
-async function publishShortEvent(): Promise<void> {
-  const inSeconds = (seconds: number) =>
-    new Date(Date.now() + seconds * 1_000).toISOString().slice(0, 19);
+async function publishEvent(): Promise<void> {
   const data = {
     status: "PUBLISHED",
     title: TITLE,
     unlisted: true,
     location: { city: "Cesena" },
-    date: inSeconds(SALE_SECONDS),
-    endDate: inSeconds(SALE_SECONDS + 2),
+    date: new Date(Date.now() + WEEK_MS).toISOString().slice(0, 19),
   };
   const headers = { Authorization: `Bearer ${(await session(organizer)).accessToken}` };
   await expect(await organizer.request.put(`/api/events/${eventId}`, { headers, data })).toBeOK();
   await expect
     .poll(async () => (await api(organizer, "GET", `ticketing/events/${eventId}`)).status)
     .toBe("PUBLISHED");
+}
+
+async function setRefundPercent(percent: number): Promise<void> {
+  const headers = { Authorization: `Bearer ${(await session(organizer)).accessToken}` };
+  const data = { tiers: [{ hoursBefore: 0, percent }] };
+  const url = `/api/ticketing/events/${eventId}/refund-policy`;
+  await expect(await organizer.request.put(url, { headers, data })).toBeOK();
+}
+
+/** Signs in as the demo's organizer and returns the settlement of an event that was paid out. */
+async function findPaidSettlement(page: Page) {
+  const path = `ticketing/organizations/${await signIn(page, "organization")}/settlements?limit=100`;
+  const find = async () =>
+    (await api(page, "GET", path)).items.find(({ state }: { state: string }) => state === "sent");
+  // The payout job may still be running just after the demo data was loaded.
+  await expect.poll(find, { timeout: 60_000 }).toBeDefined();
+  return find();
+}
+
+function euros(amount: number): string {
+  return amount.toLocaleString("en", {
+    style: "currency",
+    currency: "EUR",
+    trailingZeroDisplay: "stripIfInteger",
+  });
 }
 
 async function expectOrderTotals(page: Page): Promise<void> {
@@ -102,10 +122,15 @@ test("a paid ticket type is saved once onboarding is complete", SMOKE, async () 
 });
 
 test("a buyer pays for two tickets and returns one under the refund policy", SMOKE, async () => {
-  await publishShortEvent();
+  await publishEvent();
+  await setRefundPercent(80);
   await buyer.goto(`/en/events/${eventId}/tickets`);
   await buyer.getByRole("button", { name: "Add one" }).click();
   await expectOrderTotals(buyer);
+  await setRefundPercent(50);
+  await buyer.getByRole("button", { name: "Continue to payment" }).click();
+  await expect(buyer.getByRole("alert").getByText("The refund policy has changed.")).toBeVisible();
+  await expect(buyer.getByRole("main")).toContainText("50%");
   await buyer.getByRole("button", { name: "Continue to payment" }).click();
   await buyer.getByRole("button", { name: /^Pay 70\.07/ }).click();
   await expect(buyer.getByRole("status").getByText("You're going!")).toBeVisible();
@@ -121,14 +146,10 @@ test("a buyer pays for two tickets and returns one under the refund policy", SMO
   await expect(buyer.getByRole("button", { name: /^Credit note/ })).toBeVisible();
 });
 
-test("the event ends with one payout whose statement adds up", SMOKE, async () => {
+test("the event's statement adds up", SMOKE, async () => {
   await organizer.goto(`/en/organizer/orders/${orderId}`);
   await expectOrderTotals(organizer);
   await expect(organizer.getByRole("button", { name: /^Receipt/ })).toBeVisible();
-  const state = async () =>
-    (await api(organizer, "GET", `ticketing/events/${eventId}/settlement`)).state;
-  await expect.poll(state, { timeout: 100_000, intervals: [2_000] }).toBe("sent");
-
   await organizer.getByRole("link", { name: "Payouts" }).click();
   await expect(organizer.getByRole("region", { name: "Balance (EUR)" })).toContainText("€51");
   await organizer.getByRole("link", { name: TITLE }).click();
@@ -138,11 +159,9 @@ test("the event ends with one payout whose statement adds up", SMOKE, async () =
     /Revenue\s*€49\.11 net \+ €3\.44 VAT\s*€52\.55/,
     /Platform fee\s*-€1\.55/,
     /Total payout\s*€51\.00/,
-    /Paid out\s*-€51\.00/,
-    /Still to be paid\s*€0\.00/,
+    /Paid out\s*€0\.00/,
+    /Still to be paid\s*€51\.00/,
   ]);
-  const transfers = organizer.getByRole("list", { name: "Transfers" }).getByRole("listitem");
-  await expect(transfers).toHaveText([/Paid\s*€51/]);
   expect(await violations(organizer)).toEqual([]);
   for (const [format, content] of Object.entries({ PDF: "%PDF", CSV: "70.07" })) {
     const download = organizer.waitForEvent("download");
@@ -151,17 +170,39 @@ test("the event ends with one payout whose statement adds up", SMOKE, async () =
   }
 });
 
-test("a refund after the payout shows a warning and becomes a debt", SMOKE, async () => {
-  await organizer.goto(`/en/organizer/orders/${orderId}`);
-  await organizer.getByRole("button", { name: "Refund", exact: true }).click();
-  const dialog = organizer.getByRole("dialog");
+test("a past event is paid out with one transfer", SMOKE, async ({ page }) => {
+  const settlement = await findPaidSettlement(page);
+  await page.goto("/en/organizer/payouts");
+  await page.locator(`main a[href*="${settlement.eventId}"]`).click();
+  await expect(page.getByRole("row").last()).toHaveText(/Still to be paid\s*€0\.00/);
+  const transfers = page.getByRole("list", { name: "Transfers" }).getByRole("listitem");
+  await expect(transfers).toContainText([euros(settlement.paid)]);
+  await expect(transfers).toHaveCount(1);
+  expect(await violations(page)).toEqual([]);
+});
+
+test("a refund after the payout shows a warning and becomes a debt", SMOKE, async ({ page }) => {
+  const settlement = await findPaidSettlement(page);
+  const path = `ticketing/events/${settlement.eventId}`;
+  const { items } = await api(page, "GET", `${path}/orders?orderStatus=COMPLETED`);
+  const order = items.find(
+    (item: { refundable: { amount: number } }) => item.refundable.amount > 1,
+  );
+  await page.goto(`/en/organizer/orders/${order.id}`);
+  await page.getByRole("button", { name: "Refund", exact: true }).click();
+  const dialog = page.getByRole("dialog");
   await expect(dialog.getByText("This event has already been paid out.")).toBeVisible();
   await dialog.getByRole("radio", { name: "An amount" }).check();
-  await dialog.getByLabel("Amount (EUR)").fill("20");
-  expect(await violations(organizer)).toEqual([]);
-  await dialog.getByRole("button", { name: "Refund €20" }).click();
-  await expect(organizer.getByRole("button", { name: /^Credit note/ })).toHaveCount(2);
-  await organizer.getByRole("link", { name: "Payouts" }).click();
-  // The platform returns its share of the fee, so the debt is less than the refund.
-  await expect(organizer.getByText("You owe €19.41")).toBeVisible();
+  await dialog.getByLabel("Amount (EUR)").fill("1");
+  expect(await violations(page)).toEqual([]);
+  await dialog.getByRole("button", { name: "Refund €1" }).click();
+  const creditNotes = page.getByRole("button", { name: /^Credit note/ });
+  await expect(creditNotes).toHaveCount(order.refunds.length + 1);
+
+  const debt = async () => (await api(page, "GET", `${path}/settlement`)).debt;
+  await expect.poll(debt).toBeGreaterThan(settlement.debt);
+  // The platform returns its share of the fee, so the debt grows by less than the refund.
+  expect(await debt()).toBeLessThan(settlement.debt + 1);
+  await page.getByRole("link", { name: "Payouts" }).click();
+  await expect(page.getByText(`You owe ${euros(await debt())}`)).toBeVisible();
 });
