@@ -65,13 +65,13 @@ class RefundController(Controller):
         event_id: FromPath[str],
         visitor: Visitor,
         quotes: NamedDependency[QuoteUseCases],
-        selection: Selection,
+        tickets: Selection,
     ) -> QuoteView:
         """Return the total, booking fee and VAT of a selection of tickets, without reserving it.
 
         The fixed part of the fee applies once, so the total can be below the sum of the prices.
         """
-        quote = await quotes.quote(visitor, event_id, _type_ids(selection))
+        quote = await quotes.quote(visitor, event_id, _type_ids(tickets))
         return QuoteView(
             total=money(quote.total, quote.currency),
             booking_fee=money(quote.booking_fee, quote.currency),
