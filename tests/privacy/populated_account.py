@@ -11,6 +11,21 @@ from client import Client, Person, eventually, picture
 
 
 @dataclass
+class Sale:
+    """A paid order for the organization's published event, and the seller on its receipt."""
+
+    seller_details: dict[str, str]
+    buyer: Person
+    order_id: str
+    receipt_id: str
+
+    @property
+    def seller_texts(self) -> list[str]:
+        """The seller's details that receipts retain after the account has been deleted."""
+        return [text for field, text in self.seller_details.items() if field != "country"]
+
+
+@dataclass
 class PopulatedAccount:
     """A test organization, with the IDs and texts of the data created for it."""
 
@@ -23,6 +38,7 @@ class PopulatedAccount:
     collaboration: str
     followed: str
     chat_text: str
+    sale: Sale
 
     @property
     def texts(self) -> list[str]:
@@ -57,9 +73,26 @@ async def create_populated_account(product: Client) -> PopulatedAccount:
     assert saved.status_code == 200, saved.text
     collaboration, followed = await _add_collaboration(product, person)
     chat_text = await _add_chat(product, person)
+    sale = await _add_sale(product, person, published)
     return PopulatedAccount(
-        person, name, bio, published, draft, cancelled, collaboration, followed, chat_text
+        person, name, bio, published, draft, cancelled, collaboration, followed, chat_text, sale
     )
+
+
+async def _add_sale(product: Client, person: Person, event_id: str) -> Sale:
+    """Enter seller details, and sell a ticket to a new member. This opens a settlement."""
+    details = {
+        "legalName": f"Ditta {uuid.uuid4().hex}",
+        "address": f"Via {uuid.uuid4().hex} 1",
+        "country": "IT",
+        "email": f"{uuid.uuid4().hex}@example.org",
+        "vatNumber": f"IT{uuid.uuid4().hex[:20]}",
+    }
+    (await product.set_seller(person, **details)).raise_for_status()
+    buyer = await product.register()
+    order = await product.buy(buyer, await product.sell(person, event_id))
+    (receipt,) = await product.receipts(buyer, order["id"])
+    return Sale(details, buyer, order["id"], receipt["id"])
 
 
 async def _add_chat(product: Client, person: Person) -> str:
@@ -99,6 +132,8 @@ async def _add_collaboration(product: Client, person: Person) -> tuple[str, str]
 
     order = await product.checkout(person, await product.sell(other, event_id, price=0))
     assert order.status_code == 201, order.text
+    paid_order = await product.buy(person, await product.sell(other, event_id, type="VIP"))
+    await product.receipts(person, paid_order["id"])
 
     async def in_feed() -> bool:
         response = await product.events("GET", "/feed", headers=person.auth)

@@ -53,7 +53,7 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     assert {"eventonight_events.user_relations", "eventonight_events.feeds"} <= places
     assert {"notifications_db.notifications", "notifications_db.interests"} <= places
     assert {"ticketing_db.orders", "ticketing_db.events", "ticketing_db.users"} <= places
-    assert {"keycloak", "bucket"} <= places
+    assert {"ticketing_db.sellers", "keycloak", "bucket"} <= places
     receipt = await wait_for_receipt(product, await delete_user(product, populated.person))
     assert receipt["waitingFor"] == []
     reports = {report["service"]: report for report in receipt["services"]}
@@ -65,7 +65,11 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     assert reports["interactions"]["removed"]["follows"] == 3
     assert reports["chat"]["removed"]["messages"] == reports["chat"]["retained"][0]["count"] == 1
     assert reports["notifications"]["removed"]["notifications"] > 0
-    assert reports["ticketing"]["retained"][0]["count"] == 1
+    assert reports["ticketing"]["removed"]["seller details"] == 1
+    retained = {entry["kind"]: entry["count"] for entry in reports["ticketing"]["retained"]}
+    assert retained["orders"] == 2
+    # The credit note for the cancelled event can be issued before or after the erasure.
+    assert retained["receipts"] in {1, 2}
     assert reports["events"]["retained"][0]["count"] == 2
     assert "tickets" in reports["events"]["retained"][0]["reason"]
     assert not any(text in str(receipt) for text in populated.texts)
@@ -76,6 +80,26 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     await eventually(no_traces_left, seconds=30, every=1.0)
     login = {"username": populated.person.username, "password": PASSWORD}
     assert (await product.users("POST", "/login", json=login)).status_code == 401
+
+
+async def test_details_of_deleted_seller_remain_only_on_receipts(product: Client) -> None:
+    populated = await create_populated_account(product)
+    sale = populated.sale
+    path = f"/receipts/{sale.receipt_id}/pdf"
+    before = await product.ticketing("GET", path, headers=sale.buyer.auth)
+
+    await wait_for_receipt(product, await delete_user(product, populated.person))
+
+    _, credit_note = await product.receipts(sale.buyer, sale.order_id, count=2)
+    assert credit_note["kind"] == "credit-note"
+    traces = await Traces(product.servers, sale.seller_texts).everywhere()
+    assert set(traces) == {f"ticketing_db.receipts: {text}" for text in sale.seller_texts}
+    after = await product.ticketing("GET", path, headers=sale.buyer.auth)
+    assert (after.status_code, after.content) == (200, before.content)
+    for seller_path in (path, f"/events/{populated.published}/settlement"):
+        response = await product.ticketing("GET", seller_path, headers=populated.person.auth)
+        assert response.status_code == 403
+    assert (await product.set_seller(populated.person)).status_code == 403
 
 
 async def test_admin_command_deletes_user_by_email(product: Client) -> None:

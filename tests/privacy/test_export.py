@@ -90,8 +90,10 @@ async def test_export_contains_data_from_every_service(
     ]
     preferences = sections["events", "feed preferences"]
     assert [entry["follow"] for entry in preferences if "follow" in entry] == [populated.followed]
-    (order,) = sections["ticketing", "orders"]
-    assert (order["eventId"], order["tickets"][0]["price"]) == (populated.collaboration, 0)
+    assert [
+        (order["eventId"], order["tickets"][0]["price"], order["receiptNumbers"])
+        for order in sections["ticketing", "orders"]
+    ] == [(populated.collaboration, 0, []), (populated.collaboration, 15, ["000001"])]
     assert [entry["content"] for entry in sections["chat", "messages"]] == [populated.chat_text]
     assert [entry["key"] for entry in sections["media", "pictures"]] == [
         f"users/{person.id}/avatar.jpg"
@@ -101,6 +103,21 @@ async def test_export_contains_data_from_every_service(
         event = (await product.events("GET", f"/{event_id}", headers=person.auth)).json()
         poster = await product.media("GET", httpx.URL(event["poster"]).raw_path.decode())
         assert zip_file.read(f"pictures/events/{event_id}/poster.jpg") == poster.content
+
+
+async def test_export_contains_seller_details_and_settlements_but_no_buyers(
+    product: Client, populated: PopulatedAccount
+) -> None:
+    person = populated.person
+    response = await product.users("GET", f"/{person.id}/export", headers=person.auth)
+    document = open_zip(response.content).read("ticketing.json").decode()
+    sections = {section["name"]: section["items"] for section in json.loads(document)["sections"]}
+    (seller,) = sections["seller details"]
+    assert seller["details"] == populated.sale.seller_details
+    (settlement,) = sections["settlements"]
+    assert (settlement["eventId"], settlement["revenue"]) == (populated.published, 15)
+    buyer = populated.sale.buyer
+    assert not any(text in document for text in (buyer.id, buyer.username, buyer.email))
 
 
 async def test_export_manifest_and_readme_match_archive_content(

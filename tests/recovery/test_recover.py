@@ -185,6 +185,8 @@ def business_data(documents: Documents) -> dict[tuple[str, str], Any]:
 async def test_republishing_processed_messages_changes_no_data(
     installation: Installation, backup: Backup
 ) -> None:
+    money_collections = ("sellers", "settlements", "receipts", "receipt_numbers", "ledger")
+    assert {("ticketing", name) for name in money_collections} <= backup.settled.keys()
     await installation.restore(backup.settled)
     # The broker still has a message from after the target.
     user_id = backup.populated.person.id
@@ -252,13 +254,14 @@ async def test_recovery_delivers_lost_messages_matches_accounts_and_reapplies_er
     assert await keycloak.find_by_user_id(erased_id) is None
     assert await keycloak.find_by_user_id(erased_newcomer_id) is None
     assert await traces.in_pictures() == []
+    seller_texts = backup.populated.sale.seller_texts
     remaining = {
         (collection, text)
         for (_, collection), rows in (await read_all(installation.databases)).items()
-        for text in backup.populated.texts
+        for text in (*backup.populated.texts, *seller_texts)
         if text in repr(rows)
     }
-    assert remaining == {("outbox", erased_id)}
+    assert remaining == {("outbox", erased_id), *(("receipts", text) for text in seller_texts)}
 
 
 async def test_recovery_lists_what_it_cannot_repair_and_stays_fenced_on_wrong_stock(
