@@ -280,3 +280,26 @@ async def test_invalid_event_field_is_named_in_error(
     assert response.status_code == 400
     assert field in response.json()["error"]
     assert len(response.text) < 1_000
+
+
+@pytest.mark.parametrize(
+    "amount", ["0", "-1", "0.001", "1e-300", "1e300", "1e400", "9" * 400, "true", '{"$gt": 0}']
+)
+async def test_refund_and_return_with_invalid_amount_move_no_money(
+    scene: Scene, amount: str
+) -> None:
+    route_case = RouteCase("/orders/{order_id}/return", "owner", "", allowed=False)
+    call = await build_request(f"ticketing POST {route_case.path}", scene, route_case)
+    order_path = call.path.removesuffix("/return")
+    ticket_ids = json.dumps(call.options["json"]["ticketIds"])
+    headers = {"Content-Type": JSON, "Idempotency-Key": "hostile", **scene.owner.auth}
+    for path, body, statuses in (
+        (f"{order_path}/refund", f'{{"amount": {amount}}}', {400}),
+        (call.path, f'{{"ticketIds": {ticket_ids}, "expectedAmount": {amount}}}', {400, 409}),
+    ):
+        response = await timed_request(
+            scene.client, "ticketing", "POST", path, content=body, headers=headers
+        )
+        assert response.status_code in statuses, response.text
+    order = (await scene.client.ticketing("GET", order_path, headers=scene.owner.auth)).json()
+    assert order["refundable"] == order["total"]

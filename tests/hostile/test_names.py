@@ -4,6 +4,7 @@ import uuid
 from typing import Any
 
 import httpx
+import pypdfium2
 import pytest
 
 from client import PASSWORD, Client, Person, eventually, random_ip_header
@@ -155,6 +156,43 @@ async def test_registration_rejects_malformed_email_address(product: Client, add
     response = await register(product, email=address)
     assert response.status_code == 400
     assert response.text.startswith("email: ")
+
+
+@pytest.mark.parametrize(
+    ("field", "text"),
+    [
+        *(("email", address) for address in ADDRESSES),
+        *(
+            (field, text)
+            for field in ("legalName", "address", "vatNumber", "country")
+            for text in ("a\x00b", "a\r\nb", "\u202egpj", "\u200b", "x" * 301)
+        ),
+    ],
+)
+async def test_seller_details_reject_malformed_text(
+    product: Client, organizer: Person, field: str, text: str
+) -> None:
+    response = await product.set_seller(organizer, **{field: text})
+    assert (response.status_code, response.json()["errors"][0]["field"]) == (400, field)
+
+
+async def test_typst_markup_in_names_is_printed_verbatim_on_receipt_and_statement(
+    product: Client, member: Person
+) -> None:
+    markup = '#panic("x") *a* $b$ <c> ]'
+    organizer = await product.register("organization")
+    (await product.set_seller(organizer, legalName=markup, address=markup)).raise_for_status()
+    event_id = await product.create_event(organizer, title=markup)
+    order = await product.buy(member, await product.sell(organizer, event_id, type=markup))
+    (receipt,) = await product.receipts(member, order["id"])
+
+    for path, occurrences in (
+        (f"/receipts/{receipt['id']}/pdf", 4),
+        (f"/events/{event_id}/settlement/pdf", 3),
+    ):
+        response = await product.ticketing("GET", path, headers=organizer.auth)
+        page = pypdfium2.PdfDocument(response.raise_for_status().content)[0]
+        assert page.get_textpage().get_text_range().count(markup) >= occurrences
 
 
 @pytest.mark.parametrize("address", [*ADDRESSES, "*", "%", "a@b.c&exact=false", "../x"])

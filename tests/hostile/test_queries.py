@@ -249,3 +249,42 @@ async def test_query_operator_as_id_returns_404(
 ) -> None:
     url = f"{product.servers.url(service)}/{resource_id}"
     assert (await product.http.get(url)).status_code == 404
+
+
+@pytest.mark.parametrize(
+    "tickets",
+    [
+        "",
+        ",",
+        "x",
+        "x:0",
+        "x:-1",
+        "x:1e2",
+        "x:\u0663",
+        "x:1\n",
+        "x:999",
+        "x:" + "9" * 4_000,
+        "x:1," * 1_000 + "x:1",
+        "x" * 6_000,
+    ],
+    ids=lambda tickets: tickets[:10],
+)
+async def test_quote_with_malformed_selection_returns_400(product: Client, tickets: str) -> None:
+    started = time.monotonic()
+    response = await product.ticketing("GET", "/events/x/quote", params={"tickets": tickets})
+    assert time.monotonic() - started < time_limit()
+    assert (response.status_code, "tickets" in response.text) == (400, True)
+    assert len(response.text) < 500
+
+
+@pytest.mark.parametrize(
+    "template", ["/receipts/{}/pdf", "/events/{}/settlement", "/orders/{}/return-quote"]
+)
+@pytest.mark.parametrize(
+    "resource_id", ["%00", "%7B%22$ne%22:null%7D", ".*", "x" * 5_000], ids=range(4)
+)
+async def test_query_operator_as_id_of_financial_record_returns_404(
+    product: Client, organizer: Person, template: str, resource_id: str
+) -> None:
+    response = await product.ticketing("GET", template.format(resource_id), headers=organizer.auth)
+    assert response.status_code == 404

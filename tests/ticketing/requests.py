@@ -265,6 +265,7 @@ async def _return_tickets(scene: Scene, route_case: RouteCase) -> Call:
 
 
 @request("ticketing GET /organizations/{user_id}/seller")
+@request("ticketing GET /internal/people/{user_id}")
 async def _seller(scene: Scene, route_case: RouteCase) -> Call:
     (await scene.client.set_seller(scene.owner)).raise_for_status()
     return Call(route_case.path.format(user_id=scene.owner.id))
