@@ -17,6 +17,13 @@ from client import eventually
 from faults.harness import report
 from faults.harness.checker import Checker
 from faults.harness.load_clients import LoadClients
+from faults.harness.money_use_cases import (
+    CONNECT,
+    booking_a_payment,
+    onboarding,
+    paying_out,
+    refunding_half,
+)
 from faults.harness.options import SHORT
 from faults.harness.stack import FaultStack
 from faults.harness.use_cases import (
@@ -55,6 +62,9 @@ SCENARIOS: tuple[Scenario, ...] = (
     ("a purchase", buying_a_ticket, ("ticketing",)),
     ("a page view", viewing_an_event, ("interactions",)),
     ("emails to ticket holders", contacting_ticket_holders, ("ticketing",)),
+    ("a receipt", booking_a_payment, ("ticketing",)),
+    ("a returned ticket", partial(refunding_half, as_return=True), ("ticketing",)),
+    ("a refund of an amount", partial(refunding_half, as_return=False), ("ticketing",)),
 )
 
 
@@ -174,3 +184,19 @@ async def test_use_case_is_atomic_after_crash_at_any_write(
         for service in services:
             await runner.crash_at_each_write(name, use_case(clients), service)
     assert await checker.findings() + await runner.findings() == []
+
+
+@pytest.mark.parametrize("use_case", [onboarding, paying_out])
+async def test_connect_use_case_is_atomic_after_crash_at_any_write(
+    stack: FaultStack,
+    clients: LoadClients,
+    checker: Checker,
+    rng: random.Random,
+    use_case: Callable[[LoadClients], Begin],
+) -> None:
+    runner = CrashRunner(stack, checker, rng)
+    async with single_replicas(stack):
+        await stack.change(stack.replicas["ticketing"][0], environment=CONNECT)
+        await runner.crash_at_each_write(use_case.__name__, use_case(clients), "ticketing")
+        findings = await runner.findings()
+    assert await checker.findings() + findings == []
