@@ -141,7 +141,7 @@ test("a buyer pays for two tickets and returns one under the refund policy", SMO
   await buyer.getByRole("button", { name: "Request refund" }).click();
   const dialog = buyer.getByRole("dialog");
   await dialog.getByRole("checkbox", { name: "€35.03" }).uncheck();
-  await expect(dialog.getByRole("status")).toContainText("€17.52");
+  await expect(dialog.getByRole("status").getByText("€17.52")).toBeVisible();
   await dialog.getByRole("button", { name: "Return 1 ticket" }).click();
   await expect(buyer.getByRole("button", { name: /^Credit note/ })).toBeVisible();
 });
