@@ -150,7 +150,8 @@ class Simulation:
         self.outcomes["failed payout"] = await count({"payouts.failure": "balance_insufficient"})
         self.outcomes["debt"] = await count({"debt": {"$gt": 0}})
         self.outcomes["netted debt"] = await count({"netted": {"$gt": 0}})
-        return {*WEIGHTS, *OUTCOMES} - set(self.operations + self.outcomes)
+        counts = self.operations + self.outcomes
+        return {name for name in (*WEIGHTS, *OUTCOMES) if not counts[name]}
 
     def _on_sale(self) -> list[Listing]:
         now = self.platform.clock()
