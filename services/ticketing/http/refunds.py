@@ -34,7 +34,8 @@ from services.ticketing.http.schemas import OrderView
 from services.ticketing.http.tickets import PDF, Refunds, document
 
 MAX_LIST_LENGTH = 5_000
-Selection = Annotated[str, QueryParameter(name="tickets", max_length=MAX_LIST_LENGTH)]
+# `_type_ids` checks the length, because Litestar's error would name the handler's argument.
+Selection = Annotated[str, QueryParameter(name="tickets")]
 TicketIds = Annotated[str, QueryParameter(name="ticketIds", max_length=MAX_LIST_LENGTH)]
 
 
@@ -65,13 +66,13 @@ class RefundController(Controller):
         event_id: FromPath[str],
         visitor: Visitor,
         quotes: NamedDependency[QuoteUseCases],
-        tickets: Selection,
+        selection: Selection,
     ) -> QuoteView:
         """Return the total, booking fee and VAT of a selection of tickets, without reserving it.
 
         The fixed part of the fee applies once, so the total can be below the sum of the prices.
         """
-        quote = await quotes.quote(visitor, event_id, _type_ids(tickets))
+        quote = await quotes.quote(visitor, event_id, _type_ids(selection))
         return QuoteView(
             total=money(quote.total, quote.currency),
             booking_fee=money(quote.booking_fee, quote.currency),
@@ -160,6 +161,8 @@ class RefundController(Controller):
 
 def _type_ids(selection: str) -> list[str]:
     """Parse ``TYPE_ID:2,TYPE_ID:1`` into one ticket type ID per ticket."""
+    if len(selection) > MAX_LIST_LENGTH:
+        raise InvalidError(f"tickets: at most {MAX_LIST_LENGTH} characters", field="tickets")
     type_ids: list[str] = []
     for entry in selection.split(","):
         match = re.fullmatch(r"([^:]+):([1-9][0-9]{0,2})", entry)
