@@ -221,11 +221,20 @@ def _move_order(ticketing: Database, event: Event, order: Order, at: datetime) -
     """Move an order with its payment and check-ins. Later refunds and check-ins stay unchanged."""
     seeded = {"$lte": order.seeded_at}
     used_at = order.time_between(event.start, event.start + CHECK_IN_PERIOD)
+    by_id = {"_id": order.order_id}
+    times = {
+        "createdAt": at,
+        "tickets.$[ticket].usedAt": used_at,
+        "tickets.$[entry].door.usedAt": used_at,
+        "tickets.$[scan].door.scannedAt": used_at,
+    }
+    filters = ("ticket.usedAt", "entry.door.usedAt", "scan.door.scannedAt")
     ticketing.orders.update_one(
-        {"_id": order.order_id},
-        {"$set": {"createdAt": at, "tickets.$[ticket].usedAt": used_at}},
-        array_filters=[{"ticket.usedAt": seeded}],
+        by_id, {"$set": times}, array_filters=[{path: seeded} for path in filters]
     )
+    ticket_ids = ticketing.orders.distinct("tickets.id", by_id)
+    scans = {"ticketId": {"$in": ticket_ids}, "receivedAt": seeded}
+    ticketing.door_scans.update_many(scans, {"$set": {"at": used_at}})
     payment = {"_id": {"$regex": f"^{order.order_id}:"}, "at": seeded}
     ticketing.ledger.update_many(payment, {"$set": {"at": at}})
 

@@ -305,6 +305,9 @@ spec:
       routingKey: payments.order.ticket-reissued
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: payments.complimentary-order.updated
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: organizer-message.created
     - exchange: eventonight
       queue: notifications_queue
@@ -318,6 +321,9 @@ spec:
     - exchange: eventonight
       queue: notifications_queue
       routingKey: payments.payout.updated
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: team.member.invited
     - exchange: eventonight
       queue: notifications_queue
       routingKey: interactions.attendance.created

@@ -20,7 +20,7 @@ from services.ticketing.storage.orders import MongoOrders
 from services.ticketing.storage.sellers import MongoSellers
 from services.ticketing.storage.settlements import MongoSettlements
 from services.ticketing.storage.ticket_types import MongoTicketTypes
-from services.users.storage import MongoUsers
+from services.users.storage.accounts import MongoUsers
 
 
 class Line(msgspec.Struct, omit_defaults=True):

@@ -79,6 +79,20 @@ class UserDeleted(Message, frozen=True, kw_only=True, rename="camel"):
     id: str
 
 
+class TeamMemberInvited(Message, frozen=True, kw_only=True, rename="camel"):
+    """An organization invited an email address to its team.
+
+    The message contains neither the address nor the invitation's token, because outboxes and
+    backups retain messages. The notifications service requests both when it sends the email.
+    """
+
+    routing_key: ClassVar[str] = "team.member.invited"
+    subject_fields: ClassVar[tuple[str, ...]] = ("organization_id",)
+
+    invitation_id: str
+    organization_id: str
+
+
 class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
     """The fields of an event that other services replicate.
 
@@ -310,6 +324,20 @@ class OrderTicketReissued(Order, frozen=True, kw_only=True, rename="camel"):
 
     ticket_id: str
     generation: int
+
+
+class ComplimentaryOrderUpdated(EventRef, frozen=True, kw_only=True, rename="camel"):
+    """The complimentary tickets of a recipient without an account changed.
+
+    ``outcome`` is ``issued`` or ``revoked``. Only the ticketing service stores the recipient.
+    """
+
+    routing_key: ClassVar[str] = "payments.complimentary-order.updated"
+    subject_fields: ClassVar[tuple[str, ...]] = ("event_id",)
+
+    order_id: str
+    event_name: str | None = None
+    outcome: str
 
 
 class PayoutUpdated(EventRef, frozen=True, kw_only=True, rename="camel"):
@@ -587,6 +615,7 @@ MESSAGES: tuple[type[Message], ...] = (
     OrderRefundFailed,
     OrderResendRequested,
     OrderTicketReissued,
+    ComplimentaryOrderUpdated,
     PayoutUpdated,
     OrganizerMessageCreated,
     CollaboratorInvited,
@@ -597,6 +626,7 @@ MESSAGES: tuple[type[Message], ...] = (
     MessageUpdated,
     MessageDeleted,
     UserErased,
+    TeamMemberInvited,
 )
 
 

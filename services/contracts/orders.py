@@ -1,6 +1,19 @@
 """The internal routes that the ticketing service offers to other services."""
 
+import msgspec
+
 # Responds with a JSON boolean: whether tickets of the event are held or were ever sold.
 HAS_ORDERS_PATH = "/internal/events/{event_id}/has-orders"
 # Responds with the valid tickets of an order as a PDF, or with 404 if there are none.
 TICKETS_PDF_PATH = "/internal/orders/{order_id}/pdf"
+# Responds with a `GuestRecipient`, or with null if the order has none or it has been erased.
+# A 404 comes from release 0.1.0, which lacks the route, so the caller must retry.
+GUEST_RECIPIENT_PATH = "/internal/orders/{order_id}/recipient"
+
+
+class GuestRecipient(msgspec.Struct, frozen=True, rename="camel"):
+    """The recipient of complimentary tickets, and the name of the organizer who sent them."""
+
+    email: str
+    language: str
+    organizer_name: str

@@ -55,6 +55,7 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
     """The settings of the events service."""
 
     ticketing_url: Url
+    users_url: Url
     geocoder_url: Url = ""
     geocoder_api: GeocoderApi = "nominatim"
 
@@ -161,6 +162,7 @@ def build(settings: Settings) -> Service:
         API,
         context.consumers(messaging.subscriptions, message_use_cases),
         export=user_data.export,
+        memberships=context.memberships(settings.users_url),
         dependencies=RouteDependencies(
             events=event_use_cases,
             collaborations=collaborations,

@@ -19,12 +19,14 @@ from services.kit.caching.response_cache import BY_ID
 from services.kit.database_context import DatabaseContext, DatabaseSettings
 from services.kit.http.client_address import ProxyCount, TrustedProxies
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.settings import Url
 from services.kit.service import Service
 
 
 class Settings(DatabaseSettings, frozen=True, kw_only=True):
     """Settings of the interactions service."""
 
+    users_url: Url
     trusted_hops: ProxyCount = 0
 
 
@@ -139,6 +141,7 @@ def build(settings: Settings) -> Service:
         API,
         context.consumers(messaging.subscriptions, handler_dependencies),
         export=use_cases.user_data.export,
+        memberships=context.memberships(settings.users_url),
         dependencies=RouteDependencies(
             attendance=use_cases.attendance,
             likes=use_cases.likes,

@@ -11,6 +11,7 @@ from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure, PersonalData
 from services.kit.http.app import Api
 from services.kit.http.personal_data import ExportSource
 from services.kit.identity.client_settings import ClientSettings
+from services.kit.identity.memberships import HttpMemberships, Memberships
 from services.kit.identity.service_tokens import ServiceTokens
 from services.kit.messaging import inbox, outbox
 from services.kit.messaging.consumer import Consumer
@@ -65,6 +66,10 @@ class DatabaseContext(Context):
         self._intent_grace = settings.intent_grace
         self._recovery_handlers: dict[str, RecoveryHandler] = {}
         self._balancer_jobs: dict[str, Job] = {}
+
+    def memberships(self, users_url: str) -> Memberships:
+        """Create the client that looks up team memberships in the users service."""
+        return HttpMemberships(users_url, self.tokens, self.client)
 
     def erasure(self, data: PersonalData) -> Erasure:
         """Create the job that erases deleted users' data, and register its recovery handler."""
@@ -121,6 +126,7 @@ class DatabaseContext(Context):
         recovery_handlers: Mapping[str, RecoveryHandler] = EMPTY,
         cached: Mapping[str, InvalidationRule] = EMPTY,
         restore_hooks: RestoreHooks = NO_HOOKS,
+        memberships: Memberships | None = None,
     ) -> Service:
         """Assemble the runnable service, including the outbox relay and the intent sweeper.
 
@@ -131,6 +137,7 @@ class DatabaseContext(Context):
         - `recovery_handlers`: by intent kind, functions that complete or undo interrupted work.
         - `cached`: the collections that invalidate the response cache, each with its rule.
         - `restore_hooks`: the service's steps in the recovery after a restore.
+        - `memberships`: the source of team memberships, if any route is open to teams.
         """
         if sockets is not None:
             checks = {**checks, "redis": sockets.check}
@@ -150,6 +157,7 @@ class DatabaseContext(Context):
             close=[*close, self.database.close],
         )
         service.app.state.response_cache = self.cache
+        service.app.state.memberships = memberships
         fenced_kinds = [*self._recovery_handlers, *restore_hooks.intents]
         restored = RestoredDatabase(self.database, {kind: handlers[kind] for kind in fenced_kinds})
         return replace(service, sockets=sockets, database=restored, restore_hooks=restore_hooks)

@@ -196,6 +196,7 @@ def build(settings: Settings) -> Service:
         queue=stores.email_queue,
         events=stores.events,
         contacts=contacts,
+        invitations=contacts,
         tickets=HttpTicketDocuments(settings.ticketing_url, context.tokens, context.client),
         mailer=mailer if settings.smtp_host else None,
         app_url=app_url,

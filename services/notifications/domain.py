@@ -35,9 +35,12 @@ ListedKind = Literal[
     "organizer-message",
     "ticket-reissued",
 ]
-Kind = ListedKind | Literal["message", "message-updated", "message-deleted", "payout-updated"]
-# This kind is only emailed. It is never listed or sent to a socket.
+EmailOnlyKind = Literal["payout-updated", "complimentary-tickets", "team-invitation"]
+Kind = ListedKind | EmailOnlyKind | Literal["message", "message-updated", "message-deleted"]
+# These kinds are only emailed. They are never listed or sent to a socket.
 PAYOUT: Final = "payout-updated"
+COMPLIMENTARY: Final = "complimentary-tickets"
+TEAM_INVITATION: Final = "team-invitation"
 # Web push covers chat messages as well as the listed notification kinds.
 PushedKind = ListedKind | Literal["message"]
 ListVersion = Literal["v1", "v2"]

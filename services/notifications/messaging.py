@@ -4,11 +4,13 @@ from collections.abc import Sequence
 from typing import NamedTuple, cast
 
 from services.contracts.messages import (
+    DELETED_USER_ID,
     AttendanceCreated,
     Block,
     BlockCreated,
     BlockDeleted,
     CollaboratorInvited,
+    ComplimentaryOrderUpdated,
     EventCancelled,
     EventCompleted,
     EventCreated,
@@ -37,6 +39,7 @@ from services.contracts.messages import (
     ReviewDeleted,
     ReviewReplied,
     ReviewReplyDeleted,
+    TeamMemberInvited,
     UserDeleted,
     UserUpdated,
 )
@@ -45,14 +48,21 @@ from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Batch, Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.storage.ports import Blocks, Replica
-from services.notifications.application import payloads
+from services.notifications.application import guest_texts, payloads
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.notifier import Notifier
 from services.notifications.application.orders import OrderChange, OrderUseCases, order_metadata
 from services.notifications.application.payouts import PayoutChange, PayoutUseCases
 from services.notifications.application.ports import Announcements, Events, Interests, Notifications
-from services.notifications.domain import Event, Interest, Privacy, Profile
+from services.notifications.domain import (
+    COMPLIMENTARY,
+    TEAM_INVITATION,
+    Event,
+    Interest,
+    Privacy,
+    Profile,
+)
 
 
 class UseCases(NamedTuple):
@@ -215,6 +225,23 @@ async def _ticket_reissued(
     )
 
 
+@subscriptions.on(ComplimentaryOrderUpdated)
+async def _complimentary_order_updated(
+    use_cases: UseCases, message: ComplimentaryOrderUpdated, _: Delivery
+) -> None:
+    """Queue an email to a recipient without an account, once per order and outcome."""
+    if message.outcome not in guest_texts.SUBJECTS:  # A newer release can publish other outcomes.
+        return
+    metadata = {
+        "eventId": message.event_id,
+        "eventName": message.event_name,
+        "orderId": message.order_id,
+        "outcome": message.outcome,
+    }
+    key = f"{message.order_id}:{message.outcome}"
+    await use_cases.notifier.email(COMPLIMENTARY, DELETED_USER_ID, metadata, key=key)
+
+
 @subscriptions.on(OrganizerMessageCreated)
 async def _organizer_message_created(
     use_cases: UseCases, message: OrganizerMessageCreated, _: Delivery
@@ -269,6 +296,17 @@ async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) ->
 async def _payouts_updated(use_cases: UseCases, batch: Batch[PayoutUpdated]) -> None:
     changes = [PayoutChange(message, delivery.id, delivery.version) for message, delivery in batch]
     await use_cases.payouts.apply_batch(changes)
+
+
+@subscriptions.on(TeamMemberInvited)
+async def _team_member_invited(
+    use_cases: UseCases, message: TeamMemberInvited, _: Delivery
+) -> None:
+    # The invitee may have no account, so the queued email belongs to the organization.
+    metadata = {"invitationId": message.invitation_id}
+    await use_cases.notifier.email(
+        TEAM_INVITATION, message.organization_id, metadata, key=message.invitation_id
+    )
 
 
 @subscriptions.on_batch(AttendanceCreated)

@@ -5,6 +5,7 @@ from typing import Literal
 import msgspec
 
 from services.seed.demo_accounts import DATA_DIRECTORY
+from services.seed.door import Door
 
 CITY_FILES = ("bologna.yaml", "berlin.yaml", "london.yaml")
 
@@ -91,6 +92,7 @@ class DemoEvent(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         reissues: in how many of the orders the organizer reissues a ticket's code.
         message: the `subject` and `text` of a message to the ticket holders.
         reviews: the reviews by author. The authors are among the buyers.
+        door: the gates, the guest list and the complimentary tickets.
     """
 
     title: str
@@ -117,6 +119,7 @@ class DemoEvent(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     reissues: int = 0
     message: dict[str, str] | None = None
     reviews: dict[str, Review] = {}
+    door: Door | None = None
 
 
 def demo_events() -> list[DemoEvent]:

@@ -12,7 +12,7 @@ from typing import Any
 
 import httpx
 
-from services.seed import artwork, interactions, sellers
+from services.seed import artwork, door, interactions, sellers
 from services.seed.api import Api, SeedError, Session
 from services.seed.conversations import CONVERSATIONS
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, ORGANIZATIONS, PASSWORD, DemoAccount
@@ -196,6 +196,8 @@ class Seed:
         )
         new_orders = await sale.run()
         self._new_orders += new_orders
+        if event.door:
+            await door.set_up(self._api, event.door, event_id, self._sessions[event.organizer])
         if event.state == "cancelled":
             headers = self._sessions[event.organizer].headers
             await self._api.call("DELETE", f"events/{event_id}", headers=headers, expected={200})

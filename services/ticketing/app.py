@@ -7,18 +7,31 @@ from functools import partial
 from services.kit.caching.response_cache import BY_ID, by_id_and_parent
 from services.kit.database_context import DatabaseContext
 from services.kit.http.cursors import Cursors
-from services.kit.restore_hooks import RestoreHooks
+from services.kit.identity.memberships import Memberships
+from services.kit.restore_hooks import Hook, Report, Restore, RestoreHooks
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.service import Service
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.ports import Outbox, Replica
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
+from services.kit.storage.revocations import Revocations
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing import messaging
 from services.ticketing.application.activity_monitor import ActivityMonitor
 from services.ticketing.application.bookkeeping import Bookkeeping
 from services.ticketing.application.checkout import CheckoutUseCases
+from services.ticketing.application.door.account_check_in import AccountCheckIn
+from services.ticketing.application.door.codes import CodeReader
+from services.ticketing.application.door.management import DoorManagement
+from services.ticketing.application.door.personal_data import DoorData
+from services.ticketing.application.door.recorder import ScanRecorder
+from services.ticketing.application.door.reports import DoorReports
+from services.ticketing.application.door.scanning import OnlineScans, ScanUploads
+from services.ticketing.application.door.sessions import DeviceSessions
+from services.ticketing.application.door.sync import DeviceSync
+from services.ticketing.application.door.use_cases import DoorUseCases
 from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.guests import GuestRetention, GuestUseCases
 from services.ticketing.application.lost_orders import LostOrderUseCases
 from services.ticketing.application.money_monitor import MoneyMonitor
 from services.ticketing.application.money_ports import DocumentPrinter
@@ -64,8 +77,13 @@ from services.ticketing.http.api import API, RouteDependencies
 from services.ticketing.http.urls import SameSiteReturnUrls, SignedCancelLinks, SignedTicketUrls
 from services.ticketing.storage.activity import MongoActivity
 from services.ticketing.storage.bookings import MongoBookings
+from services.ticketing.storage.door.devices import MongoDevices
+from services.ticketing.storage.door.feed import MongoFeed
+from services.ticketing.storage.door.scans import MongoScanLog, MongoScanQueries
+from services.ticketing.storage.door.settings import MongoDoorSettings
 from services.ticketing.storage.event_ids import iter_event_ids
 from services.ticketing.storage.events import MongoEvents
+from services.ticketing.storage.guests import MongoGuestOrders
 from services.ticketing.storage.indexes import INDEXES
 from services.ticketing.storage.ledger import MongoJournal, MongoLedger
 from services.ticketing.storage.load_shedding import LoadSheddingCommit
@@ -84,8 +102,10 @@ from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
 from services.ticketing.storage.webhook_events import MongoWebhookEvents
 
+DOOR_EPOCH = "door-epoch"
 
-def build(settings: Settings) -> Service:
+
+def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per dependency
     """Build the ticketing service without opening any connections."""
     context = DatabaseContext("ticketing", settings)
     database = context.database
@@ -227,17 +247,39 @@ def build(settings: Settings) -> Service:
         transaction=database.transaction,
         require_verified_email=settings.require_verified_email,
     )
-    tickets = TicketUseCases(
+    memberships = context.memberships(settings.users_url)
+    door = build_door(
+        database,
+        app_url,
         events=events,
-        users=users,
         ticket_types=ticket_types,
         orders=orders,
         order_writer=order_writer,
+        keys=ticket_keys,
+        memberships=memberships,
+    )
+    tickets = TicketUseCases(
+        events=events,
+        users=users,
+        orders=orders,
+        check_in=door.account_check_in,
         printer=printer,
         wallet=_build_wallet(settings, simulated=is_simulated),
         keys=ticket_keys,
         ticket_urls=SignedTicketUrls(app_url, ticket_keys),
         transaction=database.transaction,
+    )
+    guest_orders = MongoGuestOrders(database)
+    guests = GuestUseCases(
+        events=events,
+        users=users,
+        ticket_types=ticket_types,
+        orders=orders,
+        guest_orders=guest_orders,
+        revoked_tickets=Revocations(database, "guest ticket"),
+        order_writer=order_writer,
+        transaction=database.transaction,
+        require_verified_email=settings.require_verified_email,
     )
     sales = SalesUseCases(
         events=events, ticket_types=ticket_types, orders=orders, sales_queries=sales_queries
@@ -256,6 +298,7 @@ def build(settings: Settings) -> Service:
         order_writer=order_writer,
         sent_messages=organizer_messages,
         seller_data=accounting.seller_data,
+        door_data=door.personal_data,
     )
     consumer_use_cases = messaging.UseCases(
         events=event_use_cases, users=users, erasure=context.erasure(user_data)
@@ -280,6 +323,7 @@ def build(settings: Settings) -> Service:
         API,
         context.consumers(messaging.subscriptions, consumer_use_cases),
         export=user_data.export,
+        memberships=memberships,
         dependencies=RouteDependencies(
             checkouts=checkouts,
             payments=payments,
@@ -292,10 +336,12 @@ def build(settings: Settings) -> Service:
             resends=resends,
             reissues=reissues,
             messages=message_use_cases,
+            guests=guests,
             cursors=Cursors(link_key),
             sales=sales,
             sales_overview=SalesOverviewUseCases(queries=MongoSalesOverview(database)),
             tickets=tickets,
+            door=door.use_cases,
             quotes=QuoteUseCases(
                 ticket_types=ticket_types, ticket_type_use_cases=ticket_type_use_cases
             ),
@@ -306,7 +352,7 @@ def build(settings: Settings) -> Service:
         ),
         checks={"payments": provider.ping} if provider else {},
         close=[provider.close] if provider else [],
-        prepare=[link_key.prepare, ticket_keys.prepare, lost_orders.prepare],
+        prepare=[link_key.prepare, ticket_keys.prepare, lost_orders.prepare, door.epoch.prepare],
         jobs={
             "payments": webhooks.run,
             **payments.jobs,
@@ -315,12 +361,16 @@ def build(settings: Settings) -> Service:
             "lost orders": lost_order_use_cases.run,
             "prices": ticket_type_use_cases.run,
             "activity monitor": ActivityMonitor(queries=MongoActivity(database)).run,
+            "guest retention": GuestRetention(events=events, guest_orders=guest_orders).run,
             "sales monitor": monitor.run,
             "ticket keys": ticket_keys.renew,
         },
         restore_hooks=RestoreHooks(
             reconcile_payments=payment_recovery.reconcile if payment_recovery else None,
-            reapply_revocations=revoked_codes.reapply,
+            replaced_keys=[DOOR_EPOCH],
+            reapply_revocations=_in_order(
+                revoked_codes.reapply, door.reapply_revocations, guests.reapply_revocations
+            ),
             check_invariants=invariants.check,
         ),
         indexes=INDEXES,
@@ -459,6 +509,99 @@ def build_accounting(  # noqa: PLR0913 - one named argument per dependency
         seller_data=SellerData(sellers=sellers, settlements=settlements, receipts=receipts),
         workers=workers,
     )
+
+
+@dataclass(frozen=True, kw_only=True)
+class Door:
+    """The door's use cases, and its parts in check-in by account, privacy and restores."""
+
+    use_cases: DoorUseCases
+    account_check_in: AccountCheckIn
+    personal_data: DoorData
+    epoch: SharedKey
+    reapply_revocations: Hook
+
+
+def build_door(
+    database: Mongo,
+    app_url: str,
+    *,
+    events: Events,
+    ticket_types: MongoTicketTypes,
+    orders: MongoOrders,
+    order_writer: OrderWriter,
+    keys: TicketKeys,
+    memberships: Memberships,
+) -> Door:
+    """Build the use cases for door devices, scans and the live view."""
+    settings = MongoDoorSettings(database)
+    devices = MongoDevices(database)
+    log = MongoScanLog(database)
+    queries = MongoScanQueries(database)
+    epoch = SharedKey(database, DOOR_EPOCH)
+    recorder = ScanRecorder(log=log, order_writer=order_writer)
+    codes = CodeReader(orders=orders, keys=keys)
+    management = DoorManagement(
+        events=events,
+        orders=orders,
+        ticket_types=ticket_types,
+        settings=settings,
+        devices=devices,
+        app_url=app_url,
+        transaction=database.transaction,
+    )
+    use_cases = DoorUseCases(
+        sessions=DeviceSessions(
+            devices=devices,
+            events=events,
+            settings=settings,
+            ticket_types=ticket_types,
+            scheduled_refunds=ticket_types,
+            keys=keys,
+            memberships=memberships,
+        ),
+        sync=DeviceSync(devices=devices, feed=MongoFeed(database), epoch=epoch),
+        codes=codes,
+        online_scans=OnlineScans(
+            devices=devices,
+            events=events,
+            codes=codes,
+            log=log,
+            recorder=recorder,
+            transaction=database.transaction,
+        ),
+        uploads=ScanUploads(
+            devices=devices,
+            orders=orders,
+            codes=codes,
+            log=log,
+            recorder=recorder,
+            transaction=database.transaction,
+        ),
+        management=management,
+        reports=DoorReports(management=management, log=log, queries=queries),
+    )
+    return Door(
+        use_cases=use_cases,
+        account_check_in=AccountCheckIn(
+            orders=orders,
+            ticket_types=ticket_types,
+            settings=settings,
+            recorder=recorder,
+            transaction=database.transaction,
+        ),
+        personal_data=DoorData(devices=devices, queries=queries, member_scans=log),
+        epoch=epoch,
+        reapply_revocations=devices.reapply_revocations,
+    )
+
+
+def _in_order(*hooks: Hook) -> Hook:
+    async def run(restore: Restore, report: Report) -> None:
+        for hook in hooks:
+            await hook(restore, report)
+
+    return run
 
 
 def _build_wallet(settings: Settings, *, simulated: bool) -> Wallet | None:

@@ -19,7 +19,8 @@ from services.users.application.receipts import Receipts
 from services.users.application.throttle import Throttle
 from services.users.domain import sign_in_name
 from services.users.gateways.keycloak import Keycloak
-from services.users.storage import MongoCounters, MongoReceipts, MongoUsers
+from services.users.storage.accounts import MongoCounters, MongoReceipts, MongoUsers
+from services.users.storage.teams import MongoTeams
 
 
 async def delete(settings: Settings, name: str) -> str | None:
@@ -40,6 +41,7 @@ async def delete(settings: Settings, name: str) -> str | None:
             users=users,
             receipts=Receipts(MongoReceipts(database), expected),
             throttle=Throttle(MongoCounters(database)),
+            teams=MongoTeams(database),
             outbox=context.outbox,
             intents=context.intents,
             transaction=database.transaction,

@@ -9,6 +9,7 @@ from services.kit.service import Service
 from services.users import messaging
 from services.users.application.account_deletion import AccountDeletion, ProfileDeletion
 from services.users.application.exports import Exports
+from services.users.application.invitations import InvitationUseCases
 from services.users.application.mail_recipients import Contacts
 from services.users.application.models import REGISTRATION, REMOVAL
 from services.users.application.passwords import PasswordUseCases
@@ -16,13 +17,14 @@ from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
 from services.users.application.restore import AccountRecovery
 from services.users.application.sign_in import SignInUseCases
+from services.users.application.teams import TeamUseCases
 from services.users.application.throttle import Throttle
 from services.users.application.use_cases import UseCases
 from services.users.gateways.export_archive import ZipArchive
 from services.users.gateways.keycloak import Keycloak
 from services.users.gateways.personal_data_sources import HttpPeers
 from services.users.http.api import API, RouteDependencies
-from services.users.storage import (
+from services.users.storage.accounts import (
     COLLECTION,
     INDEXES,
     MongoCounters,
@@ -31,6 +33,7 @@ from services.users.storage import (
     MongoRestoredUsers,
     MongoUsers,
 )
+from services.users.storage.teams import TEAM_INDEXES, MongoTeams
 
 
 class Settings(PictureSettings, frozen=True, kw_only=True):
@@ -45,7 +48,12 @@ def build(settings: Settings) -> Service:
     """Build the users service without opening any connections."""
     context = PictureContext("users", settings)
     keycloak = Keycloak.from_settings(context, settings)
-    use_cases = _build_use_cases(context, settings, keycloak)
+    teams = TeamUseCases(
+        teams=MongoTeams(context.database),
+        users=MongoUsers(context.database),
+        transaction=context.database.transaction,
+    )
+    use_cases = _build_use_cases(context, settings, keycloak, teams)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, use_cases),
@@ -58,15 +66,30 @@ def build(settings: Settings) -> Service:
             contacts=use_cases.contacts,
             exports=use_cases.exports,
             receipts=use_cases.receipts,
+            teams=teams,
+            invitations=_build_invitations(context, use_cases.contacts),
+            urls=use_cases.profiles.urls,
             keys=context.keys,
             trusted_proxies=TrustedProxies(settings.trusted_hops),
         ),
         checks={"keycloak": keycloak.ping},
         jobs=use_cases.passwords.jobs,
-        indexes=INDEXES,
+        indexes={**INDEXES, **TEAM_INDEXES},
+        memberships=teams,
         recovery_handlers=use_cases.recovery_handlers(),
         cached={COLLECTION: BY_ID},
         restore_hooks=_build_restore_hooks(context, use_cases, keycloak),
+    )
+
+
+def _build_invitations(context: PictureContext, contacts: Contacts) -> InvitationUseCases:
+    return InvitationUseCases(
+        teams=MongoTeams(context.database),
+        users=MongoUsers(context.database),
+        contacts=contacts,
+        throttle=Throttle(MongoCounters(context.database)),
+        outbox=context.outbox,
+        transaction=context.database.transaction,
     )
 
 
@@ -86,11 +109,14 @@ def _build_restore_hooks(
         intents=[REGISTRATION, REMOVAL],
         match_accounts=recovery.match_accounts,
         reapply_erasures=recovery.reapply_erasures,
+        reapply_revocations=MongoTeams(context.database).reapply_revocations,
         check_invariants=recovery.check_erasures,
     )
 
 
-def _build_use_cases(context: PictureContext, settings: Settings, keycloak: Keycloak) -> UseCases:
+def _build_use_cases(
+    context: PictureContext, settings: Settings, keycloak: Keycloak, teams: TeamUseCases
+) -> UseCases:
     database = context.database
     users = MongoUsers(database)
     urls = PublicUrls(media=settings.public_url("media"), users=settings.public_url("users"))
@@ -135,6 +161,7 @@ def _build_use_cases(context: PictureContext, settings: Settings, keycloak: Keyc
         transaction=database.transaction,
         receipts=receipts,
         throttle=throttle,
+        teams=MongoTeams(database),
     )
     account_deletion = AccountDeletion(
         users=users,
@@ -145,7 +172,7 @@ def _build_use_cases(context: PictureContext, settings: Settings, keycloak: Keyc
         profile_deletion=profile_deletion,
     )
     contacts = Contacts(users=users, accounts=keycloak)
-    exports = Exports(users=users, accounts=keycloak, peers=peers, archive=ZipArchive)
+    exports = Exports(users=users, accounts=keycloak, teams=teams, peers=peers, archive=ZipArchive)
     return UseCases(
         profiles=profiles,
         sign_in=sign_in,

@@ -158,9 +158,7 @@ def registration(
     """
     if role not in ROLES:
         raise InvalidError(f"role: expected one of {', '.join(ROLES)}", field="role")
-    address = unicodedata.normalize("NFKC", texts.plain("email", email, MAX_NAME))
-    if not texts.EMAIL.fullmatch(address) or "=?" in address:  # "=?" starts a MIME encoded word.
-        raise InvalidError("email: expected an address like name@example.com", field="email")
+    address = email_address(email)
     if name is not None:
         name = texts.line("name", name, MAX_NAME)
         # Browsers sometimes fill the name field with the email address.
@@ -178,6 +176,18 @@ def registration(
         language=chosen or DEFAULT_LANGUAGE,
         mail_language=chosen or first_language(accept_language),
     )
+
+
+def email_address(value: str) -> str:
+    """Validate and normalize an email address.
+
+    Raises:
+        InvalidError: the address is malformed.
+    """
+    address = unicodedata.normalize("NFKC", texts.plain("email", value, MAX_NAME))
+    if not texts.EMAIL.fullmatch(address) or "=?" in address:  # "=?" starts a MIME encoded word.
+        raise InvalidError("email: expected an address like name@example.com", field="email")
+    return address
 
 
 def _generate_username(name: str | None) -> str:

@@ -82,7 +82,11 @@ def test_every_property_has_description() -> None:
 
 def test_statuses_and_roles_are_enums() -> None:
     pattern = r"([.]status|Status|StatusView[.]value|[.]role|Reason|[.]outcome)$"
-    assert strings_without(pattern, "enum", "x-extensible-enum") == []
+    # A door lead types the reason for an override.
+    assert strings_without(pattern, "enum", "x-extensible-enum") == [
+        "ticketing.openapi DoorLoggedScan.overrideReason",
+        "ticketing.openapi DoorScanInput.overrideReason",
+    ]
 
 
 def test_times_have_format() -> None:

@@ -50,8 +50,8 @@ def encoded(kind: type[Message]) -> dict[str, Any]:
 
 
 def test_every_message_has_unique_key_and_golden_file() -> None:
-    assert len(MESSAGES) == 38
-    assert len({kind.routing_key for kind in MESSAGES}) == 38
+    assert len(MESSAGES) == 40
+    assert len({kind.routing_key for kind in MESSAGES}) == 40
     assert {path.stem for path in GOLDEN.glob("*.json")} == {kind.routing_key for kind in MESSAGES}
 
 

@@ -34,10 +34,12 @@ from faults.harness.use_cases import (
     changing_an_avatar,
     contacting_ticket_holders,
     deleting_an_account,
+    giving_tickets_away,
     publishing,
     registering,
     removing_an_avatar,
     saving_a_venue,
+    uploading_scans,
     viewing_an_event,
     writing_a_message,
 )
@@ -65,6 +67,8 @@ SCENARIOS: tuple[Scenario, ...] = (
     ("a receipt", booking_a_payment, ("ticketing",)),
     ("a returned ticket", partial(refunding_half, as_return=True), ("ticketing",)),
     ("a refund of an amount", partial(refunding_half, as_return=False), ("ticketing",)),
+    ("complimentary tickets", giving_tickets_away, ("ticketing",)),
+    ("scan uploads", uploading_scans, ("ticketing",)),
 )
 
 

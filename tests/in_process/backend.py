@@ -101,6 +101,10 @@ class Backend(Client):
             if response.url.port == ports[name]:
                 await check_response(name, response)
 
+    def running_service(self, name: str) -> Service:
+        """Return a running service."""
+        return self._services[name]
+
     def dependency(self, service: str, name: str) -> Any:
         """Return an object that a service injects into its handlers, such as its use cases."""
         provider: Any = self._services[service].app.dependencies[name]

@@ -28,6 +28,7 @@ BACKDATED = {
     ("ticketing", "ticket_types"): {"eventStart"},
     ("ticketing", "orders"): {"createdAt", "tickets"},
     ("ticketing", "ledger"): {"at"},
+    ("ticketing", "door_scans"): {"at"},
     ("interactions", "events"): {"startsAt"},
     ("interactions", "attendance"): {"createdAt"},
     ("interactions", "likes"): {"createdAt"},
@@ -102,6 +103,15 @@ def check_changed_fields(before: Snapshot, after: Snapshot, visitor: Person) -> 
         assert changed == expected, key
 
 
+def check_scan_log(after: Snapshot) -> None:
+    """Check that each ticket has the same check-in time as its scan."""
+    times = {scan["ticketId"]: scan["at"] for scan in after["ticketing", "door_scans"]}
+    for order in after["ticketing", "orders"]:
+        [ticket] = order["tickets"]
+        door = ticket["door"]
+        assert ticket["usedAt"] == door["usedAt"] == door["scannedAt"] == times[ticket["id"]]
+
+
 async def check_statistics(backend: Backend, club: Person, start: datetime) -> None:
     """Check that the days around the event count the demo member once, and not the visitor."""
     database = backend.databases["interactions"]
@@ -156,5 +166,6 @@ async def test_backdating_twice_moves_only_the_journals_records_once(
 
     assert snapshot(databases, event_id, club.id) == after
     check_changed_fields(before, after, visitor)
+    check_scan_log(after)
     await check_statistics(backend, club, start)
     await check_money(backend, club, event_id, start)

@@ -18,6 +18,8 @@ from services.contracts.messages import (
     OrderTicketReissued,
     OrganizerMessageCreated,
 )
+from services.contracts.orders import GuestRecipient
+from services.contracts.teams import InvitationEmail
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.notifications.application import announcements, templates
@@ -46,6 +48,18 @@ class Mailroom(Context):
     async def get(self, user_id: str) -> Contact:
         return Contact(user_id, is_verified=False, language="en")
 
+    async def recipient(self, order_id: str) -> GuestRecipient:
+        return GuestRecipient(f"guest of {order_id}", "en", "Club")
+
+    async def invitation(self, invitation_id: str) -> InvitationEmail:
+        return InvitationEmail(
+            email=f"invitee of {invitation_id}",
+            language="en",
+            organization_name="Club",
+            role="scanner",
+            token="secret",
+        )
+
     async def pdf(self, order_id: str) -> bytes:
         return f"tickets of {order_id}".encode()
 
@@ -70,6 +84,7 @@ class Mailroom(Context):
             queue=self.stores.email_queue,
             events=self.stores.events,
             contacts=self,
+            invitations=self,
             tickets=self,
             mailer=self,
             app_url="http://app/",

@@ -23,7 +23,7 @@ from services.media.application.erasure import Erasure
 from services.users import __main__ as users_command
 from services.users import app as users_app
 from services.users.application.receipts import MAX_KINDS, Receipts
-from services.users.storage import MongoReceipts
+from services.users.storage.accounts import MongoReceipts
 
 
 async def delete_user(product: Client, person: Person) -> str:
@@ -309,7 +309,7 @@ async def test_receipt_expires_after_90_days(database: Mongo) -> None:
     from datetime import timedelta
 
     from services.kit.runtime.clock import utc_now
-    from services.users.storage import INDEXES
+    from services.users.storage.accounts import INDEXES
 
     old = Receipts(
         MongoReceipts(database), ("users",), clock=lambda: utc_now() - timedelta(days=91)

@@ -5,6 +5,8 @@ from contextlib import asynccontextmanager
 from datetime import timedelta
 from unittest.mock import AsyncMock
 
+from msgspec.structs import replace
+
 from eventonight_operator.backup import revocations
 from services.events.storage.calendar_secrets import MongoCalendarSecrets
 from services.kit.restore_hooks import Hook, Restore
@@ -12,6 +14,8 @@ from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.ticketing.storage.revoked_codes import RevokedCodes
 from services.ticketing.storage.ticket_keys import TicketKeys
+from services.users.application.team_models import Access, Invitation
+from services.users.storage.teams import MongoTeams
 from ticketing import test_reissues
 
 ticket = test_reissues.ticket
@@ -69,3 +73,33 @@ async def test_only_newest_reissued_code_is_accepted(ticket: test_reissues.SoldT
         assert (await ticket.scan(code))["rejectionReason"] == "replaced"
     await ticket.scan(newest)
     assert (await ticket.get())["status"]["value"] == "USED"
+
+
+async def test_removed_and_demoted_team_members_lose_their_access(database: Mongo) -> None:
+    teams = MongoTeams(database)
+    removed, demoted, unchanged = [
+        await teams.add_member("club", name, Access("owner")) for name in "abc"
+    ]
+    async with after_target(database, "team_members", teams.reapply_revocations):
+        await teams.remove_member(removed)
+        await teams.set_access(demoted, Access("scanner"))
+    assert [member.id for member in await teams.members("club")] == [unchanged.id]
+
+
+async def test_revoked_team_invitation_stays_invalid(database: Mongo) -> None:
+    teams = MongoTeams(database)
+    revoked = Invitation(
+        id="revoked",
+        organization_id="club",
+        email="a@example.com",
+        language="en",
+        access=Access("owner"),
+        invited_by="club",
+        created_at=utc_now(),
+        expires_at=utc_now() + timedelta(days=1),
+    )
+    await teams.add_invitation(revoked)
+    await teams.add_invitation(replace(revoked, id="pending"))
+    async with after_target(database, "team_invitations", teams.reapply_revocations):
+        await teams.remove_invitation(revoked)
+    assert [invitation.id for invitation in await teams.invitations("club")] == ["pending"]

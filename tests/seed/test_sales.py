@@ -11,7 +11,7 @@ from client import local_date
 from in_process.backend import Backend, running
 from servers import Servers
 from services.kit.runtime.settings import load
-from services.seed import sellers
+from services.seed import door, sellers
 from services.seed.api import Api, Session
 from services.seed.demo_accounts import ACCOUNTS
 from services.seed.events import demo_events
@@ -105,3 +105,25 @@ async def test_sale_seeded_twice_creates_orders_and_return_once(
     if mode != "none":
         assert len(order["refundPolicy"]) == 2
         assert [refund["amount"]["amount"] for refund in order["refunds"]] == [16]
+
+
+@pytest.mark.parametrize("mode", ["none"])
+async def test_door_seeded_again_creates_nothing_and_preserves_changes(
+    installation: Backend, api: Api
+) -> None:
+    (demo_door,) = (event.door for event in demo_events() if event.door)
+    club = await installation.register("organization")
+    organizer = Session(club.id, club.auth)
+    event_id = await installation.create_event(club)
+    await installation.sell(club, event_id)
+    path = f"ticketing/events/{event_id}"
+
+    await door.set_up(api, demo_door, event_id, organizer)
+    removed, *others = (await api.get(f"{path}/guests", organizer))["items"]
+    await api.call("DELETE", f"{path}/guests/{removed['id']}", headers=club.auth, expected={204})
+    await door.set_up(api, demo_door, event_id, organizer)
+
+    assert len(others) == len(demo_door.guests) - 1
+    assert (await api.get(f"{path}/guests", organizer))["items"] == others
+    assert (await api.get(f"{path}/complimentary-tickets", organizer))["totalItems"] == 1
+    assert len((await api.get(f"{path}/door/rules", organizer))["gates"]) == 2

@@ -108,7 +108,7 @@ class TicketTypes:
     async def change_stock(self, change: StockChange) -> bool:
         ticket_type = self.rows[change.type_id]
         is_on_sale = (
-            ticket_type.is_open
+            (ticket_type.is_open or change.is_given_away)
             and not ticket_type.is_withdrawn
             and change.version in {None, ticket_type.version}
         )
@@ -313,21 +313,6 @@ class Orders:
     async def event_ids(self, user_id: str) -> Collection[str]:
         user_orders = [row for row in self.rows.values() if row.user_id == user_id]
         return {row.event_id for row in user_orders if row.has_tickets(*SOLD)}
-
-    async def admit(self, ticket_id: str, generation: int, at: datetime, key: str | None) -> bool:
-        order = await self.find_by_ticket(ticket_id)
-        if order is None or order.ticket(ticket_id).status != "ACTIVE":
-            return False
-        if order.ticket(ticket_id).generation > generation:
-            return False
-        tickets = [
-            replace(ticket, status="USED", used_at=at, admission_key=key)
-            if ticket.id == ticket_id
-            else ticket
-            for ticket in order.tickets
-        ]
-        self.rows[order.id] = replace(order, tickets=tuple(tickets), version=order.version + 1)
-        return True
 
     async def claim_due(self, due: Due, now: datetime) -> Order | None:
         for row in self.rows.values():

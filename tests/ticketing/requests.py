@@ -112,6 +112,7 @@ async def _refund_all(scene: Scene, _: RouteCase) -> Call:
 @request("ticketing POST /orders/{order_id}/refund/retry")
 @request("ticketing POST /orders/{order_id}/resend")
 @request("ticketing GET /internal/orders/{order_id}/pdf")
+@request("ticketing GET /internal/orders/{order_id}/recipient")
 async def _order_request(scene: Scene, route_case: RouteCase) -> Call:
     _, order_id = await _paid_order(scene, route_case)
     return Call(route_case.path.format(order_id=order_id))
@@ -127,6 +128,7 @@ async def _refund(scene: Scene, route_case: RouteCase) -> Call:
 
 
 @request("ticketing GET /tickets/{ticket_id}")
+@request("ticketing GET /tickets/{ticket_id}/gate")
 @request("ticketing GET /tickets/{ticket_id}/pdf")
 @request("ticketing GET /tickets/{ticket_id}/pkpass")
 @request("ticketing PUT /tickets/{ticket_id}/verify")
@@ -145,6 +147,10 @@ async def _reissue(scene: Scene, route_case: RouteCase) -> Call:
 
 @request("ticketing POST /admission")
 async def _scan(scene: Scene, _: RouteCase) -> Call:
+    return Call("/admission", {"json": {"code": await _code(scene)}})
+
+
+async def _code(scene: Scene) -> str:
     # The shared order may be refunded or checked in, and then has no code.
     if "code" not in scene.cached_ids:
         _event_id, type_id = await _type(scene)
@@ -152,7 +158,67 @@ async def _scan(scene: Scene, _: RouteCase) -> Call:
         path = f"/tickets/{order['ticketIds'][0]}"
         response = await scene.client.ticketing("GET", path, headers=scene.owner.auth)
         scene.cached_ids["code"] = response.json()["code"]
-    return Call("/admission", {"json": {"code": scene.cached_ids["code"]}})
+    return scene.cached_ids["code"]
+
+
+DEVICE = {"name": "Phone", "kind": "scanner", "gateId": "main"}
+
+
+@request("ticketing PUT /events/{event_id}/door/rules")
+@request("ticketing POST /events/{event_id}/door/devices")
+async def _door_request(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    rules = {"gates": [{"id": "main", "name": "Main entrance"}]}
+    body = rules if route_case.path.endswith("rules") else DEVICE
+    return Call(route_case.path.format(event_id=event_id), {"json": body})
+
+
+async def _new_device(scene: Scene, *, fresh: bool = False) -> tuple[str, str, str]:
+    """Return an event's ID, and the ID and pairing code of a new device of that event."""
+    event_id = await scene.event("", fresh=fresh)
+    added = await _call_as_owner(scene, "POST", f"/events/{event_id}/door/devices", DEVICE)
+    return event_id, added["device"]["id"], added["pairingUrl"].partition("#")[2]
+
+
+@request("ticketing DELETE /events/{event_id}/door/devices/{device_id}")
+async def _revoke_device(scene: Scene, route_case: RouteCase) -> Call:
+    if "device" not in scene.cached_ids:
+        _event_id, scene.cached_ids["device"], _pairing_code = await _new_device(scene)
+    event_id = await scene.event("")
+    return Call(route_case.path.format(event_id=event_id, device_id=scene.cached_ids["device"]))
+
+
+@request("ticketing POST /door/pairing")
+async def _pair(scene: Scene, route_case: RouteCase) -> Call:
+    # The number of devices per event is limited.
+    _event_id, _device_id, pairing_code = await _new_device(scene, fresh=True)
+    return Call(route_case.path, {"json": {"code": pairing_code}})
+
+
+@request("ticketing POST /door/sync")
+@request("ticketing POST /door/scans")
+@request("ticketing POST /door/scan-batches")
+@request("ticketing POST /door/order-lookup")
+async def _device_request(scene: Scene, route_case: RouteCase) -> Call:
+    """Build a request whose device token replaces the caller's token."""
+    if "device token" not in scene.cached_ids:
+        _event_id, _device_id, pairing_code = await _new_device(scene)
+        paired = await _call_as_owner(scene, "POST", "/door/pairing", {"code": pairing_code})
+        scene.cached_ids["device token"] = paired["token"]
+    clock = {"deviceTime": int(time.time() * 1000)}
+    code = {"code": await _code(scene)}
+    scan = {"id": str(uuid.uuid4()), "sequence": 1, "action": "out", "clockOffset": 0}
+    bodies: dict[str, dict[str, Any]] = {
+        "/door/sync": clock,
+        "/door/scans": {**scan, **clock, **code},
+        "/door/scan-batches": {
+            "scans": [{**scan, **clock, **code, "verdict": "accepted"}],
+            **clock,
+        },
+        "/door/order-lookup": code,
+    }
+    headers = {"Authorization": f"Bearer {scene.cached_ids['device token']}"}
+    return Call(route_case.path, {"json": bodies[route_case.path]}, headers=headers)
 
 
 async def _ticket_id(scene: Scene, route_case: RouteCase) -> str:
@@ -200,6 +266,38 @@ async def _sales_by_day(scene: Scene, route_case: RouteCase) -> Call:
 async def _sales_by_event(scene: Scene, route_case: RouteCase) -> Call:
     path = route_case.path.format(organization_id=scene.owner.id)
     return Call(path, {"params": {"eventIds": await scene.event(route_case.case)}})
+
+
+def _guest(path: str, type_id: str) -> dict[str, Any]:
+    email = {"email": f"{uuid.uuid4()}@example.com"} if "complimentary" in path else {}
+    return {"ticketTypeId": type_id, "name": "Ada", **email}
+
+
+@request("ticketing GET /events/{event_id}/guests")
+@request("ticketing GET /events/{event_id}/complimentary-tickets")
+async def _list_guests(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    return Call(route_case.path.format(event_id=event_id))
+
+
+@request("ticketing POST /events/{event_id}/guests")
+@request("ticketing POST /events/{event_id}/complimentary-tickets")
+async def _add_guest(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id = await _type(scene, fresh=route_case.allowed)
+    path = route_case.path.format(event_id=event_id)
+    return Call(path, {"json": _guest(path, type_id)})
+
+
+@request("ticketing PUT /events/{event_id}/guests/{order_id}")
+@request("ticketing DELETE /events/{event_id}/guests/{order_id}")
+@request("ticketing DELETE /events/{event_id}/complimentary-tickets/{order_id}")
+async def _change_guest(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id = await _type(scene)
+    path = route_case.path.removesuffix("/{order_id}").format(event_id=event_id)
+    if route_case.allowed or path not in scene.cached_ids:
+        guest = await _call_as_owner(scene, "POST", path, _guest(path, type_id))
+        scene.cached_ids[path] = guest["id"]
+    return Call(f"{path}/{scene.cached_ids[path]}", {"json": {"name": "Ada", "plusOnes": 0}})
 
 
 @request("ticketing POST /events/{event_id}/messages")

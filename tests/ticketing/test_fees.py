@@ -31,7 +31,7 @@ EVENT = Event(status="PUBLISHED", date=START.replace(tzinfo=None).isoformat(), r
 
 
 def ticket_type(price: int, **fields: Any) -> TicketType:
-    defaults = {"currency": "EUR", "fee": FEE, "passes_fee": True, "vat_rate": 700}
+    defaults: dict[str, Any] = {"currency": "EUR", "fee": FEE, "passes_fee": True, "vat_rate": 700}
     return TicketType(
         id=f"ett_{price}",
         event_id="event",

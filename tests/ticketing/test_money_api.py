@@ -34,7 +34,13 @@ DETAILS = {
     "email": "office@example.org",
     "vatNumber": "IT12345678903",
 }
-TERMS = {"type": "STANDARD", "price": 34, "quantity": 100, "vatRate": 7, "passesFee": True}
+TERMS: dict[str, Any] = {
+    "type": "STANDARD",
+    "price": 34,
+    "quantity": 100,
+    "vatRate": 7,
+    "passesFee": True,
+}
 
 
 @pytest.fixture(scope="module")
@@ -248,7 +254,10 @@ async def test_sale_return_and_payout_give_a_statement_that_adds_up(shop: Shop) 
     assert [payout["amount"] for payout in settlement["payouts"]] == [51]
     export = await shop.call("GET /events/{event}/settlement/csv", shop.club)
     rows = list(csv.DictReader(io.StringIO(export.content.decode("utf-8-sig"))))
-    assert [(row["kind"], Decimal(row["owed"])) for row in rows] == [("order", 51), ("payout", -51)]
+    assert [(row["kind"], Decimal(row["owed"])) for row in rows] == [
+        ("order", Decimal(51)),
+        ("payout", Decimal(-51)),
+    ]
     (balance,) = (await shop.json("GET /organizations/{club}/balance", shop.club))["items"]
     assert (balance["paid"], balance["due"], balance["accruing"]) == (51, 0, 0)
 

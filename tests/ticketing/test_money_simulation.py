@@ -1,6 +1,6 @@
 """A seeded simulation of random sales, refunds, disputes, payouts and faults.
 
-The payment simulator's records are the oracle. `TEST_SEED` repeats a run.
+The payment simulator's records are the oracle. `TEST_SEED` repeats a long run.
 """
 
 import sys
@@ -107,7 +107,6 @@ class Sale:
     order: Order
     listing: Listing
     requested: int = 0
-    revoked_ids: set[str] = field(default_factory=set)
 
 
 class Simulation:
@@ -243,7 +242,6 @@ class Simulation:
         prices = await self._pick_tickets(sale)
         await self.platform.pod.refunds.refund(as_user(sale.listing.seller), sale.order.id, prices)
         sale.requested += sum(prices.values())
-        sale.revoked_ids.update(prices)
         return True
 
     async def refund_amount(self) -> bool:
@@ -272,7 +270,6 @@ class Simulation:
         expected = money.major(quote.amount, sale.listing.currency)
         await refunds.return_tickets(buyer, sale.order.id, ticket_ids, expected)
         sale.requested += quote.amount
-        sale.revoked_ids.update(ticket_ids)
         return True
 
     async def refund_in_dashboard(self) -> bool:
@@ -502,10 +499,8 @@ class Simulation:
 
     def _check_refunds(self, sale: Sale, order: Order, payment: Object) -> None:
         """Check that a buyer got back what was requested, and got it only once."""
-        requested = sale.requested if order.was_confirmed else payment["amount"]
-        if sale.listing.is_cancelled:
-            requested += sum(t.price for t in order.tickets if t.id not in sale.revoked_ids)
-        requested = min(requested, payment["amount"])
+        is_void = sale.listing.is_cancelled or not order.was_confirmed
+        requested = payment["amount"] if is_void else min(sale.requested, payment["amount"])
         amounts: Counter[tuple[str, bool]] = Counter()
         for refund in self.platform.refunds(payment["id"]):
             origin = "ticketing" if refund["metadata"] else "dashboard"
@@ -531,11 +526,14 @@ def _check_fee(sale: Sale, order: Order, payment: Object) -> None:
         assert abs(fee - exact_fee) <= rounding, order
 
 
-@pytest.mark.parametrize("count", [300, pytest.param(10_000, marks=pytest.mark.long)])
+# The short run has a fixed seed, because the time until every outcome has occurred depends on it.
+@pytest.mark.parametrize(
+    ("count", "fixed_seed"), [(300, 1), pytest.param(10_000, None, marks=pytest.mark.long)]
+)
 async def test_random_operations_leave_books_that_match_the_provider(
-    platform: Platform, count: int
+    platform: Platform, count: int, fixed_seed: int | None
 ) -> None:
-    simulation = Simulation(platform, Random(seed()))  # noqa: S311 - not used for secrets
+    simulation = Simulation(platform, Random(fixed_seed or seed()))  # noqa: S311 - not used for secrets
     await simulation.run(count)
     await simulation.catch_up()
     await audit(platform)

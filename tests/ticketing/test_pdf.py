@@ -21,7 +21,7 @@ from services.ticketing.application.tickets import PrintableTicket
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Payment
 from services.ticketing.gateways import flyers
-from services.ticketing.gateways.pdf import load_fonts
+from services.ticketing.gateways.pdf import Typesetter, load_fonts
 from services.ticketing.gateways.pdf_printer import PdfPrinter
 from services.ticketing.gateways.ticket_text import LABELS, format_location, format_start
 from ticketing.test_orders import order_of
@@ -308,10 +308,17 @@ async def test_rendering_ten_tickets_stays_within_cpu_budget(printer: PdfPrinter
     assert min(ratios) < 5, ratios
 
 
+def resident_bytes() -> int:
+    return int(Path("/proc/self/statm").read_text().split()[1]) * resource.getpagesize()
+
+
 @pytest.mark.system
-async def test_rendering_large_pdfs_does_not_leak_memory(printer: PdfPrinter) -> None:
+def test_rendering_large_pdfs_does_not_leak_memory() -> None:
+    # This test does not await, so that no other task of the process allocates memory meanwhile.
+    typesetter = Typesetter(simulated=False)
     sizes = []
     for run in range(6):
-        await printer.pdf(tickets([f"{run} {n} {'Ada ' * 40}" for n in range(100)], str(run)), "en")
-        sizes.append(int(Path("/proc/self/statm").read_text().split()[1]) * resource.getpagesize())
+        names = [f"{run} {n} {'Ada ' * 40}" for n in range(100)]
+        typesetter.pdf(tickets(names, str(run)), "en", None)
+        sizes.append(resident_bytes())
     assert sizes[-1] - sizes[1] < 40 * 2**20

@@ -2,7 +2,6 @@
 
 import asyncio
 from dataclasses import dataclass, replace
-from datetime import datetime
 from typing import Any
 
 import httpx
@@ -16,6 +15,7 @@ from in_process.backend import Backend
 from notifications.test_use_cases import as_caller
 from services.contracts.errors import ConflictError, TooManyRequestsError
 from services.ticketing.application import reissues
+from services.ticketing.application.door.account_check_in import AccountCheckIn
 from services.ticketing.domain.orders import Order
 from services.ticketing.storage.orders import MongoOrders
 from ticketing.test_organizer_orders import Sale
@@ -111,15 +111,13 @@ async def test_repeated_reissue_replaces_code_and_notifies_once(
 async def test_reissue_during_check_in_rejects_old_code(
     ticket: SoldTicket, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    admit = MongoOrders.admit
+    admit = AccountCheckIn.admit
 
-    async def admit_after_reissue(
-        orders: MongoOrders, ticket_id: str, generation: int, at: datetime, key: str | None
-    ) -> bool:
+    async def admit_after_reissue(check_in: AccountCheckIn, *arguments: Any) -> Any:
         await ticket.reissue()
-        return await admit(orders, ticket_id, generation, at, key)
+        return await admit(check_in, *arguments)
 
-    monkeypatch.setattr(MongoOrders, "admit", admit_after_reissue)
+    monkeypatch.setattr(AccountCheckIn, "admit", admit_after_reissue)
     assert (await ticket.scan((await ticket.get())["code"]))["rejectionReason"] == "replaced"
 
 
@@ -129,7 +127,8 @@ async def test_check_in_during_reissue_rejects_reissue(
     save = MongoOrders.save
 
     async def save_after_check_in(orders: MongoOrders, order: Order) -> None:
-        await orders.admit(ticket.id, 0, order.created_at, None)
+        monkeypatch.undo()
+        await ticket.send("POST", f"/tickets/{ticket.id}/admission")
         await save(orders, order)
 
     monkeypatch.setattr(MongoOrders, "save", save_after_check_in)

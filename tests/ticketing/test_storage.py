@@ -38,6 +38,8 @@ from services.ticketing.domain.money import PriceRange
 from services.ticketing.domain.orders import Due, Order, Payment, StockChange, WebhookEvent
 from services.ticketing.domain.purchases import Item, Purchase
 from services.ticketing.domain.ticket_types import TicketType
+from services.ticketing.storage.door.scans import MongoScanLog
+from services.ticketing.storage.door.settings import MongoDoorSettings
 from services.ticketing.storage.events import MongoEvents
 from services.ticketing.storage.indexes import INDEXES
 from services.ticketing.storage.ledger import MongoLedger
@@ -447,18 +449,24 @@ async def test_refund_after_check_in_keeps_buyer_as_attendee(
     first = replicas[0]
     ticket_type = await sell(replicas[0], price=0.0)
     orders = [await first.buy(ticket_type.id, "anna") for _ in range(2)]
-    assert await first.orders.admit(orders[used].tickets[0].id, 0, utc_now(), None)
+    assert await check_in(first, orders[used])
     for order in orders:
         await first.refunds.refund(as_caller("club"), order.id, [order.tickets[0].id])
     rows = first.database["outbox"].find({"routingKey": "payments.order.refunded"})
     assert ['"keepsTickets":true' in str(row) async for row in rows] == [True] * 2
 
 
+async def check_in(replica: Replica, order: Order) -> bool:
+    database = replica.database
+    use_case = replica.account_check_in(MongoDoorSettings(database), MongoScanLog(database))
+    _, verdict = await use_case.admit(order, order.tickets[0].id, 0, None)
+    return verdict == "accepted"
+
+
 async def test_fifty_concurrent_check_ins_admit_ticket_once(replicas: list[Replica]) -> None:
     ticket_type = await sell(replicas[0], price=0.0)
-    ticket = (await replicas[0].buy(ticket_type.id, "anna")).tickets[0].id
-    now = utc_now()
-    check_ins = [replicas[n % REPLICAS].orders.admit(ticket, 0, now, None) for n in range(50)]
+    order = await replicas[0].buy(ticket_type.id, "anna")
+    check_ins = [check_in(replicas[n % REPLICAS], order) for n in range(50)]
     assert sum(await asyncio.gather(*check_ins)) == 1
 
 

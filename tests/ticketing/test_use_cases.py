@@ -3,7 +3,6 @@
 import asyncio
 from datetime import timedelta
 from typing import Any
-from unittest.mock import AsyncMock, Mock
 
 import pytest
 from msgspec.structs import replace
@@ -39,7 +38,6 @@ from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.ticketing import messaging
 from services.ticketing.application.event_replica import get_event
-from services.ticketing.application.seller_data import SellerData
 from services.ticketing.application.ticket_types import PhaseTerms, Terms
 from services.ticketing.application.tickets import TicketUseCases, UnsignedTicket
 from services.ticketing.application.user_data import UserData
@@ -51,6 +49,7 @@ from services.ticketing.domain.ticket_codes import TicketCode
 from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.gateways.rates import CentralBankRates
 from services.ticketing.gateways.ticket_text import format_location
+from ticketing.door_fakes import NoPersonalData, ScanLog, SettingsStore
 from ticketing.fakes import (
     Events,
     Ledger,
@@ -126,9 +125,8 @@ class Context(UseCases):
         self.tickets = TicketUseCases(
             events=self.event_store,
             users=self.users,
-            ticket_types=self.types,
             orders=self.orders,
-            order_writer=self.order_writer,
+            check_in=self.account_check_in(SettingsStore(self.database), ScanLog(self.database)),
             printer=Printer(),
             wallet=None,
             keys=Keys(),
@@ -143,12 +141,8 @@ class Context(UseCases):
             orders=self.orders,
             order_writer=self.order_writer,
             sent_messages=SentMessages(self.database),
-            # These users are not sellers. `tests/privacy` covers the data of sellers.
-            seller_data=SellerData(
-                sellers=Mock(find_by_user=AsyncMock(return_value=None)),
-                settlements=Mock(),
-                receipts=Mock(),
-            ),
+            seller_data=NoPersonalData(),
+            door_data=NoPersonalData(),
         )
         erasure = Erasure(
             "ticketing",

@@ -6,6 +6,9 @@ from services.kit.runtime.clock import Clock
 from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.ticketing.application import ports
 from services.ticketing.application.checkout import CheckoutUseCases
+from services.ticketing.application.door.account_check_in import AccountCheckIn
+from services.ticketing.application.door.ports import ScanLog, SettingsStore
+from services.ticketing.application.door.recorder import ScanRecorder
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.lost_orders import LostOrderUseCases
 from services.ticketing.application.order_writer import OrderWriter
@@ -53,6 +56,17 @@ class UseCases:
         )
         self._wire_purchase(provider)
         self._wire_management(provider)
+
+    def account_check_in(self, settings: SettingsStore, log: ScanLog) -> AccountCheckIn:
+        """Build the check-in by an organizer's account."""
+        return AccountCheckIn(
+            orders=self.orders,
+            ticket_types=self.types,
+            settings=settings,
+            recorder=ScanRecorder(log=log, order_writer=self.order_writer),
+            transaction=self.transaction,
+            clock=self.clock,
+        )
 
     def _wire_purchase(self, provider: ports.PaymentProvider | None) -> None:
         self.payments = PaymentUseCases(

@@ -53,6 +53,18 @@ class ResetRequests:
         self._rows = [request for request in self._rows if request.id != request_id]
 
 
+class NoTeams:
+    """Stands in for the team data. tests/teams covers it on MongoDB."""
+
+    async def erase(self, user_id: str, email: str) -> None:
+        pass
+
+    async def export(self, *_: str | None) -> AsyncIterator[ExportLine]:
+        lines: list[ExportLine] = []
+        for line in lines:
+            yield line
+
+
 class Users:
     """In-memory user repository."""
 
@@ -64,6 +76,9 @@ class Users:
 
     async def get(self, user_id: str) -> User | None:
         return self._rows.get(user_id)
+
+    async def get_many(self, user_ids: Sequence[str]) -> Mapping[str, User]:
+        return {user.id: user for user in self._rows.values() if user.id in user_ids}
 
     async def find_by_sign_in_name(self, name: str) -> User | None:
         for user in self._rows.values():

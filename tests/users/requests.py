@@ -4,6 +4,7 @@ import uuid
 
 from client import PASSWORD, picture
 from scene import Call, RouteCase, Scene, json_request, request
+from teams.steps import invite, join, verified
 
 json_request("users POST /password/forgotten", email="no@example.com")
 json_request(
@@ -90,3 +91,63 @@ async def _avatar(scene: Scene, _: RouteCase) -> Call:
 @request("users GET /receipts/{receipt_id}")
 async def _receipt(_: Scene, __: RouteCase) -> Call:
     return Call(f"/receipts/{'x' * 32}")
+
+
+@request("users GET /organizations/{organization_id}/team")
+@request("users DELETE /organizations/{organization_id}/invitations/{invitation_id}")
+@request("users DELETE /organizations/{organization_id}/members/{user_id}")
+@request("users DELETE /memberships/{organization_id}")
+@request("users GET /internal/organizations/{organization_id}/members/{user_id}")
+async def _idempotent_team_request(scene: Scene, route_case: RouteCase) -> Call:
+    unknown_id = uuid.uuid4()
+    ids = {"organization_id": scene.owner.id, "invitation_id": unknown_id, "user_id": unknown_id}
+    return Call(route_case.path.format(**ids))
+
+
+@request("users POST /organizations/{organization_id}/invitations")
+async def _invite(scene: Scene, route_case: RouteCase) -> Call:
+    # Use a new organization, because invitations are rate-limited.
+    organization = await verified(scene.client, "organization") if route_case.allowed else None
+    path = route_case.path.format(organization_id=(organization or scene.owner).id)
+    body = {"email": f"{uuid.uuid4().hex}@example.com", "role": "scanner"}
+    return Call(path, {"json": body}, caller=organization)
+
+
+@request("users PUT /organizations/{organization_id}/members/{user_id}")
+async def _update_member(scene: Scene, route_case: RouteCase) -> Call:
+    organization = None
+    member = scene.users["member"]
+    if route_case.allowed:
+        organization = await verified(scene.client, "organization")
+        member = await join(scene.client, organization, "scanner")
+    path = route_case.path.format(
+        organization_id=(organization or scene.owner).id, user_id=member.id
+    )
+    return Call(path, {"json": {"role": "finance"}}, caller=organization)
+
+
+@request("users POST /invitations/preview")
+@request("users POST /internal/invitations/{invitation_id}/email")
+async def _read_invitation(scene: Scene, route_case: RouteCase) -> Call:
+    if "invitation" not in scene.cached_ids:
+        organization = await verified(scene.client, "organization")
+        scene.cached_ids["invitation"], _ = await invite(
+            scene.client, organization, "a@example.com"
+        )
+    path = f"/internal/invitations/{scene.cached_ids['invitation']}/email"
+    if route_case.path.startswith("/internal"):
+        return Call(path)
+    response = await scene.client.users("POST", path, headers=scene.auths["service"])
+    return Call(route_case.path, {"json": {"token": response.json()["token"]}})
+
+
+@request("users POST /invitations/acceptance")
+async def _accept_invitation(scene: Scene, route_case: RouteCase) -> Call:
+    if not route_case.allowed:
+        call = await _read_invitation(scene, route_case)
+        return Call(route_case.path, call.options)
+    invitee = await verified(scene.client)
+    _, token = await invite(
+        scene.client, await verified(scene.client, "organization"), invitee.email
+    )
+    return Call(route_case.path, {"json": {"token": token}}, caller=invitee)

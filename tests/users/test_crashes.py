@@ -18,7 +18,7 @@ from services.users.app import Settings, build
 from services.users.application.account_deletion import AccountDeletion
 from services.users.application.models import REGISTRATION, REMOVAL, Device
 from services.users.application.sign_in import SignInUseCases
-from services.users.storage import MongoUsers
+from services.users.storage.accounts import MongoUsers
 
 DEVICE = Device("192.0.2.1")
 

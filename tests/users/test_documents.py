@@ -9,7 +9,7 @@ from bson.codec_options import CodecOptions
 
 from services.kit.storage.documents import from_document
 from services.users.domain import Account, Profile, User
-from services.users.storage import _document
+from services.users.storage.accounts import _document
 
 BORN = datetime(1990, 5, 1, tzinfo=UTC)
 ANNA = User(

@@ -22,7 +22,7 @@ from services.kit.identity.service_tokens import ServiceTokens
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.intents import Intents
 from services.kit.storage.mongo import Mongo
-from services.users import domain, storage
+from services.users import domain
 from services.users.application.models import REGISTRATION, Device
 from services.users.application.throttle import (
     ACCOUNT_AND_IP_LIMIT,
@@ -32,7 +32,8 @@ from services.users.application.throttle import (
     Throttle,
 )
 from services.users.gateways.keycloak import Keycloak
-from services.users.storage import MongoCounters, MongoUsers
+from services.users.storage import accounts as storage
+from services.users.storage.accounts import MongoCounters, MongoUsers
 
 Body = dict[str, str]
 FORMS: Final = ("NFC", "NFD", "NFKC", "NFKD")

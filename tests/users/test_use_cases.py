@@ -61,6 +61,7 @@ from users.fakes import (
     Archive,
     Counters,
     KeycloakAccount,
+    NoTeams,
     Peers,
     Receipts,
     ResetRequests,
@@ -93,7 +94,11 @@ class Context:
             Receipts(self.database), ("users", "media"), clock=self.clock
         )
         self.exports = Exports(
-            users=self.users, accounts=self.keycloak, peers=self.peers, archive=self._archive
+            users=self.users,
+            accounts=self.keycloak,
+            teams=NoTeams(),
+            peers=self.peers,
+            archive=self._archive,
         )
         self.profiles = ProfileUseCases(
             users=self.users,
@@ -128,6 +133,7 @@ class Context:
             transaction=transaction,
             receipts=self.receipts,
             throttle=throttle,
+            teams=NoTeams(),
         )
         self.deletion = AccountDeletion(
             users=self.users,

@@ -10,6 +10,7 @@ events:
 - mongodb
 - rabbitmq
 - ticketing
+- users
 frontend:
 - events
 - keycloak
@@ -18,6 +19,7 @@ interactions:
 - keycloak
 - mongodb
 - rabbitmq
+- users
 media:
 - keycloak
 - rabbitmq
@@ -35,6 +37,7 @@ ticketing:
 - media
 - mongodb
 - rabbitmq
+- users
 users:
 - chat
 - events

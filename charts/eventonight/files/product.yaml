@@ -309,6 +309,9 @@ messaging:
     routingKey: payments.order.ticket-reissued
   - exchange: eventonight
     queue: notifications_queue
+    routingKey: payments.complimentary-order.updated
+  - exchange: eventonight
+    queue: notifications_queue
     routingKey: organizer-message.created
   - exchange: eventonight
     queue: notifications_queue
@@ -322,6 +325,9 @@ messaging:
   - exchange: eventonight
     queue: notifications_queue
     routingKey: payments.payout.updated
+  - exchange: eventonight
+    queue: notifications_queue
+    routingKey: team.member.invited
   - exchange: eventonight
     queue: notifications_queue
     routingKey: interactions.attendance.created

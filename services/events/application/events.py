@@ -237,11 +237,14 @@ class EventUseCases:
 
         Raises:
             NotFoundError: the event does not exist, or is a draft that the visitor cannot edit.
+            ForbiddenError: the visitor is a team member who is limited to other events.
         """
         code = slugs.code_of(id_or_slug)
         event = await (self.events.by_slug_code(code) if code else self.events.get(id_or_slug))
         if event is None or not event.is_visible_to(visitor.user_id if visitor else None):
             raise NotFoundError("no such event")
+        if visitor is not None:
+            visitor.check_event(event.id)
         return event.with_current_status(self.clock())
 
     async def details(self, event_id: str) -> EventCreated:

@@ -164,6 +164,8 @@ def _authorize(visitor: Identity | None, criteria: Criteria) -> Criteria:
         raise ForbiddenError("drafts are visible only to their organization")
     if visitor is not None and may_have_written(visitor):
         criteria = replace(criteria, is_fresh=True, includes_unlisted=is_owner)
+    if visitor is not None and is_owner:
+        criteria = replace(criteria, event_ids=visitor.event_ids)
     if criteria.when is not None:
         return _with_when_statuses(criteria, requested)
     return replace(

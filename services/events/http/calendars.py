@@ -7,11 +7,13 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath
 
 from services.contracts.errors import NotFoundError
+from services.contracts.teams import Permission
 from services.events.application.calendars import CalendarContent, CalendarEntry, CalendarUseCases
 from services.events.application.events import EventUseCases
 from services.events.http.schemas import CalendarView
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, REVEALS_CREDENTIAL, Caller, Visitor
+from services.kit.http.teams import team_permission
 
 MEDIA_TYPE = "text/calendar"
 
@@ -27,6 +29,7 @@ class CalendarController(Controller):
         media_type=MEDIA_TYPE,
         responses=documented(404, 503),
         summary="Export an event as iCalendar",
+        opt=team_permission(Permission.READ_EVENTS, checks_event=True),
         operation_id="getEventCalendar",
     )
     async def event(

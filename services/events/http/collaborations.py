@@ -6,6 +6,7 @@ from litestar import Controller, delete, get, put
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery
 
+from services.contracts.teams import Permission
 from services.events.application.collaborations import CollaborationUseCases
 from services.events.domain.event import Event
 from services.kit.caching.response_cache import invalidating
@@ -13,6 +14,7 @@ from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller
 from services.kit.http.schemas import CursorPage, NaiveTimestamp, View, about
+from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import local_text
 
 Collaborations = NamedDependency[CollaborationUseCases]
@@ -45,6 +47,7 @@ class CollaborationController(Controller):
         "/invitations",
         responses=documented(400, 401, 403, 503),
         summary="List invitations",
+        opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="listInvitations",
     )
     async def invitations(
@@ -63,6 +66,7 @@ class CollaborationController(Controller):
         status_code=204,
         responses=documented(401, 403, 404, 503),
         summary="Accept an invitation",
+        opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="acceptInvitation",
     )
     async def accept(
@@ -75,6 +79,7 @@ class CollaborationController(Controller):
         "/{event_id:str}/collaboration",
         responses=documented(401, 403, 404, 503),
         summary="Decline an invitation or leave an event",
+        opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="leaveEvent",
     )
     async def leave(

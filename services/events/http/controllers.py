@@ -11,6 +11,7 @@ from litestar.params import FromPath, JSONBody, MultipartBody, QueryParameter
 
 from services.contracts.errors import InvalidError
 from services.contracts.pictures import MAX_PICTURE_BYTES
+from services.contracts.teams import Permission
 from services.events.application.events import EventUseCases
 from services.events.domain.event import HIDDEN_EVENT, TAGS, Status
 from services.events.http import schemas
@@ -29,6 +30,7 @@ from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, IdempotencyKey, Visitor
 from services.kit.http.multipart import file_limit, json_part
 from services.kit.http.schemas import Confirmation
+from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import utc_now
 
 # Maximum size of a multipart request: the poster plus room for the event JSON.
@@ -61,7 +63,7 @@ class EventController(Controller):
         "/",
         security=BEARER,
         request_max_body_size=FORM_BYTES,
-        opt=POSTER_LIMIT,
+        opt={**POSTER_LIMIT, **team_permission(Permission.EDIT_EVENTS)},
         summary="Create an event",
         operation_id="createEvent",
         legacy=True,
@@ -131,6 +133,7 @@ class EventController(Controller):
         middleware=[cacheable],
         responses=documented(404, 503),
         summary="Get an event",
+        opt=team_permission(Permission.READ_EVENTS, checks_event=True),
         operation_id="getEvent",
         legacy=True,
     )
@@ -161,6 +164,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(401, 403, 503, codes={400: ["event-has-orders"]}),
         summary="Update an event",
+        opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND),
         operation_id="updateEvent",
         legacy=True,
     )
@@ -186,6 +190,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 409, 503),
         summary="Cancel, archive or delete an event",
+        opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND),
         operation_id="deleteEvent",
         legacy=True,
     )
@@ -215,7 +220,7 @@ class EventController(Controller):
         status_code=200,
         security=BEARER,
         request_max_body_size=FORM_BYTES,
-        opt=POSTER_LIMIT,
+        opt={**POSTER_LIMIT, **team_permission(Permission.EDIT_EVENTS)},
         summary="Upload a poster",
         operation_id="uploadPoster",
         legacy=True,
@@ -241,6 +246,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
         summary="Delete a poster",
+        opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="deletePoster",
         legacy=True,
     )

@@ -8,6 +8,7 @@ from litestar.di import NamedDependency, Provide
 from litestar.params import FromQuery, QueryParameter
 
 from services.contracts.errors import InvalidError
+from services.contracts.teams import Permission
 from services.contracts.texts import time_zone
 from services.events.application.search import SearchEvents, SearchResult
 from services.events.domain import times
@@ -24,6 +25,7 @@ from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import Visitor
 from services.kit.http.paging import Window
+from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import local_text
 from services.kit.runtime.exchange_rates import units_per_dollar
 
@@ -103,6 +105,7 @@ class SearchController(Controller):
         ],
         responses=documented(400, 401, 403, 503),
         summary="Search events",
+        opt=team_permission(Permission.READ_EVENTS, checks_event=True),
         operation_id="searchEvents",
         legacy=True,
     )

@@ -7,12 +7,14 @@ from litestar import Controller, delete, get, put
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, JSONBody
 
+from services.contracts.teams import Permission
 from services.events.application.venues import PlaceSearch, SearchStatus, VenueUseCases
 from services.events.domain.event import Location
 from services.events.domain.venues import Venue
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller
 from services.kit.http.schemas import Input, View, about
+from services.kit.http.teams import team_permission
 
 Venues = NamedDependency[VenueUseCases]
 Places = NamedDependency[PlaceSearch]
@@ -88,6 +90,7 @@ class VenueController(Controller):
         "/venues",
         responses=documented(401, 403, 503),
         summary="List saved venues",
+        opt=team_permission(Permission.EDIT_EVENTS, checks_event=True),
         operation_id="listVenues",
     )
     async def saved(self, caller: Caller, venues: Venues) -> VenueList:
@@ -98,6 +101,7 @@ class VenueController(Controller):
         "/venues/{venue_id:str}",
         responses=documented(400, 401, 403, 503, codes={409: ["venue-limit"]}),
         summary="Save a venue",
+        opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="saveVenue",
     )
     async def save(
@@ -110,6 +114,7 @@ class VenueController(Controller):
         "/venues/{venue_id:str}",
         responses=documented(401, 403, 503),
         summary="Delete a saved venue",
+        opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="deleteVenue",
     )
     async def remove(self, venue_id: FromPath[str], caller: Caller, venues: Venues) -> None:
@@ -120,6 +125,7 @@ class VenueController(Controller):
         "/cities",
         responses=documented(400, 401, 403, 503),
         summary="Search cities",
+        opt=team_permission(Permission.EDIT_EVENTS, checks_event=True),
         operation_id="searchCities",
     )
     async def cities(
@@ -134,6 +140,7 @@ class VenueController(Controller):
         "/addresses",
         responses=documented(400, 401, 403, 429, 503),
         summary="Search addresses",
+        opt=team_permission(Permission.EDIT_EVENTS, checks_event=True),
         operation_id="searchAddresses",
     )
     async def addresses(

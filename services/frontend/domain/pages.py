@@ -33,10 +33,11 @@ PAGES: Final = frozenset(
         *("orders", "orders/:id", "orders/:id/confirmation"),
         *("organizer", "organizer/events", "organizer/reviews", "organizer/settings"),
         *("events/:id/sales", "tickets", "verify/:id", "users/:id", "chat", "chat/:id"),
-        *("notifications", "settings", "settings/:id"),
+        *("door", "notifications", "settings", "settings/:id"),
         *("welcome", "sign-in", "sign-up", "forgotten-password"),
         *("organizer/orders", "organizer/orders/:id", "organizer/attendees", "organizer/messages"),
-        *("organizer/payouts", "organizer/payouts/:id"),
+        *("organizer/payouts", "organizer/payouts/:id", "organizer/door"),
+        *("organizer/team", "teams", "invitations/accept"),
         *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
     }
 )

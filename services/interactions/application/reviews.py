@@ -317,8 +317,11 @@ class ReviewUseCases:
 def _as_listed(
     visitor: Identity | None, reviews: Sequence[Review], events: Mapping[str, Event]
 ) -> list[Review]:
-    user_id = visitor.user_id if visitor else None
-    return [review.as_listed_for(user_id, events.get(review.event_id)) for review in reviews]
+    listed = []
+    for review in reviews:
+        user_id = visitor.user_id if visitor and visitor.covers_event(review.event_id) else None
+        listed.append(review.as_listed_for(user_id, events.get(review.event_id)))
+    return listed
 
 
 ROLES = {"creator": "creatorId", "collaborator": "collaboratorIds", "all": "organizations"}

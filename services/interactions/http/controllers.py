@@ -4,6 +4,7 @@ from litestar import Controller, delete, get, post, put
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, JSONBody
 
+from services.contracts.teams import Permission
 from services.interactions.application.attendance import AttendanceUseCases
 from services.interactions.application.insights import InsightUseCases
 from services.interactions.application.likes import LikeUseCases
@@ -27,6 +28,7 @@ from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, Visitor
 from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.report_parameters import FirstDay, LastDay, parse_days
+from services.kit.http.teams import team_permission
 
 
 class EventController(Controller):
@@ -177,6 +179,7 @@ class EventController(Controller):
         "/reviews/{user_id:str}/reply",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
+        opt=team_permission(Permission.CONTACT_ATTENDEES),
         operation_id="replyToReview",
         summary="Reply to a review",
     )
@@ -197,6 +200,7 @@ class EventController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
+        opt=team_permission(Permission.CONTACT_ATTENDEES),
         operation_id="deleteReviewReply",
         summary="Delete a review's reply",
     )
@@ -242,6 +246,7 @@ class OrganizationController(Controller):
     @get(
         "/reviews",
         responses=documented(400, 404, 503),
+        opt=team_permission(Permission.READ_EVENTS, checks_event=True),
         operation_id="listOrganizationReviews",
         legacy=True,
         summary="List an organization's reviews",
@@ -287,6 +292,7 @@ class OrganizationController(Controller):
         "/insights",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
+        opt=team_permission(Permission.READ_SALES),
         operation_id="getOrganizationInsights",
         summary="Get an organization's insights",
     )

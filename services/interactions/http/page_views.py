@@ -6,6 +6,7 @@ from litestar import Controller, Request, get, post
 from litestar.di import NamedDependency, Provide
 from litestar.params import FromPath
 
+from services.contracts.teams import Permission
 from services.interactions.application.page_views import PageViewUseCases
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, Visitor
@@ -18,6 +19,7 @@ from services.kit.http.report_parameters import (
     parse_event_ids,
 )
 from services.kit.http.schemas import Date, View, about
+from services.kit.http.teams import team_permission
 
 UseCases = NamedDependency[PageViewUseCases]
 
@@ -77,6 +79,7 @@ class PageViewController(Controller):
         "/organizations/{organization_id:str}/views/days",
         security=BEARER,
         responses=documented(400, 401, 403, 503),
+        opt=team_permission(Permission.READ_SALES),
         operation_id="listPageViewsByDay",
         summary="List page views by day",
     )
@@ -99,6 +102,7 @@ class PageViewController(Controller):
         "/organizations/{organization_id:str}/views/events",
         security=BEARER,
         responses=documented(400, 401, 403, 503),
+        opt=team_permission(Permission.READ_SALES),
         operation_id="listPageViewsByEvent",
         summary="List page views by event",
     )

@@ -10,6 +10,7 @@ name that an `InvalidationRule` gives to a group of documents.
 - Concurrent misses of one URL share one run of the route.
 - The cache is bypassed while a change stream lags or is closed.
 - A caller who may have modified the data gets an uncached response (read-your-writes).
+- The requests of a team member who acts for an organization neither read nor fill the cache.
 """
 
 import asyncio
@@ -25,6 +26,7 @@ from typing import Any, Final, cast
 import msgspec
 from litestar.types import ASGIApp, HTTPScope, Message, Receive, Scope, Send
 
+from services.contracts import teams
 from services.contracts.errors import UnauthenticatedError, UnavailableError
 from services.kit.caching import etags
 from services.kit.caching.change_stream import NEVER, ChangeStream, DocumentChange
@@ -46,6 +48,7 @@ SHARED_WAIT_SECONDS: Final = 1.0
 # Sentinel source that records an invalidation of the whole cache.
 EVERYTHING: Final = object()
 AUTHORIZATION: Final = b"authorization"
+ORGANIZATION_HEADER: Final = teams.HEADER.lower().encode()
 IF_NONE_MATCH: Final = b"if-none-match"
 UNSAFE_METHODS: Final = frozenset({"POST", "PUT", "PATCH", "DELETE"})
 CREDENTIALS: Final = frozenset({AUTHORIZATION, b"cookie"})
@@ -251,7 +254,7 @@ class ResponseCache:
         try:
             if credentials:
                 caller = await self._verifier.verify(bearer_token(credentials.decode("latin-1")))
-            if self.is_up_to_date:
+            if self.is_up_to_date and not _header(scope, ORGANIZATION_HEADER):
                 response = await self._anonymous_response(app, scope, receive, caller)
         except (UnauthenticatedError, UnavailableError):
             pass  # The route decides how to handle an unverifiable token.

@@ -31,7 +31,7 @@ from services.contracts.errors import (
     UnavailableError,
 )
 from services.kit.caching import etags
-from services.kit.http import multipart
+from services.kit.http import multipart, teams
 from services.kit.http.api_docs import openapi, swagger_ui
 from services.kit.http.api_docs.json_schema import StructSchemas, Variants
 from services.kit.http.error_responses import (
@@ -68,14 +68,20 @@ IdempotencyKey = Annotated[str | None, HeaderParameter(name=idempotency.HEADER)]
 async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> None:
     """Authenticate requests to secured routes before the body is read (a Litestar guard).
 
-    Requests that modify data or reveal a credential also need an active Keycloak session.
+    Requests that modify data or reveal a credential also need an active Keycloak session. A public
+    route that is open to teams needs a token if the caller acts for an organization.
 
     Raises:
         UnauthenticatedError: The token is missing or invalid, or the session has ended.
-        UnavailableError: The token signing keys cannot be fetched from Keycloak.
+        ForbiddenError: The caller may not call this route for the requested organization.
+        UnavailableError: The token signing keys or the membership cannot be fetched.
     """
-    if isinstance(handler, HTTPRouteHandler) and handler.resolve_security():
-        connection.scope["auth"] = await _identity(connection)
+    if isinstance(handler, HTTPRouteHandler) and (
+        handler.resolve_security()
+        or (teams.OPTION in handler.opt and teams.requested_organization(connection))
+    ):
+        caller = await _identity(connection)
+        connection.scope["auth"] = await teams.authorize_member(connection, caller)
         needs_session = not handler.http_methods <= SAFE_METHODS or handler.opt.get(
             "reveals_credential"
         )

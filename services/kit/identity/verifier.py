@@ -13,6 +13,7 @@ from joserfc.errors import JoseError
 
 from services.contracts.errors import ForbiddenError, InvalidError, UnauthenticatedError
 from services.contracts.roles import PLATFORM, SERVICE
+from services.contracts.teams import Permission
 from services.kit.identity.signing_keys import SigningKeys
 
 CACHE_SECONDS = 60.0
@@ -27,6 +28,9 @@ LOGOUT_EVENT = "http://schemas.openid.net/event/backchannel-logout"
 class Identity(msgspec.Struct, frozen=True):
     """An authenticated caller, built from the claims of a verified access token.
 
+    If a team member acts for an organization, `user_id` and `roles` describe the organization. The
+    account, session and email fields still describe the member.
+
     Args:
         subject: Keycloak account ID.
         user_id: Application user ID, or ``None`` for service accounts.
@@ -36,6 +40,9 @@ class Identity(msgspec.Struct, frozen=True):
         session: Keycloak session ID. Empty for service accounts.
         issued_at: Token issue time in epoch seconds.
         has_verified_email: The token's ``email_verified`` claim.
+        actor_id: User ID of the team member, or ``None`` if the account acts as itself.
+        permissions: The team member's permissions. Use `can` to test them.
+        event_ids: The events that the team member is limited to, or ``None`` for all events.
     """
 
     subject: str
@@ -46,6 +53,50 @@ class Identity(msgspec.Struct, frozen=True):
     session: str = ""
     issued_at: float = 0.0
     has_verified_email: bool = False
+    actor_id: str | None = None
+    permissions: frozenset[Permission] = frozenset()
+    event_ids: frozenset[str] | None = None
+
+    def can(self, permission: Permission) -> bool:
+        """Return whether the caller has a permission. An account acting as itself has them all."""
+        return self.actor_id is None or permission in self.permissions
+
+    def check_permission(self, permission: Permission) -> None:
+        """Raise `ForbiddenError` unless the caller has the permission."""
+        if not self.can(permission):
+            message = f"your team role lacks the permission {permission}"
+            raise ForbiddenError(message, code="permission-denied")
+
+    def covers_event(self, event_id: str) -> bool:
+        """Return whether the caller's event limit, if any, includes the event."""
+        return self.event_ids is None or event_id in self.event_ids
+
+    def check_event(self, event_id: str) -> None:
+        """Raise `ForbiddenError` if the caller is a team member who is limited to other events."""
+        if not self.covers_event(event_id):
+            message = "your team role is limited to other events"
+            raise ForbiddenError(message, code="permission-denied")
+
+    def check_all_events(self) -> None:
+        """Raise `ForbiddenError` if the caller is a team member who is limited to some events."""
+        if self.event_ids is not None:
+            message = "your team role is limited to some events"
+            raise ForbiddenError(message, code="permission-denied")
+
+    def is_account(self, user_id: str | None) -> bool:
+        """Return whether the caller is the user's own account, and not a member of its team.
+
+        Use this for personal data, such as the tickets that an organization has bought.
+        """
+        return self.actor_id is None and self.user_id is not None and self.user_id == user_id
+
+    def acting_user(self) -> str:
+        """Return the user ID to record as the author of an action: the team member or the account.
+
+        Raises:
+            ForbiddenError: The caller is a service account.
+        """
+        return self.actor_id or self.as_user()
 
     def check_verified_email(self) -> None:
         """Check that the caller's email address was verified when the token was issued.

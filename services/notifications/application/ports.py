@@ -5,6 +5,8 @@ from datetime import datetime
 from typing import Protocol
 
 from services.contracts.contact import Contact
+from services.contracts.orders import GuestRecipient
+from services.contracts.teams import InvitationEmail
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Replica
@@ -344,6 +346,19 @@ class Contacts(Protocol):
         ...
 
 
+class TeamInvitations(Protocol):
+    """Looks up the recipients of team invitations."""
+
+    async def invitation(self, invitation_id: str) -> InvitationEmail:
+        """Return an invitation's recipient, and a new token for its link.
+
+        Raises:
+            NotFoundError: the invitation is no longer pending.
+            UnavailableError: the users service is unavailable.
+        """
+        ...
+
+
 class EmailQueue(Protocol):
     """The transactional emails, each stored as a copy of its notification."""
 
@@ -377,6 +392,15 @@ class EmailQueue(Protocol):
 
 class TicketDocuments(Protocol):
     """The tickets that are attached to order confirmations."""
+
+    async def recipient(self, order_id: str) -> GuestRecipient:
+        """Return the recipient of complimentary tickets.
+
+        Raises:
+            NotFoundError: the order has no recipient, or the recipient has been erased.
+            UnavailableError: the ticketing service is unavailable.
+        """
+        ...
 
     async def pdf(self, order_id: str) -> bytes:
         """Return the valid tickets of an order as a PDF.

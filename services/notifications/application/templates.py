@@ -10,9 +10,11 @@ import msgspec
 from babel.dates import format_date
 from babel.numbers import format_currency
 
+from services.contracts.orders import GuestRecipient
+from services.contracts.teams import InvitationEmail
 from services.kit.runtime.clock import local_text
-from services.notifications.application import money_texts
-from services.notifications.domain import GROUPED, PAYOUT, EmailContent, Event, Kind
+from services.notifications.application import guest_texts, money_texts, team_texts
+from services.notifications.domain import COMPLIMENTARY, GROUPED, PAYOUT, EmailContent, Event, Kind
 
 FALLBACK: Final = "en"
 MAX_SUBJECT: Final = 150
@@ -346,6 +348,11 @@ def _line_template(item: Item) -> Mapping[str, str]:
     metadata = item.metadata
     if item.kind == PAYOUT:
         return money_texts.PAYOUT_SUBJECTS[money_texts.payout_outcome(metadata)]
+    if item.kind == COMPLIMENTARY:
+        is_cancelled = item.event is not None and item.event.status == "CANCELLED"
+        if is_cancelled and metadata["outcome"] == "revoked":
+            return LINES["event-cancelled"]
+        return guest_texts.SUBJECTS[metadata["outcome"]]
     if metadata.get("reason") == "amount":
         return AMOUNT_REFUNDED if item.kind == "tickets-refunded" else LINES[item.kind]
     if item.kind == "order-refunded" and metadata.get("amount") == 0:
@@ -447,9 +454,46 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
             _link(translate(ORGANIZER_PROFILE, language), profile_url),
         ]
     blocks.append(_link(translate(OPEN, language), f"{app_url}{locale}/{_page_path(item)}"))
+    return _email(paragraphs[0], blocks, locale)
+
+
+def team_invitation_email(invitation: InvitationEmail, app_url: str) -> EmailContent:
+    """Return the email that invites its recipient to a team. `app_url` ends in a slash."""
+    locale = _supported_language(invitation.language)
+    subject = translate(team_texts.SUBJECT, locale).format(name=invitation.organization_name)
+    role = translate(
+        team_texts.ROLE_NAMES.get(invitation.role, {FALLBACK: invitation.role}), locale
+    )
+    # Browsers do not send a URL's fragment, so the token reaches no access log.
+    url = f"{app_url}{locale}/invitations/accept#{invitation.token}"
+    blocks = [
+        _paragraph(subject),
+        _paragraph(translate(team_texts.ROLE, locale).format(role=role)),
+        _link(translate(team_texts.ACCEPT, locale), url),
+        _paragraph(translate(team_texts.INSTRUCTIONS, locale)),
+    ]
+    return _email(subject, blocks, locale)
+
+
+def complimentary_email(item: Item, recipient: GuestRecipient, app_url: str) -> EmailContent:
+    """Return an email about complimentary tickets. `app_url` ends in a slash."""
+    locale = _supported_language(recipient.language)
+    subject = render_line(item, locale)
+    footer = translate(guest_texts.FOOTER, locale).format(name=recipient.organizer_name)
+    blocks = [
+        _paragraph(subject),
+        _paragraph(translate(guest_texts.DETAILS[item.metadata["outcome"]], locale)),
+        _link(translate(OPEN, locale), f"{app_url}{locale}/events/{item.metadata['eventId']}"),
+        # The name is empty if the organizer's account has been deleted.
+        _paragraph(footer.replace("  ", " ")),
+    ]
+    return _email(subject, blocks, locale)
+
+
+def _email(subject: str, blocks: Sequence["_Block"], locale: str) -> EmailContent:
     body = "".join(block.html for block in blocks)
     return EmailContent(
-        subject=paragraphs[0][:MAX_SUBJECT],
+        subject=subject[:MAX_SUBJECT],
         text="\n\n".join(block.text for block in blocks) + "\n",
         html=(
             f'<!doctype html><html lang="{locale}"><body style="font-family:sans-serif">'

@@ -1,4 +1,4 @@
-"""Sends the emails about orders, booked events and payouts.
+"""Sends the emails about orders, booked events, payouts and team invitations.
 
 Preferences, digests, quiet hours and email verification do not apply to them. Delivery is at least
 once: a crash after the SMTP server has accepted an email repeats that email.
@@ -17,9 +17,17 @@ from services.notifications.application.ports import (
     EmailQueue,
     Events,
     Mailer,
+    TeamInvitations,
     TicketDocuments,
 )
-from services.notifications.domain import PAYOUT, Event, Notification, debt_email_due_at
+from services.notifications.domain import (
+    COMPLIMENTARY,
+    PAYOUT,
+    TEAM_INVITATION,
+    Event,
+    Notification,
+    debt_email_due_at,
+)
 
 # Each confirmation renders a PDF in ticketing, which must stay responsive during a rush.
 WORKERS = 2
@@ -36,6 +44,7 @@ class TransactionalEmails:
     queue: EmailQueue
     events: Events
     contacts: Contacts
+    invitations: TeamInvitations
     tickets: TicketDocuments
     mailer: Mailer | None
     app_url: str
@@ -53,14 +62,14 @@ class TransactionalEmails:
         age = self.clock() - notification.created_at
         outcome = "postponed" if age < MAX_AGE else "failed"
         try:
-            event = await self.events.get(notification.metadata["eventId"])
+            event = await self.events.get(notification.metadata.get("eventId", ""))
             due_at = _due_at(notification, event)
             if due_at is not None and due_at > self.clock():
                 await self.queue.postpone(notification.id, due_at)
                 return True
             is_sent = due_at is not None and await self._send(notification, event)
             outcome = "sent" if is_sent else "skipped"
-        except NotFoundError:  # The account was deleted, or the order was refunded.
+        except NotFoundError:  # The account, order or invitation is no longer valid.
             outcome = "skipped"
         except UnavailableError as error:
             log.warning("email not sent", id=notification.id, outcome=outcome, error=error.message)
@@ -78,6 +87,12 @@ class TransactionalEmails:
         if self.mailer is None:
             return False
         metadata = notification.metadata
+        if notification.type == COMPLIMENTARY:
+            return await self._send_to_guest(self.mailer, notification, event)
+        if notification.type == TEAM_INVITATION:
+            invitation = await self.invitations.invitation(metadata["invitationId"])
+            content = templates.team_invitation_email(invitation, self.app_url)
+            return await self.mailer.send(invitation.email, content, unsubscribe_url=None)
         contact = await self.contacts.get(notification.user_id)
         tickets = None
         if notification.type in {"order-confirmed", "ticket-reissued"}:
@@ -86,6 +101,17 @@ class TransactionalEmails:
         item = templates.Item(notification.id, notification.type, metadata, event, deadline)
         content = templates.transactional_email(item, contact.language, self.app_url)
         return await self.mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
+
+    async def _send_to_guest(
+        self, mailer: Mailer, notification: Notification, event: Event | None
+    ) -> bool:
+        metadata = notification.metadata
+        recipient = await self.tickets.recipient(metadata["orderId"])
+        is_issued = metadata["outcome"] == "issued"
+        tickets = await self.tickets.pdf(metadata["orderId"]) if is_issued else None
+        item = templates.Item(notification.id, notification.type, metadata, event)
+        content = templates.complimentary_email(item, recipient, self.app_url)
+        return await mailer.send(recipient.email, content, unsubscribe_url=None, tickets=tickets)
 
 
 def _due_at(notification: Notification, event: Event | None) -> datetime | None:

@@ -1,20 +1,23 @@
-"""Fetches a user's email address from the users service, so that no copy is stored here."""
+"""Fetches email addresses from the users service, so that no copy is stored here."""
 
+from typing import TypeVar
 from urllib.parse import quote
 
 import httpx
 import msgspec
 
-from services.contracts import contact
+from services.contracts import contact, teams
 from services.contracts.contact import Contact
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.identity.service_tokens import ServiceTokens
+
+T = TypeVar("T")
 
 TIMEOUT_SECONDS = 8.0
 
 
 class HttpContacts:
-    """Client of the users service's contact endpoint.
+    """Client of the users service's endpoints for email recipients.
 
     Args:
         users_url: the base URL of the users service.
@@ -23,7 +26,7 @@ class HttpContacts:
     """
 
     def __init__(self, users_url: str, tokens: ServiceTokens, client: httpx.AsyncClient) -> None:
-        self._url = f"{users_url.rstrip('/')}{contact.PATH}"
+        self._url = users_url.rstrip("/")
         self._tokens = tokens
         self._client = client
 
@@ -34,11 +37,30 @@ class HttpContacts:
             NotFoundError: there is no such user.
             UnavailableError: the request failed or its response was invalid.
         """
-        url = self._url.format(user_id=quote(user_id, safe=""))
+        return await self._request(
+            "GET", contact.PATH.format(user_id=quote(user_id, safe="")), Contact
+        )
+
+    async def invitation(self, invitation_id: str) -> teams.InvitationEmail:
+        """Return the recipient of a team invitation, and a new token for its link.
+
+        Raises:
+            NotFoundError: the invitation is no longer pending.
+            UnavailableError: the request failed or its response was invalid.
+        """
+        path = teams.INVITATION_EMAIL_PATH.format(invitation_id=quote(invitation_id, safe=""))
+        return await self._request("POST", path, teams.InvitationEmail, "invitation-not-found")
+
+    async def _request(
+        self, method: str, path: str, body_type: type[T], missing_code: str = ""
+    ) -> T:
         try:
-            response = await self._client.get(url, auth=self._tokens, timeout=TIMEOUT_SECONDS)
-            if response.status_code == httpx.codes.NOT_FOUND:
-                raise NotFoundError("no such user")
-            return msgspec.json.decode(response.raise_for_status().content, type=Contact)
+            response = await self._client.request(
+                method, self._url + path, auth=self._tokens, timeout=TIMEOUT_SECONDS
+            )
+            # A release that lacks the route also responds with 404, but without the error code.
+            if response.status_code == httpx.codes.NOT_FOUND and missing_code in response.text:
+                raise NotFoundError("no such recipient")
+            return msgspec.json.decode(response.raise_for_status().content, type=body_type)
         except (httpx.HTTPError, msgspec.DecodeError) as error:
             raise UnavailableError("contact lookup in the users service failed") from error

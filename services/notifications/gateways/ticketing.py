@@ -1,12 +1,14 @@
 """Client of the ticketing service."""
 
 from dataclasses import dataclass
+from typing import cast
 from urllib.parse import quote
 
 import httpx
+import msgspec
 
 from services.contracts.errors import NotFoundError, UnavailableError
-from services.contracts.orders import TICKETS_PDF_PATH
+from services.contracts.orders import GUEST_RECIPIENT_PATH, TICKETS_PDF_PATH, GuestRecipient
 from services.kit.identity.service_tokens import ServiceTokens
 
 TIMEOUT_SECONDS = 30.0
@@ -35,3 +37,23 @@ class HttpTicketDocuments:
             return response.raise_for_status().content
         except httpx.HTTPError as error:
             raise UnavailableError("ticketing did not return the tickets") from error
+
+    async def recipient(self, order_id: str) -> GuestRecipient:
+        """Return the recipient of complimentary tickets.
+
+        Raises:
+            NotFoundError: the order has no recipient, or the recipient has been erased.
+            UnavailableError: the ticketing service is unavailable.
+        """
+        path = GUEST_RECIPIENT_PATH.format(order_id=quote(order_id, safe=""))
+        try:
+            response = await self.client.get(
+                self.base_url.rstrip("/") + path, auth=self.tokens, timeout=TIMEOUT_SECONDS
+            )
+            body = response.raise_for_status().content
+            recipient = msgspec.json.decode(body, type=GuestRecipient | None)
+        except (httpx.HTTPError, msgspec.DecodeError) as error:
+            raise UnavailableError("ticketing did not return the recipient") from error
+        if recipient is None:
+            raise NotFoundError("no such recipient")
+        return cast("GuestRecipient", recipient)

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 from functools import partial
+from typing import get_args
 
 from pymongo import IndexModel, UpdateOne
 
@@ -10,7 +11,7 @@ from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
-from services.notifications.domain import PAYOUT, Notification
+from services.notifications.domain import EmailOnlyKind, Notification
 
 COLLECTION = "email_queue"
 RETENTION = timedelta(days=30)
@@ -87,8 +88,9 @@ class MongoEmailQueue:
 
 
 def _insert_if_missing(notification: Notification) -> UpdateOne:
-    # Release 0.1.0 cannot decode a payout email, and it claims only emails whose `isBulk` is a
+    # Release 0.1.0 cannot decode these kinds, and it claims only emails whose `isBulk` is a
     # boolean. With null, the email waits for a newer pod during an upgrade or rollback (ADR 61).
-    is_bulk = None if notification.type == PAYOUT else notification.type == "organizer-message"
+    is_new_kind = notification.type in get_args(EmailOnlyKind)
+    is_bulk = None if is_new_kind else notification.type == "organizer-message"
     document = {**to_document(notification), "dueAt": notification.created_at, "isBulk": is_bulk}
     return UpdateOne({"_id": notification.id}, {"$setOnInsert": document}, upsert=True)

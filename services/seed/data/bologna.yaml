@@ -66,6 +66,12 @@ events:
   - {name: Pass and breakfast, price: 30, quantity: 20, description: Includes coffee and a warm brioche}
   orders: 15
   regulars: [alice95]
+  door:
+    gates: {main: Main entrance, garden: Garden gate}
+    capacity: 90
+    reentry: after-check-out
+    guests: {Mirta Solavento: 2, Teo Lampara: 1, Viola Castellani: 0}
+    complimentary: {Rocco Ferrante: rocco.ferrante@example.com}
   description: |
     One full turn of the sun without stopping the music. Four of our favourite selectors take **six hours each**, from slow Balearic records to peak-time house and back again.
 

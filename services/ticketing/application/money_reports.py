@@ -136,8 +136,10 @@ class MoneyReports:
             raise NotFoundError("no such receipt")
         order = await self.orders.get(receipt.order_id)
         seller = await self.sellers.get(receipt.seller_id)
-        if caller.as_user() not in {order and order.user_id, seller.user_id}:
+        is_buyer = order is not None and caller.is_account(order.user_id)
+        if not is_buyer and caller.as_user() != seller.user_id:
             raise ForbiddenError("receiptId: belongs to another user")
+        caller.check_event(order.event_id if order else "")
         pdf = await self.receipts.get_pdf(receipt_id)
         if pdf is None:
             pdf = await self.receipts.set_pdf_once(receipt_id, await self.printer.receipt(receipt))

@@ -44,9 +44,14 @@ class OrderSearch(Protocol):
 
 
 def check_buyer_or_seller(caller: Identity, order: Order, event: Event | None) -> None:
-    """Raise `ForbiddenError` unless the caller placed the order or created its event."""
-    if caller.as_user() not in {order.user_id, event and event.creator_id}:
+    """Raise `ForbiddenError` unless the caller placed the order or created its event.
+
+    A team member acts only as the seller, so the organization's own purchases stay private.
+    """
+    is_seller = event is not None and event.creator_id == caller.as_user()
+    if not is_seller and not caller.is_account(order.user_id):
         raise ForbiddenError("orderId: belongs to another user")
+    caller.check_event(order.event_id)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -65,7 +65,8 @@ class OrganizerOrderUseCases:
             ForbiddenError: the caller is not that organizer.
         """
         caller.check_self(organizer_id)
-        return await self.queries.events(organizer_id)
+        events = await self.queries.events(organizer_id)
+        return {key: event for key, event in events.items() if caller.covers_event(key)}
 
     async def search(
         self, caller: Identity, criteria: OrderCriteria, after: Position | None, limit: int
@@ -101,6 +102,7 @@ class OrganizerOrderUseCases:
         if criteria.event_id:
             event = await get_event(self.events, criteria.event_id, caller.user_id)
             event.check_seller(caller.user_id)
+            caller.check_event(criteria.event_id)
             return [criteria.event_id]
-        events = await self.queries.events(criteria.organizer_id)
+        events = await self.list_events(caller, criteria.organizer_id)
         return [key for key, event in events.items() if event.creator_id == caller.user_id]

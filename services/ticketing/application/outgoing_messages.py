@@ -5,6 +5,7 @@ from datetime import datetime
 from typing import Any, Literal
 
 from services.contracts.messages import (
+    ComplimentaryOrderUpdated,
     Message,
     OrderConfirmed,
     OrderDisputed,
@@ -39,6 +40,8 @@ def order_changed(
             orders.
         reason: what caused a refund. See `OrderRefunded`.
     """
+    if after.guest is not None:
+        return _guest_order_changed(before, after) if after.guest.email else []
     ids: dict[str, Any] = {
         "order_id": after.id,
         "order_number": after.number,
@@ -83,6 +86,19 @@ def order_changed(
             )
         )
     return messages
+
+
+def _guest_order_changed(before: Order | None, after: Order) -> Sequence[Message]:
+    if before is None:
+        outcome = "issued"
+    elif _lost_tickets(before, after):
+        outcome = "revoked"
+    else:
+        return []
+    message = ComplimentaryOrderUpdated(
+        order_id=after.id, event_id=after.event_id, event_name=after.checkout.title, outcome=outcome
+    )
+    return [message]
 
 
 def _retained(order: Order) -> int:

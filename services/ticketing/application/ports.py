@@ -258,10 +258,6 @@ class Orders(Protocol):
         """Return the IDs of the events for which a user has valid or used tickets."""
         ...
 
-    async def admit(self, ticket_id: str, generation: int, at: datetime, key: str | None) -> bool:
-        """Atomically mark a ticket as used. Return False if it is inactive or was reissued."""
-        ...
-
     async def list_with_sold_tickets(self, ticket_type: TicketType, limit: int) -> Sequence[Order]:
         """Return orders with sold tickets of a type, or returned ones that retain money."""
         ...

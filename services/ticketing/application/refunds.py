@@ -57,7 +57,7 @@ class RefundUseCases:
             ForbiddenError: the caller did not create the event.
             NotFoundError: no such order.
             InvalidError: a ticket does not belong to the order.
-            ConflictError: a ticket is not refundable, or the payment is disputed.
+            ConflictError: a ticket is not refundable or was given away, or the payment is disputed.
         """
 
         async def work() -> Order:
@@ -100,6 +100,10 @@ class RefundUseCases:
             raise NotFoundError("no such order")
         event = await get_event(self.events, order.event_id, caller.user_id)
         event.check_seller(caller.user_id)
+        caller.check_event(order.event_id)
+        if order.guest is not None:
+            message = "orderId: was given away: remove the guest or revoke the tickets instead"
+            raise ConflictError(message, field="orderId")
         return order
 
     async def quote_return(

@@ -51,6 +51,7 @@ class ReissueUseCases:
             raise NotFoundError("no such ticket")
         event = await get_event(self.events, order.event_id, caller.user_id)
         event.check_seller(caller.user_id)
+        caller.check_event(order.event_id)
         ticket = order.ticket(ticket_id)
         if generation < ticket.generation:
             return False
@@ -82,6 +83,8 @@ class ReissueUseCases:
 def _check_reissuable(order: Order, ticket: Ticket, event: Event) -> None:
     if ticket.status != "ACTIVE" or event.status == "CANCELLED":
         reason = "expected a valid ticket that is not checked in"
+    elif order.guest is not None:
+        reason = "was given away: revoke the tickets and send new ones"
     elif order.user_id == DELETED_USER_ID:
         reason = "the holder's account is deleted, so a new code cannot be delivered"
     elif ticket.generation >= MAX_GENERATION:

@@ -49,8 +49,12 @@ class ResendUseCases:
             raise NotFoundError("no such order")
         event = await get_event(self.events, order.event_id, caller.user_id)
         event.check_seller(caller.user_id)
+        caller.check_event(order.event_id)
         if not order.has_tickets("ACTIVE") or event.status == "CANCELLED":
             raise ConflictError("orderId: has no unused valid tickets", field="orderId")
+        if order.guest is not None:
+            message = "orderId: was given away: revoke the tickets and send new ones"
+            raise ConflictError(message, field="orderId")
         if order.user_id == DELETED_USER_ID:
             raise ConflictError("orderId: the buyer's account is deleted", field="orderId")
         now = self.clock()

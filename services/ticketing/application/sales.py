@@ -18,13 +18,17 @@ Attendee = tuple[Order, Ticket]
 
 
 class Total(msgspec.Struct, frozen=True):
-    """The count and revenue (in minor units) of the tickets with one ticket type and status."""
+    """The count and revenue (in minor units) of the tickets with one ticket type and status.
+
+    `given_away` is how many of these tickets are on the guest list or complimentary.
+    """
 
     type_id: str
     status: TicketStatus
     count: int
     amount: int
     admitted: int
+    given_away: int = 0
 
 
 class Day(msgspec.Struct, frozen=True):

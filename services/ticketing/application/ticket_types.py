@@ -416,6 +416,8 @@ class TicketTypeUseCases:
         event = await self.events.get(ticket_type.event_id) if ticket_type else None
         if ticket_type is None or event is None or event.is_hidden_from(_user_id(visitor)):
             raise NotFoundError("no such ticket type")
+        if visitor is not None:
+            visitor.check_event(ticket_type.event_id)
         return ticket_type
 
     async def _lock_own_event(self, caller: Identity, event_id: str) -> Event:

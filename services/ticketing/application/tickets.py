@@ -6,7 +6,6 @@ from datetime import datetime
 from typing import Literal, Protocol
 
 import msgspec
-from msgspec.structs import replace
 
 from services.contracts import idempotency
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
@@ -14,32 +13,42 @@ from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica, Transaction
+from services.ticketing.application.door.account_check_in import AccountCheckIn
 from services.ticketing.application.event_replica import get_event
-from services.ticketing.application.order_writer import OrderWriter
-from services.ticketing.application.ports import Events, Orders, TicketTypes
+from services.ticketing.application.ports import Events, Orders
+from services.ticketing.domain.door.verdicts import Verdict, assigned_gate
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import (
     MAX_TICKETS,
     SOLD,
     Order,
     Ticket,
-    TicketStatus,
-    without_check_in,
 )
 from services.ticketing.domain.ticket_codes import TicketCode
 
 RejectionReason = Literal[
-    "used", "unpaid", "disputed", "cancelled", "refunded", "other-event", "too-early", "replaced"
+    "used",
+    "unpaid",
+    "disputed",
+    "cancelled",
+    "refunded",
+    "other-event",
+    "too-early",
+    "too-late",
+    "replaced",
+    "cut-off",
 ]
 # The maximum number of a user's tickets, including cancelled ones, read for an event PDF.
 EVENT_PDF_WINDOW = Window(500, 0)
-REJECTION_REASONS: dict[TicketStatus, RejectionReason] = {
-    "PENDING_PAYMENT": "unpaid",
-    "PAYMENT_FAILED": "unpaid",
-    "USED": "used",
-    "DISPUTED": "disputed",
-    "CANCELLED": "cancelled",
-    "REFUNDED": "refunded",
+REJECTION_REASONS: dict[Verdict, RejectionReason] = {
+    "unpaid": "unpaid",
+    "disputed": "disputed",
+    "cancelled": "cancelled",
+    "refunded": "refunded",
+    "replaced": "replaced",
+    "cut-off": "cut-off",
+    "too-early": "too-early",
+    "too-late": "too-late",
 }
 
 
@@ -49,6 +58,7 @@ class PrintableTicket(msgspec.Struct, frozen=True, kw_only=True):
     Args:
         qr_url: the signed verification URL in the ticket's QR code.
         seller_name: the name of the event's creator. It is empty if the account was deleted.
+        gate_name: the ticket's only gate. It is empty unless the event is in strict mode.
     """
 
     order: Order
@@ -56,6 +66,7 @@ class PrintableTicket(msgspec.Struct, frozen=True, kw_only=True):
     event: Event
     qr_url: str
     seller_name: str = ""
+    gate_name: str = ""
 
 
 class Printer(Protocol):
@@ -133,9 +144,8 @@ class TicketUseCases:
 
     events: Events
     users: Replica[User]
-    ticket_types: TicketTypes
     orders: Orders
-    order_writer: OrderWriter
+    check_in: AccountCheckIn
     printer: Printer
     wallet: Wallet | None
     keys: Keys
@@ -252,27 +262,34 @@ class TicketUseCases:
         if event_id is not None and event_id != order.event_id:
             current_event = await get_event(self.events, event_id, caller.user_id)
             current_event.check_organizer(caller.user_id)
+            caller.check_event(event_id)
             if isinstance(presented, UnsignedTicket):
                 event.check_organizer(caller.user_id)
+                caller.check_event(order.event_id)
             return Admission(
                 order=order, ticket=ticket, event=event, rejection_reason="other-event"
             )
         event.check_organizer(caller.user_id)
+        caller.check_event(order.event_id)
         # Only a signature proves that a generation above the stored one was issued.
         is_unproven = (
             isinstance(presented, UnsignedTicket) and presented.generation > ticket.generation
         )
         if presented.generation < ticket.generation or is_unproven:
             return Admission(order=order, ticket=ticket, event=event, rejection_reason="replaced")
+        # The organizer's own entry times replace the defaults. `AccountCheckIn` applies them.
+        settings = await self.check_in.settings.get(order.event_id)
         checks_time = bool(event.end_date) or not is_legacy
-        if checks_time and event_id is None and event.has_ended(self.clock()):
+        is_extended = settings.valid_until is not None and self.clock() < settings.valid_until
+        if checks_time and event_id is None and event.has_ended(self.clock()) and not is_extended:
             return Admission(
                 order=order, ticket=ticket, event=event, rejection_reason="other-event"
             )
         is_valid = ticket.status == "ACTIVE" and event.status != "CANCELLED"
-        if checks_time and is_valid and event.is_too_early_to_admit(self.clock()):
+        is_too_early = settings.valid_from is None and event.is_too_early_to_admit(self.clock())
+        if checks_time and is_valid and is_too_early:
             return Admission(order=order, ticket=ticket, event=event, rejection_reason="too-early")
-        return await self._mark_used(order, ticket, event, presented.generation, key)
+        return await self._mark_used(caller, order, ticket, event, presented.generation, key)
 
     async def undo_check_in(self, caller: Identity, ticket_id: str) -> None:
         """Make a checked-in ticket usable again. An unused ticket stays as it is.
@@ -285,9 +302,8 @@ class TicketUseCases:
         async def work() -> None:
             order = await self._order_of_ticket(ticket_id)
             (await self.events.get(order.event_id) or Event()).check_organizer(caller.user_id)
-            changed = without_check_in(order, ticket_id)
-            if changed != order:
-                await self.order_writer.write(order, replace(changed, version=order.version + 1))
+            caller.check_event(order.event_id)
+            await self.check_in.undo(order, ticket_id, caller.actor_id)
 
         await self.transaction(work)
 
@@ -298,27 +314,23 @@ class TicketUseCases:
         return order
 
     async def _mark_used(
-        self, order: Order, ticket: Ticket, event: Event, generation: int, key: str | None
+        self,
+        caller: Identity,
+        order: Order,
+        ticket: Ticket,
+        event: Event,
+        generation: int,
+        key: str | None,
     ) -> Admission:
         if event.status == "CANCELLED":
             return Admission(order=order, ticket=ticket, event=event, rejection_reason="cancelled")
-        # Refunding a large ticket type takes minutes, so reject tickets that await their refund.
-        if ticket.status == "ACTIVE" and (
-            status := await self.ticket_types.scheduled_refund_status(ticket.type_id)
-        ):
-            return Admission(
-                order=order, ticket=ticket, event=event, rejection_reason=REJECTION_REASONS[status]
-            )
-        now = self.clock()
-        if await self.orders.admit(ticket.id, generation, now, key):
-            return Admission(order=order, ticket=ticket, event=event, used_at=now)
-        # The ticket was not active, or a concurrent request checked it in or reissued it first.
-        order = await self.orders.find_by_ticket(ticket.id) or order
+        order, verdict = await self.check_in.admit(
+            order, ticket.id, generation, key, caller.actor_id
+        )
         ticket = order.ticket(ticket.id)
-        if generation < ticket.generation:
-            return Admission(order=order, ticket=ticket, event=event, rejection_reason="replaced")
-        is_repeated = key is not None and (ticket.status, ticket.admission_key) == ("USED", key)
-        reason = None if is_repeated else REJECTION_REASONS.get(ticket.status, "used")
+        reason = None if verdict == "accepted" else REJECTION_REASONS.get(verdict, "used")
+        if ticket.status == "USED" and reason not in {None, "replaced", "too-early", "too-late"}:
+            reason = "used"
         return Admission(
             order=order, ticket=ticket, event=event, rejection_reason=reason, used_at=ticket.used_at
         )
@@ -406,6 +418,13 @@ class TicketUseCases:
         users = await self.users.get_many([order.user_id, event.creator_id])
         user = users.get(order.user_id, User())
         seller = users.get(event.creator_id, User())
+        settings = await self.check_in.settings.get(order.event_id)
+
+        def gate_name(ticket: Ticket) -> str:
+            gates = settings.gates if settings.is_strict else ()
+            gate = assigned_gate(gates, ticket.id, ticket.type_id)
+            return gate.name if gate else ""
+
         printable = [
             PrintableTicket(
                 order=order,
@@ -413,7 +432,8 @@ class TicketUseCases:
                 event=event,
                 qr_url=self.ticket_urls.qr_url(order.event_id, ticket),
                 seller_name=seller.name,
+                gate_name=gate_name(ticket),
             )
             for order, ticket in tickets
         ]
-        return printable, user.language
+        return printable, order.checkout.language if order.guest else user.language

@@ -34,6 +34,7 @@ class UserData:
     order_writer: OrderWriter
     sent_messages: SentMessages
     seller_data: PersonalData
+    door_data: PersonalData
 
     async def erase(self, user_id: str) -> Erased:
         """Anonymize a user's orders, and delete the local copy of the user's profile.
@@ -55,6 +56,7 @@ class UserData:
             if order_count
             else [],
         )
+        erased = erased.plus(await self.door_data.erase(user_id))
         return erased.plus(await self.seller_data.erase(user_id))
 
     async def _return_free_tickets(self, user_id: str) -> None:
@@ -131,5 +133,7 @@ class UserData:
                     "createdAt": instant_text(message.created_at),
                 }
             )
+        async for line in self.door_data.export(user_id):
+            yield line
         async for line in self.seller_data.export(user_id):
             yield line

@@ -30,6 +30,7 @@ TicketStatus = Literal[
     "PAYMENT_FAILED",
 ]
 OrderStatus = Literal["PENDING", "COMPLETED", "CANCELLED"]
+GuestKind = Literal["guest-list", "complimentary"]
 # The kinds of background work on an order: releasing an expired hold, or sending a refund.
 Due = Literal["hold", "refund"]
 MAX_TICKETS: Final = 100
@@ -44,6 +45,21 @@ DELAYED_PAYMENT_HOLD = timedelta(days=1)
 # The ticket statuses that count as held stock and as sold stock.
 HELD: Final[frozenset[TicketStatus]] = frozenset({"PENDING_PAYMENT"})
 SOLD: Final[frozenset[TicketStatus]] = frozenset({"ACTIVE", "USED", "DISPUTED"})
+
+
+class DoorState(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """What the scan log says about a ticket. See `door.projection`.
+
+    Args:
+        scanned_at: the time of the scan that caused `presence`.
+        gate_id: the gate of that scan.
+        used_at: the ticket's `used_at` when this state was written.
+    """
+
+    presence: Literal["inside", "outside"] | None = None
+    scanned_at: datetime | None = None
+    gate_id: str | None = None
+    used_at: datetime | None = None
 
 
 class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -74,6 +90,7 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     passes_fee: bool = False
     vat_rate: int = 0
     retained: int = 0
+    door: DoorState | None = None
 
     @property
     def booking_fee(self) -> int:
@@ -241,6 +258,18 @@ class Checkout(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
     url: str = ""
 
 
+class Guest(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """Marks an order that the organizer gave away. The guest's name is on its tickets.
+
+    Args:
+        kind: a guest list entry, which is checked in by name, or tickets that were sent by email.
+        email: the recipient of complimentary tickets. It is empty after the erasure.
+    """
+
+    kind: GuestKind
+    email: str = ""
+
+
 class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """Tickets that were bought together; each change increments ``version``.
 
@@ -256,6 +285,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
             release 0.1.0 placed.
         amount_refunds: the amounts that the organizer refunded without revoking tickets, by the
             digest of the request's idempotency key.
+        guest: set if the organizer gave the tickets away. No account owns such an order.
+        valid_until: the cut-off time of a guest list entry, after which its guests cannot enter.
     """
 
     id: str
@@ -278,6 +309,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     refund_policy: RefundPolicy | None = None
     amount_refunds: Mapping[str, int] = {}
     booking: Booking = Booking()
+    guest: Guest | None = None
+    valid_until: datetime | None = None
 
     @property
     def has_failed_refund(self) -> bool:
@@ -602,12 +635,14 @@ class StockChange(msgspec.Struct, frozen=True):
     """A change to the held and sold counts of a ticket type.
 
     If `version` is set, tickets are taken only if the ticket type still has that version.
+    If `is_given_away` is set, tickets are also taken after the event's sale has closed.
     """
 
     type_id: str
     held: int
     sold: int
     version: int | None = None
+    is_given_away: bool = False
 
     @property
     def taken(self) -> int:
@@ -622,7 +657,10 @@ def stock_changes(before: Order | None, changed: Order) -> Sequence[StockChange]
         were_held, were_sold = count_held_and_sold(before.tickets)
         held.subtract(were_held)
         sold.subtract(were_sold)
-    changes = [StockChange(key, held[key], sold[key]) for key in sorted({*held, *sold})]
+    changes = [
+        StockChange(key, held[key], sold[key], is_given_away=changed.guest is not None)
+        for key in sorted({*held, *sold})
+    ]
     return [change for change in changes if change.held or change.sold]
 
 

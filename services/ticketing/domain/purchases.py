@@ -162,13 +162,15 @@ def priced_tickets(
     currency = item_types[0].currency
     order_fee = item_types[0].fee.on(sum(prices), currency)
     shares = money.allocate(order_fee, prices, unit=money.step(currency))
+    # These digits select the gate in strict mode, so that the tickets of an order enter together.
+    gate_digits = uuid.uuid4().hex[:4]
     tickets = []
     for item, ticket_type, price, share in zip(items, item_types, prices, shares, strict=True):
         # Rounding must not make a ticket cost more than its listed price.
         fee = min(share, ticket_type.fee_on(price))
         tickets.append(
             Ticket(
-                id=f"ticket_{uuid.uuid4()}",
+                id=f"ticket_{gate_digits}{str(uuid.uuid4())[4:]}",
                 type_id=ticket_type.id,
                 type_name=ticket_type.name,
                 attendee_name=item.attendee_name,

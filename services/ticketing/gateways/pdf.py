@@ -159,6 +159,7 @@ def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
     event_facts = {
         "date": format_start(printable.event, language),
         "venue": format_location(printable.event),
+        "gate": printable.gate_name,
     }
     return {
         "title": title(printable),

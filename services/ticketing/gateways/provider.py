@@ -38,6 +38,7 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     recovery_orphaned_payments: Literal["refund", "list"] = "refund"
     events_url: Url
     media_url: Url
+    users_url: Url
     require_verified_email: bool = True
     wallet_certificate: str = ""
     wallet_key: str = ""

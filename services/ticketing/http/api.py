@@ -13,7 +13,9 @@ from services.kit.http.cursors import Cursors
 from services.kit.http.error_responses import status_object
 from services.kit.http.report_parameters import REPORT_PARAMETERS
 from services.ticketing.application.checkout import CheckoutUseCases
+from services.ticketing.application.door.use_cases import DoorUseCases
 from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.guests import GuestUseCases
 from services.ticketing.application.money_reports import MoneyReports
 from services.ticketing.application.orders import OrderUseCases
 from services.ticketing.application.organizer_messages import OrganizerMessageUseCases
@@ -30,6 +32,13 @@ from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.tickets import TicketUseCases
 from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.domain.fees import PaymentSettings
+from services.ticketing.http.door.devices import DoorDeviceController
+from services.ticketing.http.door.organizers import DoorController, ticket_gate
+from services.ticketing.http.guests import (
+    ComplimentaryController,
+    GuestListController,
+    guest_recipient,
+)
 from services.ticketing.http.orders import (
     ORDER_STATUSES,
     OrderListController,
@@ -71,6 +80,7 @@ PARAMETERS: Parameters = {
     "type_id": described("Ticket type ID.", EXAMPLE_TYPE, format="id"),
     "order_id": described("Order ID.", f"order_{EXAMPLE_ID}", format="id"),
     "ticket_id": described("Ticket ID.", EXAMPLE_TICKET, format="id"),
+    "device_id": described("Door device ID.", f"device_{EXAMPLE_ID}", format="id"),
     "receipt_id": described("Receipt or credit note ID.", f"receipt_{EXAMPLE_ID}", format="id"),
     "tickets": described(
         "Comma-separated pairs of a ticket type ID, a colon and a quantity.",
@@ -127,7 +137,7 @@ PARAMETERS: Parameters = {
     "limit": described(f"Page size. The default and the maximum are {MAX_LIMIT}.", 20)
     | integer_parameter(1),
     "offset": described("Number of items to skip.", 0) | integer_parameter(0),
-    "Idempotency-Key": idempotency_key("purchase, refund, check-in or message"),
+    "Idempotency-Key": idempotency_key("purchase, refund, check-in, guest or message"),
 }
 
 API = Api(
@@ -142,12 +152,18 @@ API = Api(
         OrderController,
         TicketController,
         TicketCodeController,
+        DoorController,
+        DoorDeviceController,
+        ticket_gate,
         ticket_keys,
         UserController,
         register_event,
         OrderListController,
         OrganizerOrderController,
         OrganizerMessageController,
+        GuestListController,
+        ComplimentaryController,
+        guest_recipient,
         RefundController,
         get_payment_settings,
         SellerController,
@@ -175,10 +191,12 @@ class RouteDependencies(TypedDict):
     resends: ResendUseCases
     reissues: ReissueUseCases
     messages: OrganizerMessageUseCases
+    guests: GuestUseCases
     cursors: Cursors
     sales: SalesUseCases
     sales_overview: SalesOverviewUseCases
     tickets: TicketUseCases
+    door: DoorUseCases
     quotes: QuoteUseCases
     sellers: SellerUseCases
     reports: MoneyReports

@@ -8,6 +8,7 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, QueryParameter
 
 from services.contracts.orders import HAS_ORDERS_PATH, TICKETS_PDF_PATH
+from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import (
     BEARER,
@@ -18,6 +19,7 @@ from services.kit.http.app import (
 )
 from services.kit.http.paging import Window, cursor_window, page_from_total
 from services.kit.http.personal_data import check_service
+from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
 from services.ticketing.application.orders import OrderFilter, OrderUseCases
 from services.ticketing.application.tickets import TicketUseCases
@@ -44,6 +46,7 @@ class OrderListController(Controller):
         "/events/{event_id:str}/orders",
         responses=documented(400, 401, 403, 404, 503),
         summary="List the orders of an event",
+        opt=team_permission(Permission.READ_ORDERS),
         operation_id="listEventOrders",
     )
     async def list_by_event(
@@ -87,7 +90,7 @@ async def _page(
     orders: OrderUseCases, caller: Identity, order_filter: OrderFilter, page_window: Window
 ) -> OrderPage:
     items, total = await orders.search(caller, order_filter, page_window)
-    view = partial(schemas.order_view, viewer_id=caller.user_id)
+    view = partial(schemas.order_view, viewer_id=caller.acting_user())
     return OrderPage.of(page_from_total(items, page_window, total), view, total_items=total)
 
 

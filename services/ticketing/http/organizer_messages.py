@@ -6,6 +6,7 @@ from litestar import Controller, get, post
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, JSONBody
 
+from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown_parameters
 from services.kit.http.paging import cursor_window
@@ -16,6 +17,7 @@ from services.kit.http.schemas import (
     View,
     about,
 )
+from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
 from services.ticketing.application.organizer_messages import OrganizerMessageUseCases
 from services.ticketing.domain.organizer_messages import MAX_SUBJECT, MAX_TEXT, OrganizerMessage
@@ -66,6 +68,7 @@ class OrganizerMessageController(Controller):
     @get(
         responses=documented(400, 401, 403, 404, 503),
         summary="List messages to ticket holders",
+        opt=team_permission(Permission.CONTACT_ATTENDEES),
         operation_id="listOrganizerMessages",
     )
     async def history(
@@ -91,6 +94,7 @@ class OrganizerMessageController(Controller):
             400, 401, 404, 409, 422, 503, codes={403: ["email-not-verified"], 429: ["daily-limit"]}
         ),
         summary="Send a message to ticket holders",
+        opt=team_permission(Permission.CONTACT_ATTENDEES),
         operation_id="sendOrganizerMessage",
     )
     async def send(

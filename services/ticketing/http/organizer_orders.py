@@ -9,11 +9,13 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, QueryParameter
 from litestar.response import Stream
 
+from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.cursors import Cursors
 from services.kit.http.paging import page_size
 from services.kit.http.schemas import CursorPage, Date, NaiveTimestamp, View, about
+from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
 from services.ticketing.application.orders import OrderDetails
 from services.ticketing.application.organizer_orders import (
@@ -55,6 +57,7 @@ class OrganizedEventView(View, frozen=True, kw_only=True):
     title: Annotated[str | None, about("Title of the event.")] = None
     date: Annotated[NaiveTimestamp | None, about("Start in UTC, without an offset.")] = None
     end_date: Annotated[NaiveTimestamp | None, about("End in UTC, without an offset.")] = None
+    time_zone: Annotated[str | None, about("IANA time zone of the venue.")] = None
     night_of: Annotated[
         Date | None,
         about("Local date of the event. A start before 06:00 counts as the previous day."),
@@ -84,6 +87,7 @@ class OrganizerOrderController(Controller):
         "/organizations/{user_id:str}/events",
         responses=documented(401, 403, 503),
         summary="List the events of an organizer",
+        opt=team_permission(Permission.READ_EVENTS, checks_event=True),
         operation_id="listOrganizedEvents",
     )
     async def list_events(
@@ -100,6 +104,7 @@ class OrganizerOrderController(Controller):
                 date=event.date,
                 end_date=event.end_date or None,
                 night_of=event.night_of,
+                time_zone=event.time_zone or None,
             )
             for event_id, event in events.items()
         ]
@@ -109,6 +114,7 @@ class OrganizerOrderController(Controller):
         "/organizations/{user_id:str}/orders",
         responses=documented(400, 401, 403, 404, 503),
         summary="Search the orders of an organizer",
+        opt=team_permission(Permission.READ_ORDERS, checks_event=True),
         operation_id="searchOrganizerOrders",
     )
     async def search(  # noqa: PLR0913, PLR0917 - one argument per query parameter
@@ -148,6 +154,7 @@ class OrganizerOrderController(Controller):
         media_type=CSV,
         responses=documented(400, 401, 403, 404, 503),
         summary="Export orders as CSV",
+        opt=team_permission(Permission.READ_ORDERS, checks_event=True),
         operation_id="exportOrganizerOrders",
     )
     async def export(
@@ -172,6 +179,7 @@ class OrganizerOrderController(Controller):
         status_code=204,
         responses=documented(401, 403, 404, 409, 503, codes={429: ["daily-limit"]}),
         summary="Resend the tickets of an order",
+        opt=team_permission(Permission.CONTACT_ATTENDEES, checks_event=True),
         operation_id="resendOrderTickets",
     )
     async def resend(

@@ -7,9 +7,11 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, JSONBody
 from litestar.response import Stream
 
+from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.paging import cursor_window, page_from_lookahead
+from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
 from services.ticketing.application.money_reports import MoneyReports
 from services.ticketing.application.sellers import SellerUseCases
@@ -63,6 +65,7 @@ class SellerController(Controller):
         "/seller",
         responses=documented(401, 403, 503),
         summary="Get the seller",
+        opt=team_permission(Permission.READ_FINANCES),
         operation_id="getSeller",
     )
     async def seller(self, user_id: FromPath[str], caller: Caller, sellers: Sellers) -> SellerView:
@@ -73,6 +76,7 @@ class SellerController(Controller):
         "/seller",
         responses=documented(400, 401, 403, 503),
         summary="Update the seller's details",
+        opt=team_permission(Permission.MANAGE_PAYOUTS),
         operation_id="updateSeller",
     )
     async def update(
@@ -98,6 +102,7 @@ class SellerController(Controller):
             codes={400: ["seller-rejected"], 409: ["seller-details-required", "payouts-manual"]},
         ),
         summary="Start payout onboarding",
+        opt=team_permission(Permission.MANAGE_PAYOUTS),
         operation_id="startOnboarding",
     )
     async def onboard(
@@ -117,6 +122,7 @@ class SellerController(Controller):
         "/balance",
         responses=documented(401, 403, 503),
         summary="Get the balance",
+        opt=team_permission(Permission.READ_FINANCES),
         operation_id="getBalance",
     )
     async def balance(
@@ -130,6 +136,7 @@ class SellerController(Controller):
         "/settlements",
         responses=documented(400, 401, 403, 503),
         summary="List settlements",
+        opt=team_permission(Permission.READ_FINANCES),
         operation_id="listSettlements",
     )
     async def settlements(
@@ -158,6 +165,7 @@ class SettlementController(Controller):
         "/",
         responses=documented(401, 403, 404, 503),
         summary="Get the settlement of an event",
+        opt=team_permission(Permission.READ_FINANCES),
         operation_id="getSettlement",
     )
     async def settlement(
@@ -171,6 +179,7 @@ class SettlementController(Controller):
         media_type=PDF,
         responses=documented(401, 403, 404, 429, 503),
         summary="Download the statement as PDF",
+        opt=team_permission(Permission.READ_FINANCES),
         operation_id="getSettlementPdf",
     )
     async def pdf(
@@ -184,6 +193,7 @@ class SettlementController(Controller):
         media_type=CSV,
         responses=documented(401, 403, 404, 503),
         summary="Export the statement as CSV",
+        opt=team_permission(Permission.READ_FINANCES),
         operation_id="exportSettlement",
     )
     async def export(self, event_id: FromPath[str], caller: Caller, reports: Reports) -> Stream:

@@ -8,10 +8,12 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody, QueryParameter
 
 from services.contracts.errors import InvalidError
+from services.contracts.teams import Permission
 from services.kit.caching.response_cache import invalidating
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, Visitor, reject_unknown_parameters
 from services.kit.http.schemas import View, about
+from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.money_reports import MoneyReports
@@ -59,6 +61,7 @@ class RefundController(Controller):
         "/events/{event_id:str}/quote",
         responses=documented(400, 403, 404, 503),
         summary="Get the price of tickets",
+        opt=team_permission(Permission.READ_EVENTS),
         operation_id="getQuote",
     )
     async def quote(
@@ -88,6 +91,7 @@ class RefundController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
         summary="Set the refund policy",
+        opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND),
         operation_id="setRefundPolicy",
     )
     async def set_policy(
@@ -149,6 +153,7 @@ class RefundController(Controller):
         security=BEARER,
         responses=documented(401, 403, 404, 429, 503),
         summary="Download a receipt or credit note",
+        opt=team_permission(Permission.READ_ORDERS, checks_event=True),
         operation_id="getReceiptPdf",
     )
     async def receipt_pdf(

@@ -10,9 +10,12 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery
 from litestar.response import Stream
 
+from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.paging import cursor_window, page_from_total
+from services.kit.http.teams import team_permission
+from services.kit.identity.verifier import Identity
 from services.ticketing.application.sales import Attendee, SalesUseCases
 from services.ticketing.http import sales_schemas
 from services.ticketing.http.parameters import Name, Number
@@ -50,6 +53,7 @@ class SalesController(Controller):
         "/sales",
         responses=documented(401, 403, 404, 503),
         summary="Get the sales report",
+        opt=team_permission(Permission.READ_SALES),
         operation_id="getSalesReport",
     )
     async def sales(self, event_id: FromPath[str], caller: Caller, sales: Reports) -> SalesView:
@@ -60,6 +64,7 @@ class SalesController(Controller):
         "/attendees",
         responses=documented(400, 401, 403, 404, 503),
         summary="List attendees",
+        opt=team_permission(Permission.MANAGE_DOOR),
         operation_id="listAttendees",
     )
     async def attendees(
@@ -76,7 +81,7 @@ class SalesController(Controller):
         attendees, total = await sales.attendees(caller, event_id, name, page_window)
         return AttendeePage.of(
             page_from_total(attendees, page_window, total),
-            sales_schemas.attendee,
+            lambda attendee: sales_schemas.attendee(attendee, caller),
             total_items=total,
         )
 
@@ -85,6 +90,7 @@ class SalesController(Controller):
         media_type=CSV,
         responses=documented(401, 403, 404, 503),
         summary="Export attendees as CSV",
+        opt=team_permission(Permission.MANAGE_DOOR),
         operation_id="exportAttendees",
     )
     async def attendees_csv(
@@ -93,19 +99,21 @@ class SalesController(Controller):
         """Return the full attendee list as a CSV file, for spreadsheets or offline check-in."""
         attendees = await sales.iter_attendees(caller, event_id)
         headers = {"Content-Disposition": f'attachment; filename="attendees-{event_id}.csv"'}
-        return Stream(_lines(attendees), headers=headers, media_type=f"{CSV}; charset=utf-8")
+        return Stream(
+            _lines(attendees, caller), headers=headers, media_type=f"{CSV}; charset=utf-8"
+        )
 
 
-async def _lines(attendees: AsyncIterator[Attendee]) -> AsyncIterator[str]:
+async def _lines(attendees: AsyncIterator[Attendee], caller: Identity) -> AsyncIterator[str]:
     yield BYTE_ORDER_MARK + csv_line(COLUMNS)
     async for attendee in attendees:
-        view = sales_schemas.attendee(attendee)
+        view = sales_schemas.attendee(attendee, caller)
         values = (
             view.ticket_id,
             escape_formulas(view.attendee_name),
             escape_formulas(view.type),
-            view.price.amount,
-            view.price.currency,
+            view.price.amount if view.price else "",
+            view.price.currency if view.price else "",
             view.status.value,
             view.purchase_date,
             view.used_at or "",

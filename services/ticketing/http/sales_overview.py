@@ -6,6 +6,7 @@ from litestar import Controller, get
 from litestar.di import NamedDependency
 from litestar.params import FromPath
 
+from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.report_parameters import (
@@ -16,6 +17,7 @@ from services.kit.http.report_parameters import (
     parse_event_ids,
 )
 from services.kit.http.schemas import Date, View, about
+from services.kit.http.teams import team_permission
 from services.ticketing.application.sales_overview import (
     DailySales,
     EventSales,
@@ -70,6 +72,7 @@ class SalesOverviewController(Controller):
         "/days",
         responses=documented(400, 401, 403, 503),
         summary="List sales by day",
+        opt=team_permission(Permission.READ_SALES),
         operation_id="listSalesByDay",
     )
     async def by_day(
@@ -89,6 +92,7 @@ class SalesOverviewController(Controller):
         "/events",
         responses=documented(400, 401, 403, 503),
         summary="List sales by event",
+        opt=team_permission(Permission.READ_SALES),
         operation_id="listSalesByEvent",
     )
     async def by_event(

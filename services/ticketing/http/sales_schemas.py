@@ -3,9 +3,11 @@
 from collections.abc import Sequence
 from typing import Annotated, Final
 
+from services.contracts.teams import Permission
 from services.kit.http.schemas import CursorPage, Date, Timestamp, View, about
+from services.kit.identity.verifier import Identity
 from services.ticketing.application.sales import Attendee, Sales, Total
-from services.ticketing.domain.orders import TicketStatus
+from services.ticketing.domain.orders import SOLD, GuestKind, TicketStatus
 from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.http import schemas
 from services.ticketing.http.refund_schemas import MoneyView, money
@@ -24,6 +26,9 @@ class TypeSalesView(View, frozen=True, kw_only=True):
     available: Annotated[int, about("Number of tickets that can still be bought.")]
     held: Annotated[int, about("Number of tickets reserved by unpaid orders.")]
     sold: Annotated[int, about("Number of tickets sold and not refunded.")]
+    given_away: Annotated[
+        int, about("How many of the sold tickets are on the guest list or complimentary.")
+    ] = 0
     admitted: Annotated[int, about("Number of tickets checked in.")]
     refunded: Annotated[int, about("Number of refunded or cancelled tickets.")]
     revenue: Annotated[MoneyView, about("Revenue after refunds.")]
@@ -56,11 +61,15 @@ class AttendeeView(View, frozen=True, kw_only=True):
     order_number: Annotated[str, about("Short order number to show and to search by.")]
     attendee_name: Annotated[str, about("Name printed on the ticket.")]
     type: Annotated[str, about("Name of the ticket type.")]
-    price: Annotated[MoneyView, about("Price of the ticket when it was ordered.")]
+    price: Annotated[
+        MoneyView | None,
+        about("Price when ordered. Absent for a team member who cannot read sales or orders."),
+    ] = None
     status: Annotated[TicketStatusView, about("Current status of the ticket.")]
     generation: schemas.Generation
     purchase_date: Annotated[Timestamp, about("Time at which the order was placed.")]
     used_at: Annotated[Timestamp | None, about("Time of the check-in, if there was one.")] = None
+    guest_kind: Annotated[GuestKind | None, about("Set if the ticket was given away.")] = None
 
 
 class AttendeePage(CursorPage[AttendeeView], frozen=True, kw_only=True):
@@ -96,23 +105,30 @@ def _type_sales(ticket_type: TicketType, totals: Sequence[Total]) -> TypeSalesVi
         held=ticket_type.held,
         sold=ticket_type.sold,
         admitted=sum(total.admitted for total in by_status.values()),
-        refunded=sum(by_status[key].count for key in REFUNDED_STATUSES & by_status.keys()),
+        given_away=sum(by_status[key].given_away for key in SOLD & by_status.keys()),
+        refunded=sum(
+            by_status[key].count - by_status[key].given_away
+            for key in REFUNDED_STATUSES & by_status.keys()
+        ),
         revenue=money(sum(total.amount for total in by_status.values()), ticket_type.currency),
     )
 
 
-def attendee(order_and_ticket: Attendee) -> AttendeeView:
+def attendee(order_and_ticket: Attendee, caller: Identity) -> AttendeeView:
     """Convert an order and one of its tickets to an entry of the attendee list."""
+    order, _ = order_and_ticket
     view = schemas.ticket_view(order_and_ticket)
+    shows_price = caller.can(Permission.READ_SALES) or caller.can(Permission.READ_ORDERS)
     return AttendeeView(
         ticket_id=view.id,
         order_id=view.order_id,
         order_number=view.order_number,
         attendee_name=view.attendee_name,
         type=view.type,
-        price=view.price,
+        price=view.price if shows_price else None,
         status=view.status,
         generation=view.generation,
         purchase_date=view.purchase_date,
         used_at=view.used_at,
+        guest_kind=order.guest.kind if order.guest else None,
     )

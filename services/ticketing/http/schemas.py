@@ -10,6 +10,7 @@ from msgspec import UNSET, Meta, UnsetType
 
 from services.contracts.errors import InvalidError
 from services.contracts.messages import EventStatus
+from services.contracts.teams import Permission
 from services.kit.http.schemas import (
     DATE_TIME,
     CursorPage,
@@ -20,6 +21,7 @@ from services.kit.http.schemas import (
     View,
     about,
 )
+from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text, utc
 from services.ticketing.application.orders import OrderDetails
 from services.ticketing.application.ticket_types import PhaseTerms, Terms
@@ -27,7 +29,7 @@ from services.ticketing.application.tickets import Admission, RejectionReason
 from services.ticketing.domain.buyer_limits import DEFAULT_BUYER_LIMIT
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.money import major
-from services.ticketing.domain.orders import Order, OrderStatus, Ticket
+from services.ticketing.domain.orders import GuestKind, Order, OrderStatus, Ticket
 from services.ticketing.domain.purchases import Item, Purchase
 from services.ticketing.domain.refund_policies import MAX_TIERS
 from services.ticketing.domain.ticket_codes import MAX_GENERATION
@@ -312,6 +314,9 @@ class OrderView(View, frozen=True, kw_only=True):
     event_title: Annotated[str | None, about("Title of the event at the time of the order.")] = None
     buyer_name: Annotated[str | None, about("Display name of the buyer.")] = None
     buyer_username: Annotated[str | None, about("Username of the buyer.")] = None
+    guest_kind: Annotated[
+        GuestKind | None, about("Set if the organizer gave the tickets away. There is no buyer.")
+    ] = None
     owed: Annotated[MoneyView | None, about("Amount of a failed refund that can be retried.")] = (
         None
     )
@@ -397,8 +402,13 @@ class AdmissionView(View, frozen=True, kw_only=True):
         RejectionReason | None, about("Why the ticket was rejected. Absent if admitted.")
     ] = None
     used_at: Annotated[Timestamp | None, about("Time of the check-in, if there was one.")] = None
-    attendee_name: Annotated[str, about("Name printed on the ticket.")]
-    type: Annotated[str, about("Name of the ticket type.")]
+    attendee_name: Annotated[
+        str,
+        about("Name on the ticket. Empty for a member without `manage-door` or on `other-event`."),
+    ]
+    type: Annotated[
+        str, about("Name of the ticket type. Empty for a team member on `other-event`.")
+    ]
     event: Annotated[EventView, about("The event that the ticket is for.")]
 
 
@@ -411,6 +421,7 @@ class RefundInput(Input, frozen=True, forbid_unknown_fields=True):
     amount: Annotated[
         float | None,
         about("Amount to refund instead of tickets, which stay valid. Needs an `Idempotency-Key`."),
+        Meta(examples=[None]),  # The example refunds tickets, which excludes an amount.
     ] = None
 
 
@@ -541,6 +552,7 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         event_title=order.checkout.title,
         buyer_name=buyer.name or None,
         buyer_username=buyer.username or None,
+        guest_kind=order.guest.kind if order.guest else None,
         owed=money(order.owed, order.currency) if order.has_failed_refund else None,
         held_until=_format_time(order.held_until) if order.status == "PENDING" else None,
         payment_url=(order.checkout.url or None)
@@ -593,15 +605,18 @@ def event_view(event_id: str, event: Event) -> EventView:
     )
 
 
-def admission_view(admission: Admission) -> AdmissionView:
-    """Convert a check-in result to its response schema."""
+def admission_view(admission: Admission, caller: Identity) -> AdmissionView:
+    """Convert a check-in result to what the caller may see of it."""
+    # The other event can belong to another organization, or be outside the member's event limit.
+    is_hidden = caller.actor_id is not None and admission.rejection_reason == "other-event"
+    shows_name = caller.can(Permission.MANAGE_DOOR) and not is_hidden
     return AdmissionView(
         ticket_id=admission.ticket.id,
         admitted=admission.rejection_reason is None,
         rejection_reason=admission.rejection_reason,
         used_at=_format_time(admission.used_at),
-        attendee_name=admission.ticket.attendee_name,
-        type=admission.ticket.type_name,
+        attendee_name=admission.ticket.attendee_name if shows_name else "",
+        type="" if is_hidden else admission.ticket.type_name,
         event=event_view(admission.order.event_id, admission.event),
     )
 

@@ -7,9 +7,11 @@ from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody
 
 from services.contracts.errors import InvalidError
+from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown_parameters
 from services.kit.http.schemas import Input, about
+from services.kit.http.teams import team_permission
 from services.ticketing.application.reissues import ReissueUseCases
 from services.ticketing.domain import ticket_codes
 from services.ticketing.http.refund_schemas import EXAMPLE_ID
@@ -51,6 +53,7 @@ class TicketCodeController(Controller):
         status_code=200,
         responses=documented(401, 404, 503, codes={400: ["unreadable-code"], 403: ["forged"]}),
         summary="Check in a scanned code",
+        opt=team_permission(Permission.CHECK_IN, checks_event=True),
         operation_id="checkInCode",
     )
     async def admit(
@@ -68,7 +71,7 @@ class TicketCodeController(Controller):
         code = ticket_codes.parse(data.code)
         if code is None:
             raise InvalidError("code: expected a ticket code", code="unreadable-code", field="code")
-        return admission_view(await tickets.admit(caller, code, data.event_id, key=key))
+        return admission_view(await tickets.admit(caller, code, data.event_id, key=key), caller)
 
     @post(
         "/tickets/{ticket_id:str}/reissue",
@@ -82,6 +85,7 @@ class TicketCodeController(Controller):
             codes={409: ["not-reissuable", "unknown-generation"], 429: ["daily-limit"]},
         ),
         summary="Reissue a ticket's code",
+        opt=team_permission(Permission.CONTACT_ATTENDEES, checks_event=True),
         operation_id="reissueTicket",
     )
     async def reissue(

@@ -8,6 +8,7 @@ from litestar import Controller, Request, delete, get, post, put
 from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody
 
+from services.contracts.teams import Permission
 from services.kit.caching.response_cache import (
     Public,
     cacheable_for_guests,
@@ -18,6 +19,7 @@ from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, Visitor, reject_unknown_parameters
 from services.kit.http.paging import page_from_total
 from services.kit.http.personal_data import check_service
+from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import utc_now
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.ticket_types import TicketTypeUseCases
@@ -76,6 +78,7 @@ class TicketTypeController(Controller):
         "/{type_id:str}",
         responses=documented(403, 404, 503),
         summary="Get a ticket type",
+        opt=team_permission(Permission.READ_EVENTS, checks_event=True),
         operation_id="getTicketType",
         legacy=True,
     )
@@ -90,6 +93,7 @@ class TicketTypeController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503, codes={409: ["payout-account-required"]}),
         summary="Update a ticket type",
+        opt=team_permission(Permission.EDIT_EVENTS, checks_event=True),
         operation_id="updateTicketType",
         legacy=True,
     )
@@ -109,6 +113,7 @@ class TicketTypeController(Controller):
         security=BEARER,
         responses=documented(401, 403, 404, 409, 503),
         summary="Withdraw a ticket type",
+        opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND, checks_event=True),
         operation_id="withdrawTicketType",
         legacy=True,
     )
@@ -154,6 +159,7 @@ class EventController(Controller):
         middleware=[cacheable_for_guests],
         responses=documented(403, 404, 503),
         summary="Get an event",
+        opt=team_permission(Permission.READ_EVENTS),
         operation_id="getEvent",
         legacy=True,
     )
@@ -168,6 +174,7 @@ class EventController(Controller):
         middleware=[cacheable_for_guests],
         responses=documented(403, 404, 503),
         summary="List the ticket types of an event",
+        opt=team_permission(Permission.READ_EVENTS),
         operation_id="listTicketTypes",
         legacy=True,
     )
@@ -187,6 +194,7 @@ class EventController(Controller):
             400, 401, 503, codes={403: ["email-not-verified"], 409: ["payout-account-required"]}
         ),
         summary="Create a ticket type",
+        opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="createTicketType",
         legacy=True,
     )
@@ -206,6 +214,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(401, 403, 409, 503),
         summary="Withdraw all ticket types",
+        opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND),
         operation_id="withdrawAllTicketTypes",
         legacy=True,
     )
@@ -219,6 +228,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
         summary="Set the ticket limit per buyer",
+        opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="setBuyerLimit",
     )
     async def set_buyer_limit(
@@ -237,6 +247,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(401, 403, 404, 409, 503),
         summary="Refund all tickets of an event",
+        opt=team_permission(Permission.REFUND),
         operation_id="refundEvent",
     )
     async def refund(

@@ -8,6 +8,7 @@ from litestar.params import FromPath, JSONBody
 from litestar.response import Redirect
 
 from services.contracts.errors import ForbiddenError, InvalidError, RefusedError
+from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import BODY_ERRORS, documented
 from services.kit.http.app import (
     BEARER,
@@ -20,6 +21,7 @@ from services.kit.http.app import (
     reject_unknown_parameters,
 )
 from services.kit.http.paging import page_from_total
+from services.kit.http.teams import team_permission
 from services.kit.runtime import logs
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.payments import PaymentUseCases
@@ -182,12 +184,13 @@ class OrderController(Controller):
         "/",
         responses=documented(401, 403, 404, 503),
         summary="Get an order",
+        opt=team_permission(Permission.READ_ORDERS, checks_event=True),
         operation_id="getOrder",
         legacy=True,
     )
     async def order(self, order_id: FromPath[str], caller: Caller, orders: Orders) -> OrderView:
         """Return an order to its buyer or to the event's creator."""
-        return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
+        return schemas.order_view(await orders.get(caller, order_id), caller.acting_user())
 
     @get(
         "/pdf",
@@ -208,6 +211,7 @@ class OrderController(Controller):
         status_code=200,
         responses=documented(401, 403, 404, 503),
         summary="Cancel an unpaid order",
+        opt=team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
         operation_id="cancelOrder",
     )
     async def cancel(
@@ -215,13 +219,14 @@ class OrderController(Controller):
     ) -> OrderView:
         """Cancel an unpaid order, as its buyer or the event's creator. A paid order stays paid."""
         await payments.cancel_order((await orders.get(caller, order_id)).order)
-        return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
+        return schemas.order_view(await orders.get(caller, order_id), caller.acting_user())
 
     @post(
         "/refund",
         status_code=200,
         responses=documented(400, 401, 403, 404, 409, 422, 503),
         summary="Refund an order",
+        opt=team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
         operation_id="refundOrder",
     )
     async def refund(
@@ -247,13 +252,14 @@ class OrderController(Controller):
             raise InvalidError("Idempotency-Key: is required with amount", field="Idempotency-Key")
         else:
             await refunds.refund_amount(caller, order_id, body.amount, key)
-        return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
+        return schemas.order_view(await orders.get(caller, order_id), caller.acting_user())
 
     @post(
         "/refund/retry",
         status_code=200,
         responses=documented(401, 403, 404, 503),
         summary="Retry a failed refund",
+        opt=team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
         operation_id="retryRefund",
     )
     async def retry_refund(
@@ -261,7 +267,7 @@ class OrderController(Controller):
     ) -> OrderView:
         """Retry an order's failed refund. The buyer or the event's creator can do this."""
         await refunds.retry(caller, order_id)
-        return schemas.order_view(await orders.get(caller, order_id), caller.user_id)
+        return schemas.order_view(await orders.get(caller, order_id), caller.acting_user())
 
 
 class TicketController(Controller):
@@ -320,6 +326,7 @@ class TicketController(Controller):
         "/verify",
         responses=documented(401, 503, codes={403: ["forged", "replaced"]}),
         summary="Check in a ticket (legacy clients)",
+        opt=team_permission(Permission.MANAGE_DOOR, checks_event=True),
         operation_id="verifyTicket",
         legacy=True,
     )
@@ -345,6 +352,7 @@ class TicketController(Controller):
         status_code=200,
         responses=documented(400, 401, 403, 404, 503),
         summary="Check in a ticket by ID",
+        opt=team_permission(Permission.MANAGE_DOOR, checks_event=True),
         operation_id="checkInTicket",
     )
     async def admit(
@@ -358,8 +366,9 @@ class TicketController(Controller):
         """Check in a ticket, and return the attendee and the reason for any rejection.
 
         Repeating a successful request with the same `Idempotency-Key` succeeds again. A ticket for
-        an event that has ended is rejected as `other-event`, unless `eventId` is that event. More
-        than 12 hours before the start, a ticket is rejected as `too-early`.
+        an event that has ended is rejected as `other-event`, unless `eventId` is that event. A
+        ticket is `too-early` before the door's `validFrom`, which defaults to 12 hours before the
+        start. It is `too-late` from the door's `validUntil`, if that is set.
 
         A reissued ticket is rejected as `replaced` unless the request has its `generation` from the
         attendee list. Send scanned codes to `POST /admission`, which verifies their signature.
@@ -367,12 +376,13 @@ class TicketController(Controller):
         body = data or AdmissionInput()
         presented = UnsignedTicket(ticket_id, body.generation)
         admission = await tickets.admit(caller, presented, body.event_id, key=key)
-        return schemas.admission_view(admission)
+        return schemas.admission_view(admission, caller)
 
     @delete(
         "/admission",
         responses=documented(401, 403, 409, 503),
         summary="Undo a check-in",
+        opt=team_permission(Permission.MANAGE_DOOR, checks_event=True),
         operation_id="undoCheckIn",
     )
     async def undo_check_in(

@@ -15,11 +15,15 @@ from services.ticketing.storage import (
     ticket_types,
     webhook_events,
 )
+from services.ticketing.storage.door import devices, feed, scans
 
 INDEXES: Indexes = {
     **events.INDEXES,
     **ticket_types.INDEXES,
     **orders.INDEXES,
+    orders.COLLECTION: [*orders.INDEXES[orders.COLLECTION], *feed.INDEXES],
+    **devices.INDEXES,
+    **scans.INDEXES,
     **organizer_messages.INDEXES,
     **webhook_events.INDEXES,
     **ledger.INDEXES,

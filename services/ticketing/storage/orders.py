@@ -44,6 +44,7 @@ BY_BUYER = [("userId", ASCENDING), *NEWEST]
 REFUND_DUE: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
 SETTLED: Document = {"status": {"$in": ["COMPLETED", "CANCELLED"]}}
 HAS_PENDING_REFUND: Document = {"payment.refunds.state": "pending"}
+GIVEN_AWAY: Document = {"guest.kind": {"$exists": True}}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("tickets.id", unique=True),
@@ -56,6 +57,7 @@ INDEXES: mongo.Indexes = {
         IndexModel("payment.id", partialFilterExpression={"payment.id": {"$exists": True}}),
         IndexModel("bookAt", partialFilterExpression={"bookAt": {"$exists": True}}),
         IndexModel("payment.refunds.state", partialFilterExpression=HAS_PENDING_REFUND),
+        IndexModel(["guest.isErased", "eventId"], partialFilterExpression=GIVEN_AWAY),
     ]
 }
 
@@ -295,17 +297,6 @@ class MongoOrders:
             {"$limit": MAX_EVENTS},
         ]
         return [row["_id"] async for row in await self._rows.aggregate(stages)]
-
-    async def admit(self, ticket_id: str, generation: int, at: datetime, key: str | None) -> bool:
-        """Atomically mark a ticket as used. Return False if it is inactive or was reissued."""
-        # `$not` also matches generation 0, which is not stored.
-        current = {"generation": {"$not": {"$gt": generation}}}
-        active = {"tickets": {"$elemMatch": {"id": ticket_id, "status": "ACTIVE", **current}}}
-        used = {"tickets.$.status": "USED", "tickets.$.usedAt": at, "tickets.$.admissionKey": key}
-        result = await self._rows.update_one(
-            {"tickets.id": ticket_id, **active}, {"$set": used, "$inc": {"version": 1}}
-        )
-        return result.modified_count == 1
 
     async def claim_due(self, due: Due, now: datetime) -> Order | None:
         """Claim an order for background processing.

@@ -116,6 +116,7 @@ class MongoSales:
                 row["count"],
                 round(row["amount"]),
                 row["admitted"],
+                row["givenAway"],
             )
             async for row in rows
         ]
@@ -211,7 +212,12 @@ def group_totals(key: Document, count: Document | int) -> Document:
     """Return a `$group` stage that sums `count`, the revenue and the check-ins of tickets."""
     price = {"$cond": [IS_SOLD, "$tickets.price", {"$ifNull": ["$tickets.retained", 0]}]}
     revenue = {"$multiply": [price, "$revenueShare"]}
-    terms = {"count": count, "amount": revenue, "admitted": {"$cond": ["$tickets.usedAt", 1, 0]}}
+    terms = {
+        "count": count,
+        "amount": revenue,
+        "admitted": {"$cond": ["$tickets.usedAt", 1, 0]},
+        "givenAway": {"$cond": ["$guest", 1, 0]},
+    }
     return {"$group": {"_id": key, **{name: {"$sum": term} for name, term in terms.items()}}}
 
 

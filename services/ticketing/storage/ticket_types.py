@@ -210,6 +210,12 @@ class MongoTicketTypes:
         row = await self._rows.find_one({"_id": type_id}, {"scheduledRefund": 1})
         return None if row is None else row.get("scheduledRefund")
 
+    async def scheduled_refunds_by_type(self, event_id: str) -> Mapping[str, TicketStatus]:
+        """Return the status that scheduled refunds will give an event's tickets, by type ID."""
+        query = {"eventId": event_id, "scheduledRefund": {"$exists": True}}
+        rows = self._rows.find(query, {"scheduledRefund": 1})
+        return {row["_id"]: row["scheduledRefund"] async for row in rows}
+
     async def finish_refunds(self, type_id: str) -> None:
         """Record that all tickets of a type marked for refund have been revoked."""
         await self._rows.update_one({"_id": type_id}, {"$unset": {"scheduledRefund": ""}})
@@ -241,6 +247,8 @@ class MongoTicketTypes:
 
 def _on_sale(change: StockChange) -> Document:
     """Return the filter for a ticket type that is on sale and has the expected version."""
+    if change.is_given_away:
+        return {"isWithdrawn": False}
     return OPEN if change.version is None else {**OPEN, "version": change.version}
 
 

@@ -10,7 +10,7 @@ from services.contracts.messages import UserDeleted, UserErased
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Intents, Outbox, Transaction
 from services.users.application.models import REMOVAL
-from services.users.application.ports import Accounts, Users
+from services.users.application.ports import Accounts, TeamData, Users
 from services.users.application.profiles import check_session
 from services.users.application.receipts import Receipts
 from services.users.application.throttle import Throttle
@@ -28,6 +28,7 @@ class ProfileDeletion:
     transaction: Transaction
     receipts: Receipts
     throttle: Throttle
+    teams: TeamData
 
     async def delete_profile(self, user_id: str, subject: str = "") -> str:
         """Delete a profile and publish ``user.deleted`` atomically. Return the receipt ID.
@@ -47,6 +48,7 @@ class ProfileDeletion:
             if user is None:
                 raise NotFoundError("no such user")
             await self.users.remove(user_id)
+            await self.teams.erase(user_id, user.account.email)
             await self.throttle.delete_known_addresses(user_id)
             await self.intents.open(REMOVAL, user_id, account=subject)
             await self.outbox.append(UserDeleted(id=user_id), key=user_id, version=user.version + 1)

@@ -71,14 +71,29 @@ class Peers(Protocol):
         ...
 
 
+class TeamExport(Protocol):
+    """The source of a user's team data."""
+
+    def export(self, user_id: str, verified_email: str | None) -> AsyncIterator[ExportLine]:
+        """Yield a user's memberships, team and invitations."""
+        ...
+
+
 class Exports:
     """Builds personal data exports, with a limit on how many run concurrently."""
 
     def __init__(
-        self, *, users: Users, accounts: Accounts, peers: Peers, archive: Callable[[], Archive]
+        self,
+        *,
+        users: Users,
+        accounts: Accounts,
+        teams: TeamExport,
+        peers: Peers,
+        archive: Callable[[], Archive],
     ) -> None:
         self._users = users
         self._accounts = accounts
+        self._teams = teams
         self._peers = peers
         self._archive = archive
         self._running: set[str] = set()
@@ -182,3 +197,6 @@ class Exports:
             yield Section(name=name, about=about)
             for fields in keycloak_data.get(name, ()):
                 yield Item(dict(fields))
+        verified_email = record.email if record and record.is_verified else None
+        async for line in self._teams.export(user_id, verified_email):
+            yield line

@@ -21,6 +21,7 @@ VERIFICATION = "verification"
 RESET = "reset"
 MAILS_PER_RECIPIENT = 3
 MAILS_PER_IP = 30
+INVITATIONS_PER_DAY = 100
 
 
 class Limit(msgspec.Struct, frozen=True):
@@ -147,6 +148,21 @@ class Throttle:
         if count <= MAILS_PER_RECIPIENT:  # A failed send may still have been delivered.
             await self._counters.reset(_key("mails-to", kind, recipient))
         return count < MAILS_PER_RECIPIENT
+
+    async def consume_invitation_quota(self, organization_id: str, email: str) -> None:
+        """Count a team invitation against the organization's quotas.
+
+        Raises:
+            TooManyRequestsError: the organization has sent too many invitations to this address
+                within an hour, or in total within a day.
+        """
+        for key, window, limit in (
+            (_key("invitations-to", organization_id, email), HOUR, MAILS_PER_RECIPIENT),
+            (_key("invitations-from", organization_id), timedelta(days=1), INVITATIONS_PER_DAY),
+        ):
+            count, time_left = await self._counters.increment(key, window)
+            if count > limit:
+                raise too_many_mails(time_left)
 
     async def record_registration(self, recipient: str, ip_address: str) -> None:
         """Count a registration against the IP address's quota of verification emails.

@@ -9,19 +9,33 @@ from services.kit.http.error_responses import plain_text
 from services.kit.identity.signing_keys import SigningKeys
 from services.users.application.account_deletion import AccountDeletion
 from services.users.application.exports import Exports
+from services.users.application.invitations import InvitationUseCases
 from services.users.application.mail_recipients import Contacts
 from services.users.application.passwords import PasswordUseCases
-from services.users.application.profiles import ProfileUseCases
+from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
 from services.users.application.sign_in import SignInUseCases
+from services.users.application.teams import TeamUseCases
 from services.users.domain import MAX_NAME, ROLES
 from services.users.http.authentication import SessionController
 from services.users.http.controllers import UserController
 from services.users.http.cookie_sessions import BrowserSessionController
 from services.users.http.personal_data import PrivacyController, get_contact
+from services.users.http.teams import (
+    MembershipController,
+    TeamController,
+    get_membership,
+    prepare_invitation_email,
+)
 
 PARAMETERS: Parameters = {
     "user_id": described("The user's id.", "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10", format="id"),
+    "organization_id": described(
+        "The organization's user ID.", "3c7e2a90-5b1d-4e8f-a6c4-9d0b1f2e3a4b", format="id"
+    ),
+    "invitation_id": described(
+        "The invitation's ID.", "8d4f6b12-0c3e-4a7d-b5f9-1e2c3d4a5b6c", format="id"
+    ),
     "receipt_id": described(
         "Receipt ID, from the `Location` header of the account deletion response.",
         "9f2c4b7d1e6a4f0c8b3d5a7e9c1f2b4d",
@@ -44,13 +58,17 @@ PARAMETERS: Parameters = {
 }
 
 API = Api(
-    summary="Accounts, profiles and sign-in.",
+    summary="Accounts, profiles, sign-in and teams.",
     routes=[
         PrivacyController,
         SessionController,
         BrowserSessionController,
         UserController,
+        TeamController,
+        MembershipController,
         get_contact,
+        get_membership,
+        prepare_invitation_email,
     ],
     legacy_error_format=plain_text,
     parameters=PARAMETERS,
@@ -67,5 +85,8 @@ class RouteDependencies(TypedDict):
     contacts: Contacts
     exports: Exports
     receipts: Receipts
+    teams: TeamUseCases
+    invitations: InvitationUseCases
+    urls: PublicUrls
     keys: SigningKeys
     trusted_proxies: TrustedProxies

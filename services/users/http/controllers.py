@@ -7,12 +7,14 @@ from litestar.di import NamedDependency, Provide
 from litestar.params import FromPath, FromQuery, JSONBody, MultipartBody, QueryParameter
 
 from services.contracts.pictures import MAX_PICTURE_BYTES
+from services.contracts.teams import Permission
 from services.kit.caching.response_cache import Public, cacheable, invalidating, mark_public
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, Visitor
 from services.kit.http.client_address import ClientAddress, provide_client_address
 from services.kit.http.multipart import file_limit
+from services.kit.http.teams import team_permission
 from services.users import domain
 from services.users.application.account_deletion import AccountDeletion
 from services.users.application.passwords import PasswordUseCases
@@ -70,6 +72,7 @@ class UserController(Controller):
         "/{user_id:str}",
         middleware=[cacheable],
         responses=documented(404, 503),
+        opt=team_permission(Permission.READ_EVENTS, checks_event=True),
         operation_id="getUser",
         legacy=True,
         summary="Get a user",
@@ -82,7 +85,11 @@ class UserController(Controller):
         An organization can also be requested by its handle, such as `@sunset`.
         """
         user = await profiles.get_by_id_or_handle(user_id)
-        is_owner = visitor is not None and visitor.user_id == user.id
+        is_owner = (
+            visitor is not None
+            and visitor.user_id == user.id
+            and visitor.can(Permission.EDIT_PROFILE)
+        )
         mark_public(
             Public(source_ids=(user.id,), is_writer=lambda caller: caller.user_id == user.id)
         )
@@ -100,6 +107,7 @@ class UserController(Controller):
         status_code=204,
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
+        opt=team_permission(Permission.EDIT_PROFILE),
         operation_id="updateUser",
         legacy=True,
         summary="Update a user",
@@ -151,7 +159,7 @@ class UserController(Controller):
         status_code=200,
         security=BEARER,
         request_max_body_size=FORM_BYTES,
-        opt=PICTURE_LIMIT,
+        opt={**PICTURE_LIMIT, **team_permission(Permission.EDIT_PROFILE)},
         responses=documented(400, 401, 403, 404, 413, 503),
         operation_id="setAvatar",
         legacy=True,
@@ -174,6 +182,7 @@ class UserController(Controller):
         status_code=204,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
+        opt=team_permission(Permission.EDIT_PROFILE),
         operation_id="deleteAvatar",
         legacy=True,
         summary="Delete an avatar",

@@ -3,6 +3,7 @@
 import uuid
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
+from typing import Any
 
 import httpx
 
@@ -354,6 +355,93 @@ def contacting_ticket_holders(clients: LoadClients) -> Begin:
             if messages <= 1 and reissues <= 1 and published == messages + resends + reissues:
                 return []
             return [f"{messages=}, {resends=}, {reissues=}, outbox rows={published}"]
+
+        return Run(lambda: _ignore_errors(send()), retry, findings)
+
+    return begin
+
+
+def uploading_scans(clients: LoadClients) -> Begin:
+    """Prepare the upload of an offline scan. The log and the ticket must change together."""
+
+    async def post(headers: dict[str, str], path: str, body: object) -> object:
+        response = await clients.request("ticketing", "POST", path, json=body, headers=headers)
+        return response.json() if response.is_success else response
+
+    async def begin() -> Run:
+        organizer = await clients.organizer()
+        event_id = await clients.publish(organizer)
+        event_path = f"/events/{event_id}"
+        database = clients.stack.database("ticketing")
+
+        async def prepare(path: str, body: object) -> Any:
+            headers = {**organizer.auth, "Idempotency-Key": path}
+            return await clients.retry(lambda: post(headers, path, body))
+
+        terms = {"type": "STANDARD", "price": 0, "quantity": 1}
+        ticket_type = await prepare(f"{event_path}/ticket-types", terms)
+        await prepare(f"{event_path}/guests", {"ticketTypeId": ticket_type["id"], "name": "Ada"})
+        device = {"name": "Phone", "kind": "lead", "gateId": "main"}
+        added = await prepare(f"{event_path}/door/devices", device)
+        paired = await prepare("/door/pairing", {"code": added["pairingUrl"].partition("#")[2]})
+        order = await database["orders"].find_one({"eventId": event_id}) or {}
+        clock = {"deviceTime": paired["config"]["serverTime"], "clockOffset": 0}
+        scan = {"id": event_id, "sequence": 1, "action": "in", "verdict": "accepted", **clock}
+        batch = {"scans": [{**scan, "ticketId": order["tickets"][0]["id"]}], **clock}
+
+        async def send() -> object:
+            headers = {"Authorization": f"Bearer {paired['token']}"}
+            return await post(headers, "/door/scan-batches", batch)
+
+        async def retry() -> None:
+            await clients.retry(send)
+
+        async def findings() -> list[str]:
+            logged = await database["door_scans"].count_documents({"eventId": event_id})
+            query = {"eventId": event_id, "tickets.status": "USED"}
+            used = await database["orders"].count_documents(query)
+            return [] if logged == used else [f"{logged=}, {used=}"]
+
+        return Run(lambda: _ignore_errors(send()), retry, findings)
+
+    return begin
+
+
+def giving_tickets_away(clients: LoadClients) -> Begin:
+    """Prepare a complimentary ticket. A crash must neither duplicate it nor lose its email."""
+
+    async def post(person: Person, path: str, body: object) -> object:
+        headers = {**person.auth, "Idempotency-Key": path}
+        response = await clients.request("ticketing", "POST", path, json=body, headers=headers)
+        return response.json() if response.is_success else response
+
+    async def begin() -> Run:
+        organizer = await clients.organizer()
+        event_id = await clients.publish(organizer)
+        terms = {"type": "STANDARD", "price": 0, "quantity": 2}
+        ticket_type = await clients.retry(
+            lambda: post(organizer, f"/events/{event_id}/ticket-types", terms)
+        )
+        body = {
+            "ticketTypeId": ticket_type["id"],
+            "name": "Ada",
+            "email": f"{event_id}@example.com",
+        }
+
+        async def send() -> object:
+            return await post(organizer, f"/events/{event_id}/complimentary-tickets", body)
+
+        async def retry() -> None:
+            await clients.retry(send)
+
+        async def findings() -> list[str]:
+            database = clients.stack.database("ticketing")
+            order_ids = await database["orders"].distinct("_id", {"eventId": event_id})
+            published = await database["outbox"].count_documents({"key": {"$in": order_ids}})
+            stock = await database["ticket_types"].find_one({"_id": ticket_type["id"]}) or {}
+            if len(order_ids) == published == stock["sold"] <= 1:
+                return []
+            return [f"orders={len(order_ids)}, sold={stock['sold']}, outbox rows={published}"]
 
         return Run(lambda: _ignore_errors(send()), retry, findings)
 

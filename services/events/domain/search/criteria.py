@@ -55,6 +55,7 @@ class Criteria:
         other: a preset list: "upcoming", "popular", "recently_added" or "feed".
         is_fresh: whether to bypass the word cache, so that organizers see their own writes.
         includes_unlisted: whether unlisted events match. Requires `organization_id` to be set.
+        event_ids: the events that the calling team member is limited to, or None for all.
     """
 
     statuses: frozenset[Status] | None = frozenset({Status.PUBLISHED})
@@ -77,6 +78,7 @@ class Criteria:
     other: str | None = None
     is_fresh: bool = False
     includes_unlisted: bool = False
+    event_ids: frozenset[str] | None = None
 
     def is_cacheable(self, facets: Sequence[str] | None) -> bool:
         """Return whether the results, with these facets, may be cached.
@@ -102,7 +104,7 @@ class Criteria:
     def scope(self) -> bytes:
         """Serialize the criteria deterministically, to bind a cursor to its search."""
         statuses = None if self.statuses is None else sorted(self.statuses)
-        per_caller = {"is_fresh", "includes_unlisted"}
+        per_caller = {"is_fresh", "includes_unlisted", "event_ids"}
         fields = {name: value for name, value in vars(self).items() if name not in per_caller}
         return repr({**fields, "statuses": statuses}).encode()
 

@@ -74,7 +74,7 @@ def isolate_status(options: Sequence[Document], status: str) -> list[Document]:
 
 
 def conditions(criteria: Criteria, *, exclude: Iterable[str] = ()) -> list[Document]:
-    """Return the filters for tags, cities, price, date and organization.
+    """Return the filters for tags, cities, price, date, organization and event limit.
 
     Args:
         criteria: the search.
@@ -88,6 +88,9 @@ def conditions(criteria: Criteria, *, exclude: Iterable[str] = ()) -> list[Docum
         "organization": [{"organizations": criteria.organization_id}]
         if criteria.organization_id is not None
         else [],
+        "events": []
+        if criteria.event_ids is None
+        else [{"_id": {"$in": sorted(criteria.event_ids)}}],
     }
     left_out = set(exclude)
     return [clause for name, clauses in parts.items() if name not in left_out for clause in clauses]

@@ -11,7 +11,7 @@ from litestar.openapi.datastructures import ResponseSpec
 from litestar.routes import HTTPRoute
 
 from services.contracts import idempotency
-from services.kit.http import error_responses
+from services.kit.http import error_responses, teams
 from services.kit.http.api_docs.error_codes import MEANINGS
 from services.kit.http.api_docs.json_schema import StructSchemas, reference, simplified
 from services.kit.http.error_responses import (
@@ -32,6 +32,12 @@ _GENERAL_CODES: dict[int, str] = {
 }
 # The errors of reading any request body.
 BODY_ERRORS: Mapping[int, Sequence[str]] = {400: ["incomplete"], 408: [], 413: [], 503: ["busy"]}
+# The errors of a request that a team member makes for an organization.
+TEAM_ERRORS: Mapping[int, Sequence[str]] = {
+    401: [],
+    403: ["not-a-member", "permission-denied"],
+    503: [],
+}
 _RETRY_AFTER = {
     "description": "Seconds to wait before retrying.",
     "schema": {"type": "integer"},
@@ -124,6 +130,8 @@ def _describe_operation(
         parameters = {**app.state.parameters, **_CURSOR_PARAMETERS}
     for parameter in operation.get("parameters", []):
         parameter.update(parameters.get(parameter["name"], {}))
+    if access := handler.opt.get(teams.OPTION):
+        operation["x-team-permissions"] = sorted(map(str, access.permissions))
     if "visitor" in handler.parsed_fn_signature.parameters:
         # The token is optional. Generated clients send it only if the operation mentions it.
         operation["security"] = [{"bearer": []}, {}]
@@ -148,12 +156,17 @@ def _describe_responses(
     responses = operation["responses"]
     body_errors = BODY_ERRORS if "requestBody" in operation else {}
     auth_statuses = (401, 403, 503) if handler.resolve_security() else ()
-    for status in sorted({*map(int, responses), *body_errors, *auth_statuses, 500}):
+    team_errors = TEAM_ERRORS if teams.OPTION in handler.opt else {}
+    for status in sorted({*map(int, responses), *body_errors, *team_errors, *auth_statuses, 500}):
         if status >= HTTPStatus.BAD_REQUEST:
-            codes = [_GENERAL_CODES[status], *body_errors.get(status, ())]
+            codes = [
+                _GENERAL_CODES[status],
+                *body_errors.get(status, ()),
+                *team_errors.get(status, ()),
+            ]
             declared = (handler.responses or {}).get(status)
             if isinstance(declared, _StatusSpec):
-                codes.extend(declared.codes)
+                codes.extend(code for code in declared.codes if code not in codes)
             if status == HTTPStatus.BAD_REQUEST and error_format is not problem:
                 codes.append(error_responses.BAD_REQUEST)
             responses[str(status)] = _error_response(status, codes, error_format)

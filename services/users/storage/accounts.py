@@ -2,7 +2,7 @@
 
 import hashlib
 import re
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Mapping, Sequence
 from datetime import datetime, timedelta
 from functools import partial
 from itertools import product
@@ -78,6 +78,11 @@ class MongoUsers:
         """Return a user, or ``None`` if the user does not exist."""
         row = await self._rows.find_one({"_id": user_id}, session=mongo.session())
         return None if row is None else from_document(row, User)
+
+    async def get_many(self, user_ids: Sequence[str]) -> Mapping[str, User]:
+        """Return the users that exist, by ID."""
+        rows = self._rows.find({"_id": {"$in": list(user_ids)}}, session=mongo.session())
+        return {row["_id"]: from_document(row, User) async for row in rows}
 
     async def find_by_sign_in_name(self, name: str) -> User | None:
         """Return the user with a username or email address, as normalized by `sign_in_name`."""

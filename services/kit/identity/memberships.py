@@ -1,0 +1,122 @@
+"""Resolves the membership of a user who acts for an organization (docs/adr/0074-teams.md)."""
+
+import asyncio
+import re
+import time
+from collections import OrderedDict
+from collections.abc import Callable
+from typing import Protocol
+
+import httpx
+import msgspec
+from prometheus_client import Counter
+
+from services.contracts import teams
+from services.contracts.errors import ForbiddenError, UnavailableError
+from services.contracts.roles import ORGANIZATION
+from services.contracts.teams import Grant
+from services.kit.identity.verifier import Identity
+
+# Counted from the start of a lookup, so that a removal takes effect within this time.
+CACHE_SECONDS = 3.0
+TIMEOUT_SECONDS = 2.0
+MAX_CACHED = 10_000
+# Any signed-in user can cause lookups, so they must not occupy the whole connection pool.
+MAX_CONCURRENT_REQUESTS = 8
+_USER_ID = re.compile(r"[A-Za-z0-9-]{1,64}")
+
+LOOKUPS = Counter(
+    "eventonight_membership_lookups_total",
+    "Team membership lookups in the users service: member, not-a-member, failed.",
+    ["outcome"],
+)
+
+
+class Memberships(Protocol):
+    """The source of team memberships."""
+
+    async def grant(self, organization_id: str, user_id: str) -> Grant | None:
+        """Return what a user may do for an organization, or ``None`` if the user is no member."""
+        ...
+
+
+async def act_for(caller: Identity, organization_id: str, memberships: Memberships) -> Identity:
+    """Return the identity with which a team member acts for an organization.
+
+    Raises:
+        ForbiddenError: The caller is not a member of the organization's team.
+        UnavailableError: The membership cannot be looked up.
+    """
+    user_id = caller.as_user()
+    grant = None
+    if _USER_ID.fullmatch(organization_id):
+        grant = await memberships.grant(organization_id, user_id)
+    if grant is None:
+        message = f"{teams.HEADER}: you are not a member of this organization's team"
+        raise ForbiddenError(message, code="not-a-member")
+    return msgspec.structs.replace(
+        caller,
+        user_id=organization_id,
+        # The member's own roles, such as platform administrator, must not carry over.
+        roles=frozenset({ORGANIZATION}),
+        actor_id=user_id,
+        permissions=grant.permissions,
+        event_ids=grant.event_ids,
+    )
+
+
+class HttpMemberships:
+    """Looks up memberships in the users service. Denials and failures are not cached.
+
+    Args:
+        users_url: Base URL of the users service.
+        tokens: Adds this service's access token to a request.
+        client: HTTP client.
+        clock: Returns a monotonic time in seconds.
+    """
+
+    def __init__(
+        self,
+        users_url: str,
+        tokens: httpx.Auth,
+        client: httpx.AsyncClient,
+        clock: Callable[[], float] = time.monotonic,
+    ) -> None:
+        self._url = f"{users_url.rstrip('/')}{teams.MEMBERSHIP_PATH}"
+        self._tokens = tokens
+        self._client = client
+        self._clock = clock
+        self._slots = asyncio.Semaphore(MAX_CONCURRENT_REQUESTS)
+        self._cache: OrderedDict[str, tuple[Grant, float]] = OrderedDict()
+        for outcome in ("member", "not-a-member", "failed"):
+            LOOKUPS.labels(outcome)
+
+    async def grant(self, organization_id: str, user_id: str) -> Grant | None:
+        """Return a membership that is at most `CACHE_SECONDS` old, or ``None``.
+
+        Raises:
+            UnavailableError: The users service did not respond. An expired entry is never used.
+        """
+        url = self._url.format(organization_id=organization_id, user_id=user_id)
+        now = self._clock()
+        cached = self._cache.get(url)
+        if cached is not None and now < cached[1]:
+            return cached[0]
+        grant = await self._fetch(url)
+        LOOKUPS.labels("not-a-member" if grant is None else "member").inc()
+        if grant is not None:
+            self._cache[url] = (grant, now + CACHE_SECONDS)
+            self._cache.move_to_end(url)
+            if len(self._cache) > MAX_CACHED:
+                self._cache.popitem(last=False)
+        return grant
+
+    async def _fetch(self, url: str) -> Grant | None:
+        try:
+            async with asyncio.timeout(TIMEOUT_SECONDS), self._slots:
+                response = await self._client.get(url, auth=self._tokens)
+            content = response.raise_for_status().content
+            return msgspec.json.decode(content, type=teams.MembershipLookup).grant
+        except (httpx.HTTPError, TimeoutError, msgspec.DecodeError, UnavailableError) as error:
+            LOOKUPS.labels("failed").inc()
+            raise UnavailableError("membership lookup in the users service failed") from error

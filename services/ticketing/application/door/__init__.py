@@ -1,0 +1,1 @@
+"""Use cases for door devices, scans and the live view."""

@@ -1,0 +1,1 @@
+"""Door rules, devices and scans, as specified in docs/door-protocol.md."""

@@ -1,0 +1,1 @@
+"""Routes for door devices and for the organizer's door pages."""

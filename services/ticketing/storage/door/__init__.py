@@ -1,0 +1,1 @@
+"""Repositories for door settings, devices, scans and the sync feed."""

@@ -1,0 +1,155 @@
+"""Lists, changes and removes the members of an organization's team (docs/adr/0074-teams.md)."""
+
+from collections.abc import AsyncIterator, Mapping, Sequence
+from dataclasses import dataclass
+
+import msgspec
+from prometheus_client import Counter
+
+from services.contracts.errors import ForbiddenError, NotFoundError
+from services.contracts.personal_data import ExportLine, Item, Section
+from services.contracts.roles import ORGANIZATION
+from services.contracts.teams import Grant, Permission
+from services.kit.identity.verifier import Identity
+from services.kit.runtime.clock import instant_text
+from services.kit.storage.ports import Transaction
+from services.users.application.ports import Teams, Users
+from services.users.application.team_models import Access, Invitation, Member
+from services.users.domain import User
+
+TEAM_CHANGES = Counter(
+    "eventonight_team_changes_total",
+    "Changes to teams: invited, revoked (an invitation), joined, updated, removed, left.",
+    ["outcome"],
+)
+
+
+@dataclass(frozen=True)
+class Team:
+    """The members of a team with their profiles, and its pending invitations."""
+
+    members: Sequence[tuple[Member, User]]
+    invitations: Sequence[Invitation]
+
+
+def check_manages_team(caller: Identity, organization_id: str) -> None:
+    """Raise `ForbiddenError` unless the caller is the organization or acts for it."""
+    if caller.user_id != organization_id or ORGANIZATION not in caller.roles:
+        raise ForbiddenError("organizationId: must be your own organization's ID")
+
+
+@dataclass(frozen=True, kw_only=True)
+class TeamUseCases:
+    """Reads and changes memberships. The routes check the permission of a team member."""
+
+    teams: Teams
+    users: Users
+    transaction: Transaction
+
+    async def grant(self, organization_id: str, user_id: str) -> Grant | None:
+        """Return what a user may do for an organization, or ``None`` if the user is no member."""
+        member = await self.teams.member(organization_id, user_id)
+        # Release 0.1.0 deletes an account without deleting its team or its memberships.
+        if member is None or any(
+            [await self.users.get(account_id) is None for account_id in (organization_id, user_id)]
+        ):
+            return None
+        return member.access.grant
+
+    async def get(self, caller: Identity, organization_id: str) -> Team:
+        """Return an organization's team, in the order in which the members joined."""
+        check_manages_team(caller, organization_id)
+        members = await self.teams.members(organization_id)
+        users = await self.users.get_many([member.user_id for member in members])
+        return Team(
+            [(member, users[member.user_id]) for member in members if member.user_id in users],
+            await self.teams.invitations(organization_id),
+        )
+
+    async def memberships(self, caller: Identity) -> list[tuple[Member, User]]:
+        """Return the caller's memberships, each with the organization's profile."""
+        members = await self.teams.memberships(caller.as_user())
+        organizations = await self.users.get_many([member.organization_id for member in members])
+        return [
+            (member, organizations[member.organization_id])
+            for member in members
+            if member.organization_id in organizations
+        ]
+
+    async def update(
+        self, caller: Identity, organization_id: str, user_id: str, access: Access
+    ) -> tuple[Member, User]:
+        """Replace a member's role and event limit.
+
+        Raises:
+            ForbiddenError: the caller does not manage this team.
+            NotFoundError: the user is not a member.
+        """
+        check_manages_team(caller, organization_id)
+
+        async def work() -> tuple[Member, User]:
+            await self.teams.lock(organization_id)
+            member = await self.teams.member(organization_id, user_id)
+            user = await self.users.get(user_id)
+            if member is None or user is None:
+                raise NotFoundError("no such team member")
+            if member.access == access:
+                return member, user
+            if Permission.MANAGE_TEAM not in access.grant.permissions:
+                await self._revoke_invitations_by(member)
+            return await self.teams.set_access(member, access), user
+
+        result = await self.transaction(work)
+        TEAM_CHANGES.labels("updated").inc()
+        return result
+
+    async def remove(self, caller: Identity, organization_id: str, user_id: str) -> None:
+        """Remove a user from a team. Idempotent."""
+        check_manages_team(caller, organization_id)
+        if await self.transaction(lambda: self._remove(organization_id, user_id)):
+            TEAM_CHANGES.labels("removed").inc()
+
+    async def leave(self, caller: Identity, organization_id: str) -> None:
+        """Remove the caller from a team. Idempotent."""
+        user_id = caller.as_user()
+        if await self.transaction(lambda: self._remove(organization_id, user_id)):
+            TEAM_CHANGES.labels("left").inc()
+
+    async def _remove(self, organization_id: str, user_id: str) -> bool:
+        member = await self.teams.member(organization_id, user_id)
+        if member is None:
+            return False
+        await self.teams.lock(organization_id)
+        await self._revoke_invitations_by(member)
+        await self.teams.remove_member(member)
+        return True
+
+    async def _revoke_invitations_by(self, member: Member) -> None:
+        """Revoke a former owner's invitations, which could otherwise let that owner back in."""
+        for invitation in await self.teams.invitations(member.organization_id):
+            if invitation.invited_by == member.user_id:
+                await self.teams.remove_invitation(invitation)
+
+    async def export(self, user_id: str, verified_email: str | None) -> AsyncIterator[ExportLine]:
+        """Yield a user's memberships, team and invitations for the personal data export."""
+        yield Section(name="memberships", about="The teams that you are a member of.")
+        for member in await self.teams.memberships(user_id):
+            yield Item({"organizationId": member.organization_id, **_member_fields(member)})
+        yield Section(name="team", about="The members of your organization's team.")
+        for member in await self.teams.members(user_id):
+            yield Item({"userId": member.user_id, **_member_fields(member)})
+        yield Section(name="team invitations", about="Pending invitations from you and to you.")
+        received = await self.teams.invitations_to(verified_email) if verified_email else ()
+        for invitation in (*await self.teams.invitations(user_id), *received):
+            yield Item(
+                {
+                    "organizationId": invitation.organization_id,
+                    "email": invitation.email,
+                    **msgspec.to_builtins(invitation.access),
+                    "expiresAt": instant_text(invitation.expires_at),
+                }
+            )
+
+
+def _member_fields(member: Member) -> Mapping[str, object]:
+    return {**msgspec.to_builtins(member.access), "joinedAt": instant_text(member.joined_at)}

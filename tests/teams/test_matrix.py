@@ -1,0 +1,213 @@
+"""The authorization matrix for team members, generated from `ROLE_PERMISSIONS` and the routes."""
+
+import re
+from collections.abc import Awaitable, Callable, Iterator
+from pathlib import Path
+
+import httpx
+import pytest
+from litestar.routes import HTTPRoute
+
+import routes
+from client import Person
+from contracts.tables import Right, rights
+from in_process.backend import Backend
+from scene import RouteCase, Scene, build_request
+from services import catalogue
+from services.contracts.teams import ROLE_PERMISSIONS, Permission, TeamRole
+from services.kit.http.teams import OPTION, TeamAccess
+from services.kit.identity import memberships
+from services.users.application.team_models import Access
+from services.users.storage.teams import MongoTeams
+from teams.steps import acting_for, verified
+
+GUIDE = Path(__file__).parents[2] / "docs/guides/teams.md"
+OTHER_EVENT = "00000000-0000-4000-8000-000000000001"
+# These routes respond to a member who is limited to other events, but include none of the events.
+NOT_ABOUT_ONE_EVENT = {
+    "users GET /{user_id}",
+    "events GET /search",
+    "events GET /venues",
+    "events GET /cities",
+    "events GET /addresses",
+    "interactions GET /organizations/{organization_id}/reviews",
+    "ticketing GET /organizations/{user_id}/events",
+    "ticketing GET /organizations/{user_id}/orders",
+    "ticketing GET /organizations/{user_id}/orders/csv",
+}
+ACCOUNT_ONLY = {
+    "users DELETE /{user_id}",
+    "users PUT /{user_id}/password",
+    "users GET /{user_id}/export",
+    "users GET /memberships",
+    "users POST /invitations/acceptance",
+    "events GET /calendar",
+    "ticketing POST /checkout-sessions",
+    "ticketing GET /orders/{order_id}/pdf",
+    "ticketing POST /orders/{order_id}/return",
+    "ticketing GET /tickets/{ticket_id}",
+    "ticketing GET /tickets/{ticket_id}/pdf",
+    "ticketing GET /users/{user_id}/orders",
+    "ticketing GET /users/{user_id}/tickets",
+}
+CAUSE_REFUNDS = {
+    "events PUT /{event_id}",
+    "events DELETE /{event_id}",
+    "ticketing DELETE /ticket-types/{type_id}",
+    "ticketing DELETE /events/{event_id}/ticket-types",
+    "ticketing PUT /events/{event_id}/refund-policy",
+    "ticketing POST /events/{event_id}/refund",
+    "ticketing POST /orders/{order_id}/refund",
+    "ticketing POST /orders/{order_id}/refund/retry",
+}
+
+
+def declarations() -> Iterator[tuple[str, TeamAccess]]:
+    for service in catalogue.CONTEXTS:
+        for route in routes.app(service).routes:
+            for handler in route.route_handlers if isinstance(route, HTTPRoute) else ():
+                if OPTION in handler.opt:
+                    for method in handler.http_methods:
+                        yield f"{service} {method} {route.path_format or '/'}", handler.opt[OPTION]
+
+
+DECLARED = dict(declarations())
+# A route's last row is its most private case, such as a draft.
+ROWS = {
+    row.route: row
+    for row in rights()
+    if row.route in DECLARED
+    and row.case != "as oneself"
+    and not (row.case and row.cells["owner"] == row.cells["organization"] == "404")
+}
+
+
+@pytest.fixture(scope="module")
+async def team_scene(backend: Backend) -> Scene:
+    return await Scene.of(backend)
+
+
+@pytest.fixture(scope="module")
+async def member(backend: Backend) -> Person:
+    return await verified(backend)
+
+
+async def set_access(
+    backend: Backend, organization: Person, member: Person, access: Access | None
+) -> None:
+    teams = MongoTeams(backend.databases["users"])
+    if stored := await teams.member(organization.id, member.id):
+        await teams.remove_member(stored)
+    if access is not None:
+        await teams.add_member(organization.id, member.id, access)
+
+
+Send = Callable[[Access | None], Awaitable[httpx.Response]]
+
+
+async def prepare(
+    backend: Backend, scene: Scene, member: Person, row: Right
+) -> tuple[Send, tuple[str, ...]]:
+    """Return a function that sends a valid request with some access, and the organizer's events."""
+    caller = "collaborator" if row.cells["owner"] in {"403", "404"} else "owner"
+    call = await build_request(
+        row.route, scene, RouteCase(row.path, caller, row.case, allowed=True)
+    )
+    organization = call.caller or scene.users[caller]
+    headers = {**call.headers, **acting_for(organization, member)}
+    url = backend.servers.url(row.service) + call.path
+
+    async def send(access: Access | None) -> httpx.Response:
+        await set_access(backend, organization, member, access)
+        return await backend.http.request(row.method, url, headers=headers, **call.options)
+
+    event_ids = await backend.databases["events"]["events"].distinct(
+        "_id", {"creatorId": scene.owner.id}
+    )
+    # Some requests are about an event that only their own service knows.
+    return send, (*event_ids, *call.path.split("/"))
+
+
+@pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
+async def test_route_admits_exactly_the_roles_and_events_in_the_table(
+    backend: Backend, team_scene: Scene, member: Person, row: Right, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(memberships, "CACHE_SECONDS", 0)
+    declared = DECLARED[row.route]
+    send, event_ids = await prepare(backend, team_scene, member, row)
+    allowed = [role for role in TeamRole if declared.permissions <= ROLE_PERMISSIONS[role]]
+    weakest = allowed[-1]
+
+    assert (await send(None)).status_code == 403
+    for role in set(TeamRole) - set(allowed):
+        assert (await send(Access(role))).status_code == 403, role
+
+    response = await send(Access(weakest, (OTHER_EVENT,)))
+    if row.route in NOT_ABOUT_ONE_EVENT:
+        assert response.status_code == 200
+        owned_ids = [key for key in event_ids if len(key) == len(OTHER_EVENT)]
+        assert not [key for key in owned_ids if key in response.text and key != team_scene.owner.id]
+    else:
+        assert response.status_code == 403
+
+    is_organization_wide = "{event_id}" not in row.path and not declared.checks_event
+    response = await send(Access(weakest, None if is_organization_wide else event_ids))
+    assert response.is_success or row.cells["owner"] == str(response.status_code) == "409"
+    # The first request may have deleted the resource, so the others need only pass the guard.
+    for role in allowed[:-1]:
+        assert "team" not in (response := await send(Access(role))).text or response.is_success, (
+            role
+        )
+
+
+async def test_routes_without_a_declaration_reject_even_an_owner(
+    backend: Backend, team_scene: Scene, member: Person
+) -> None:
+    await set_access(backend, team_scene.owner, member, Access(TeamRole.OWNER))
+    headers = acting_for(team_scene.owner, member)
+    for route in routes.all_routes():
+        if route.needs_token and route.name not in DECLARED:
+            url = backend.servers.url(route.service) + re.sub(
+                r"{\w+}", team_scene.owner.id, route.path
+            )
+            response = await backend.http.request(route.method, url, headers=headers)
+            assert response.status_code == 403, route.name
+            assert "not available to team members" in response.text, route.name
+
+
+def test_personal_routes_are_closed_to_teams() -> None:
+    assert {route.name for route in routes.all_routes()} >= ACCOUNT_ONLY
+    assert ACCOUNT_ONLY.isdisjoint(DECLARED)
+    assert not [name for name in DECLARED if name.startswith(("chat", "notifications", "media"))]
+
+
+@pytest.mark.parametrize("route", sorted(CAUSE_REFUNDS))
+def test_route_that_can_cause_refunds_needs_the_refund_permission(route: str) -> None:
+    assert Permission.REFUND in DECLARED[route].permissions
+
+
+def test_guide_shows_the_permissions_of_each_role() -> None:
+    rows = re.findall(r"^\| `([a-z-]+)` \|[^|]+\|(.+)\|$", GUIDE.read_text(), re.MULTILINE)
+    documented = {
+        name: [cell.strip() == "yes" for cell in cells.split("|")] for name, cells in rows
+    }
+    assert documented == {
+        permission.value: [permission in ROLE_PERMISSIONS[role] for role in TeamRole]
+        for permission in Permission
+    }
+
+
+@pytest.mark.parametrize(
+    ("role", "closed"),
+    [
+        (TeamRole.SCANNER, "sales|orders|attendees|guests|receipts|settlement|/views|insights"),
+        (TeamRole.DOOR_LEAD, "sales|orders|receipts|settlement|balance|refund"),
+        (TeamRole.MANAGER, "seller|balance|settlement|members|/team"),
+        (TeamRole.FINANCE, "PUT .*seller|onboarding|admission|members|/team"),
+    ],
+)
+def test_role_reaches_no_route_outside_its_job(role: TeamRole, closed: str) -> None:
+    reachable = [
+        name for name, access in DECLARED.items() if access.permissions <= ROLE_PERMISSIONS[role]
+    ]
+    assert [name for name in reachable if re.search(closed, name)] == []
