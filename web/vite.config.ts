@@ -19,6 +19,8 @@ const ORGANIZER_CODE =
   /\/src\/(workspace|events\/(editor|venues)|ticketing\/sales|users\/profile)\//;
 // The sign-in forms and the tickets, with their QR code library, load with the pages that show them.
 const BUYER_CODE = /\/src\/(users\/sign-in\/|ticketing\/(tickets\/|orders\/ownOrder))/;
+// Only door devices need the scanner and its IndexedDB library.
+const DOOR_CODE = /\/src\/ticketing\/(scanner|check-in)\//;
 const COMPRESSED = /\.(m?js|css|svg|webmanifest)$/;
 
 /** Writes Brotli and gzip copies of text assets, so the server need not compress per request. */
@@ -117,7 +119,9 @@ export default defineConfig({
           groups: [
             {
               name: "shared",
-              test: (id) => SHARED.test(id) && !ORGANIZER_CODE.test(id) && !BUYER_CODE.test(id),
+              test: (id) =>
+                SHARED.test(id) &&
+                ![ORGANIZER_CODE, BUYER_CODE, DOOR_CODE].some((code) => code.test(id)),
               minShareCount: 2,
             },
           ],

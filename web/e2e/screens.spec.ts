@@ -22,6 +22,7 @@ const SCREENS: [name: string, role: Role, path: string][] = [
   ["sign-up", "visitor", "sign-up"],
   ["editor", "organization", "events/new"],
   ["dashboard", "organization", "organizer"],
+  ["payouts", "organization", "organizer/payouts"],
 ];
 const SIZES = [
   [360, 740],

@@ -101,7 +101,7 @@ function notificationUrl({ type, conversationId, eventId }) {
 /** Opens a URL in an existing window, or else in a new one. Check-in windows are never reused. */
 async function openUrl(url) {
   const pages = await self.clients.matchAll({ type: "window" });
-  const page = pages.find(({ url }) => !url.includes("/verify/"));
+  const page = pages.find(({ url }) => !/\/verify\/|\/\w\w\/door$/.test(new URL(url).pathname));
   try {
     await page.navigate(url);
     await page.focus();

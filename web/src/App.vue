@@ -13,6 +13,8 @@ import KeyboardShortcuts from "@/site/KeyboardShortcuts.vue";
 import { useOfflineSupport } from "@/site/offline";
 import { useCacheInvalidation } from "@/site/queryCache";
 import TabBar from "@/site/TabBar.vue";
+import { acting } from "@/teams/acting";
+import TeamBar from "@/teams/TeamBar.vue";
 import { onSignOut, userId } from "@/users/session";
 
 const route = useRoute();
@@ -43,8 +45,9 @@ onErrorCaptured((error, _page, errorSource) => {
 
 <template>
   <a href="#content" class="button main skip">{{ t("skip") }}</a>
-  <AppHeader />
+  <AppHeader v-if="!route.meta.bare" />
   <main id="content" tabindex="-1" :class="{ leaving: isNavigating }">
+    <TeamBar v-if="acting" :membership="acting" />
     <ErrorPage v-if="hasFailed" @retry="router.go(0)" />
     <DeferredContent v-else>
       <RouterView v-slot="{ Component }">
@@ -57,7 +60,7 @@ onErrorCaptured((error, _page, errorSource) => {
     </DeferredContent>
   </main>
   <AppFooter v-if="!route.meta.full" />
-  <TabBar />
+  <TabBar v-if="!route.meta.bare" />
   <KeyboardShortcuts />
   <ToastList />
   <LiveRegion />

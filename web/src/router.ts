@@ -9,7 +9,8 @@ import { isLanguage, LANGUAGES, preferredLanguage, setLanguage } from "@/kit/lan
 import { pagePosition } from "@/kit/pagePosition";
 import { warmUpIntl } from "@/kit/time";
 import { pages } from "@/routes";
-import { isOrganization, restoreSession, userId } from "@/users/session";
+import { checkOrganizerAccess, followTeamAccess } from "@/teams/navigation";
+import { restoreSession, userId } from "@/users/session";
 
 const languagePattern = Object.keys(LANGUAGES).join("|");
 let isBack = false;
@@ -52,6 +53,7 @@ router.beforeEach(async (to, from) => {
   if (to.meta.for) return checkAccess(to);
 });
 
+followTeamAccess(router);
 router.afterEach(() => {
   pagePosition.afterNavigation(isBack);
   isBack = false;
@@ -62,7 +64,7 @@ export function pathWithoutLanguage({ path }: { path: string }): string {
   return path.replace(/^\/\w+/, "");
 }
 
-/** Redirects visitors to the sign-in page, and users with the wrong role to the forbidden page. */
+/** Redirects visitors to the sign-in page, and checks access to organizer pages. */
 async function checkAccess(to: RouteLocationNormalized) {
   await restoreSession();
   if (!userId.value)
@@ -71,8 +73,5 @@ async function checkAccess(to: RouteLocationNormalized) {
       query: { next: to.fullPath },
       params: { language: to.params.language },
     };
-  if (to.meta.for === "organization" && !isOrganization.value) {
-    return { name: "forbidden", params: { language: to.params.language }, replace: true };
-  }
-  return true;
+  return to.meta.for === "organization" ? checkOrganizerAccess(to) : true;
 }

@@ -7,6 +7,8 @@ declare module "vue-router" {
     for?: "account" | "organization";
     /** Whether the page fills the viewport and has no footer. */
     full?: boolean;
+    /** Whether the page has neither the header nor the tab bar. */
+    bare?: boolean;
     /** Whether app updates must neither show a notice on this page nor reload it. */
     uninterrupted?: boolean;
   }
@@ -60,6 +62,12 @@ export const pages: RouteRecordRaw[] = [
     name: "verify",
     component: () => import("@/ticketing/check-in/CheckInPage.vue"),
     meta: { for: "organization", uninterrupted: true },
+  },
+  {
+    path: "door",
+    name: "scanner",
+    component: () => import("@/ticketing/scanner/ScannerPage.vue"),
+    meta: { full: true, bare: true, uninterrupted: true },
   },
   { path: "users/:id", name: "user", component: () => import("@/users/profile/ProfilePage.vue") },
   {
@@ -117,6 +125,12 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "organizer/door",
+    name: "organizerDoor",
+    component: () => import("@/workspace/door/DoorPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "organizer/messages",
     name: "organizerMessages",
     component: () => import("@/workspace/messages/MessagesPage.vue"),
@@ -129,10 +143,27 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "organizer/team",
+    name: "organizerTeam",
+    component: () => import("@/workspace/team/TeamPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "organizer/settings",
     name: "organizerSettings",
     component: () => import("@/workspace/OrganizerSettingsPage.vue"),
     meta: forOrganization,
+  },
+  {
+    path: "teams",
+    name: "teams",
+    component: () => import("@/teams/TeamsPage.vue"),
+    meta: forAccount,
+  },
+  {
+    path: "invitations/accept",
+    name: "teamInvitation",
+    component: () => import("@/teams/InvitationPage.vue"),
   },
   {
     path: "chat/:id?",

@@ -9,6 +9,7 @@ import type { paths as InteractionPaths } from "@/api/types/interactions";
 import type { paths as NotificationPaths } from "@/api/types/notifications";
 import type { paths as TicketingPaths } from "@/api/types/ticketing";
 import type { paths as UserPaths } from "@/api/types/users";
+import { sendForTeam } from "@/teams/requests";
 import { accessToken, refreshAccessToken, userId } from "@/users/session";
 
 export { body } from "@/api/request";
@@ -45,8 +46,12 @@ export function queuedForUser<T>(queueKey: string, change: () => Promise<T>): Pr
   );
 }
 
+function send(request: Request): Promise<Response> {
+  return sendForTeam(request, sendWithToken);
+}
+
 /** Sends a request with the user's access token. On 401, refreshes the token and retries once. */
-async function send(request: Request): Promise<Response> {
+async function sendWithToken(request: Request): Promise<Response> {
   const token = await accessToken();
   if (!token) return userId.value ? sendWithoutToken(request) : sendRequest(request);
   const retryRequest = request.clone();

@@ -28,6 +28,7 @@ function changeLanguage(event: Event): void {
       >
         {{ t(`${topic}.title`) }}
       </RouterLink>
+      <RouterLink :to="{ name: 'scanner' }">{{ t("scanner.title") }}</RouterLink>
       <button type="button" class="keys" @click="isShortcutListOpen = true">
         {{ t("shortcuts.title") }}
       </button>

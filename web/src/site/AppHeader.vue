@@ -4,6 +4,7 @@ import { exploreRoute } from "@/events/city";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import UnreadBadge from "@/notifications/UnreadBadge.vue";
+import { selectedTeam } from "@/teams/memberships";
 import AccountMenu from "@/users/AccountMenu.vue";
 import { isOrganization, userId } from "@/users/session";
 </script>
@@ -22,14 +23,14 @@ import { isOrganization, userId } from "@/users/session";
       </RouterLink>
       <template v-if="userId">
         <RouterLink
-          v-if="isOrganization"
+          v-if="isOrganization || selectedTeam"
           :to="{ name: 'dashboard' }"
           class="button plain"
           :class="{ current: $route.meta.for === 'organization' }"
         >
           <AppIcon name="chart" />{{ t("nav.workspace") }}
         </RouterLink>
-        <RouterLink v-else :to="{ name: 'tickets' }" class="button plain">
+        <RouterLink v-if="!isOrganization" :to="{ name: 'tickets' }" class="button plain">
           <AppIcon name="ticket" />{{ t("nav.tickets") }}
         </RouterLink>
         <RouterLink :to="{ name: 'chat' }" class="button plain">

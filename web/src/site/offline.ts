@@ -8,6 +8,7 @@ import { pathWithoutLanguage } from "@/router";
 import { isOrganization, userId } from "@/users/session";
 
 const WORKER_URL = "/sw.js";
+const DOOR_DEVICE_KEY = "door-device";
 
 /** Caches the app and the user's tickets after sign-in, when the browser is idle. */
 export function useOfflineSupport(): void {
@@ -21,11 +22,27 @@ export function useOfflineSupport(): void {
   usePushes((push) => affectsTickets(push) && refreshOfflineTickets(push).catch(() => undefined));
   useSignals(({ event }) => event === "resync" && prepareForOffline().catch(() => undefined));
   if ("serviceWorker" in navigator) useAppUpdates(navigator.serviceWorker);
+  if (localStorage.getItem(DOOR_DEVICE_KEY)) wipeExpiredDoorData().catch(() => undefined);
+}
+
+/** Makes every page delete expired guest names, because staff may never reopen the scanner. */
+export function markDoorDevice(): void {
+  localStorage.setItem(DOOR_DEVICE_KEY, "yes");
+}
+
+async function wipeExpiredDoorData(): Promise<void> {
+  const { wipeExpiredData } = await import("@/ticketing/scanner/device");
+  await wipeExpiredData();
+}
+
+/** Registers the service worker, which caches the app's code, fonts and languages. */
+export async function registerWorker(): Promise<void> {
+  // Do not cache in development, where files change with every edit.
+  if (import.meta.env.PROD) await navigator.serviceWorker?.register(WORKER_URL);
 }
 
 async function prepareForOffline(): Promise<void> {
-  // Do not cache in development, where files change with every edit.
-  if (import.meta.env.PROD) await navigator.serviceWorker?.register(WORKER_URL);
+  await registerWorker();
   // Organizations sell tickets and do not need offline tickets of their own.
   if (isOrganization.value) return;
   const { cacheTickets } = await import("@/ticketing/tickets/offlineCache");

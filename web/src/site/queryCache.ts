@@ -1,9 +1,13 @@
-/** Invalidates cached queries on real-time notifications, and clears the cache on sign-out. */
+/** Invalidates cached queries on notifications. Clears them on sign-out and on a change of team. */
 import { useQueryCache, type UseQueryEntry } from "@pinia/colada";
+import { watch } from "vue";
 import { affectsTickets, usePushes, useSignals } from "@/notifications/realtime";
+import { acting } from "@/teams/acting";
 import { onSignOut } from "@/users/session";
 
 const RETRY_DELAYS_MS = [1_000, 3_000, 10_000, 30_000];
+/** The key prefixes of queries that are never sent for an organization. */
+const PERSONAL_KEYS = ["chat", "notifications"];
 
 export function useCacheInvalidation(): void {
   const cache = useQueryCache();
@@ -39,12 +43,20 @@ export function useCacheInvalidation(): void {
     for (const keyPrefix of keyPrefixes) refetch(keyPrefix);
   });
 
-  onSignOut(() => {
-    for (const entry of cache.getEntries()) {
+  function clear(entries: UseQueryEntry[]): void {
+    for (const entry of entries) {
       cache.cancel(entry);
       // Disable the entry's GC timer. It removes by key and would evict the next session's entry.
       entry.options &&= { ...entry.options, gcTime: false };
       cache.remove(entry);
     }
-  });
+  }
+
+  onSignOut(() => clear(cache.getEntries()));
+  // The same query returns different data for each organization. Clear it before the page renders.
+  watch(
+    () => acting.value?.organizationId,
+    () => clear(cache.getEntries().filter(({ key }) => !PERSONAL_KEYS.includes(String(key[0])))),
+    { flush: "sync" },
+  );
 }

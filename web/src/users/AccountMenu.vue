@@ -3,6 +3,8 @@
 import { computed, useTemplateRef } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { t } from "@/kit/language";
+import { canForAllEvents } from "@/teams/acting";
+import { selectedTeam } from "@/teams/memberships";
 import UserAvatar from "@/users/UserAvatar.vue";
 import { isOrganization, isPlatformAdmin, onSignOut, session, signOut } from "@/users/session";
 
@@ -14,6 +16,10 @@ const menu = useTemplateRef("menu");
 // After signing in, the user returns to the current page.
 const signInQuery = computed(() =>
   AUTH_ROUTES.has(String(route.name)) ? route.query : { next: route.fullPath },
+);
+
+const mayPublish = computed(() =>
+  selectedTeam.value ? canForAllEvents("edit-events", selectedTeam.value) : isOrganization.value,
 );
 
 async function signOutAndGoHome(): Promise<void> {
@@ -47,12 +53,11 @@ onSignOut(() => {
         t("nav.profile")
       }}</RouterLink>
       <RouterLink :to="{ name: 'tickets' }">{{ t("nav.tickets") }}</RouterLink>
-      <RouterLink v-if="isOrganization" :to="{ name: 'dashboard' }">{{
+      <RouterLink v-if="isOrganization || selectedTeam" :to="{ name: 'dashboard' }">{{
         t("workspace.title")
       }}</RouterLink>
-      <RouterLink v-if="isOrganization" :to="{ name: 'newEvent' }">{{
-        t("nav.publish")
-      }}</RouterLink>
+      <RouterLink v-if="mayPublish" :to="{ name: 'newEvent' }">{{ t("nav.publish") }}</RouterLink>
+      <RouterLink :to="{ name: 'teams' }">{{ t("teams.title") }}</RouterLink>
       <RouterLink v-if="isPlatformAdmin" :to="{ name: 'tonight' }">{{
         t("tonight.title")
       }}</RouterLink>

@@ -11,8 +11,9 @@ export interface Change {
   profile?: Partial<Schemas["ProfileChange"]>;
 }
 
-async function save({ account, profile }: Change): Promise<void> {
-  const params = { path: { user_id: userId.value } };
+/** Updates the given fields of the user's account, or of an organization that the user owns. */
+export async function saveAccount({ account, profile }: Change, id = userId.value): Promise<void> {
+  const params = { path: { user_id: id } };
   // Read first, because PUT replaces all fields and another device may have changed some.
   const current = await body(users.GET("/{user_id}", { params }));
   const accountDTO = {
@@ -32,7 +33,7 @@ async function save({ account, profile }: Change): Promise<void> {
 export function useAccountChange() {
   const cache = useQueryCache();
   return useMutation({
-    mutation: (change: Change) => queuedForUser("account", () => save(change)),
+    mutation: (change: Change) => queuedForUser("account", () => saveAccount(change)),
     onMutate: ({ account, profile }: Change) => {
       const previous = session.value;
       if (!previous) return { previous };

@@ -4,6 +4,7 @@ import { computed } from "vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { mayOpen } from "@/teams/access";
 import {
   useOrganizedEvents,
   useQueryParameter,
@@ -25,7 +26,9 @@ const selected = computed(() =>
 <template>
   <QueryResult :query="query">
     <EmptyNotice v-if="!events.length" :text="t('eventFilter.empty')">
-      <RouterLink :to="{ name: 'newEvent' }" class="button main">{{ t("nav.publish") }}</RouterLink>
+      <RouterLink v-if="mayOpen('newEvent')" :to="{ name: 'newEvent' }" class="button main">{{
+        t("nav.publish")
+      }}</RouterLink>
     </EmptyNotice>
     <div v-else class="stack">
       <EventSelect

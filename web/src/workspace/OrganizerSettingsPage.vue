@@ -1,28 +1,35 @@
 <script setup lang="ts">
 /** The organization's public profile and saved venues. */
 import SavedVenues from "@/events/venues/SavedVenues.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { acting, can, organizerId } from "@/teams/acting";
 import PictureSettings from "@/users/profile/PictureSettings.vue";
 import ProfileForm from "@/users/profile/ProfileForm.vue";
-import { userId } from "@/users/session";
+import { useUser } from "@/users/queries";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
+
+const organization = useUser(() => (acting.value && can("edit-profile") ? organizerId.value : ""));
 </script>
 
 <template>
   <WorkspaceLayout :title="t('nav.settings')">
     <template #actions>
-      <RouterLink :to="{ name: 'user', params: { id: userId } }" class="button">{{
+      <RouterLink :to="{ name: 'user', params: { id: organizerId } }" class="button">{{
         t("workspace.viewProfile")
       }}</RouterLink>
-      <RouterLink :to="{ name: 'settings' }" class="button">{{
+      <RouterLink v-if="!acting" :to="{ name: 'settings' }" class="button">{{
         t("workspace.accountSettings")
       }}</RouterLink>
     </template>
     <div class="columns stack large">
-      <section class="stack">
+      <section v-if="can('edit-profile')" class="stack">
         <h2>{{ t("workspace.publicProfile") }}</h2>
         <PictureSettings class="panel" />
-        <ProfileForm class="panel" />
+        <QueryResult v-if="acting" v-slot="{ data }" :query="organization">
+          <ProfileForm class="panel" :organization="data" />
+        </QueryResult>
+        <ProfileForm v-else class="panel" />
       </section>
       <SavedVenues />
     </div>

@@ -5,6 +5,8 @@ import { useRoute } from "vue-router";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
+import { mayOpen } from "@/teams/access";
+import { acting } from "@/teams/acting";
 import { session } from "@/users/session";
 import { usePaymentSettings } from "@/workspace/payouts/queries";
 import { SECTIONS } from "@/workspace/sections";
@@ -16,7 +18,10 @@ const navigation = useTemplateRef("navigation");
 const { data: settings } = usePaymentSettings();
 // Most installations take payments, so assume so while loading. The tabs then do not shift.
 const sections = computed(() =>
-  SECTIONS.filter(({ needsPayments }) => !needsPayments || settings.value?.payoutMode !== "none"),
+  SECTIONS.filter(
+    ({ routes, needsPayments }) =>
+      mayOpen(routes[0]) && (!needsPayments || settings.value?.payoutMode !== "none"),
+  ),
 );
 
 // Centre the current tab. `scrollIntoView` would also scroll the page.
@@ -29,7 +34,9 @@ onMounted(() => {
 <template>
   <div class="workspace">
     <nav ref="navigation" :aria-label="t('workspace.title')">
-      <p class="organization quiet small strong excerpt">{{ session?.profile.name }}</p>
+      <p class="organization quiet small strong excerpt">
+        {{ acting?.name ?? session?.profile.name }}
+      </p>
       <RouterLink
         v-for="{ routes, icon, label } in sections"
         :key="label"

@@ -5,7 +5,7 @@ import { useRoute, useRouter } from "vue-router";
 import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
 import { parseUtc } from "@/kit/time";
-import { userId } from "@/users/session";
+import { organizerId } from "@/teams/acting";
 
 export type OrganizedEvent = components["schemas"]["OrganizedEventView"];
 
@@ -25,9 +25,9 @@ export function useQueryParameter(name: string) {
 /** Queries the user's events: current ones soonest first, then the others latest first. */
 export function useOrganizedEvents({ withCoHosted = false } = {}) {
   const query = useQuery({
-    key: () => ["ticketing", "organized events", userId.value],
+    key: () => ["ticketing", "organized events", organizerId.value],
     query: () => {
-      const params = { path: { user_id: userId.value } };
+      const params = { path: { user_id: organizerId.value } };
       return body(ticketing.GET("/organizations/{user_id}/events", { params }));
     },
     staleTime: 0,

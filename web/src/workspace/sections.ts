@@ -16,6 +16,7 @@ export const SECTIONS: Section[] = [
   { routes: ["organizerEvents", "sales"], icon: "calendar", label: "workspace.events" },
   { routes: ["organizerOrders", "organizerOrder"], icon: "ticket", label: "workspace.orders" },
   { routes: ["organizerAttendees"], icon: "person", label: "workspace.attendees" },
+  { routes: ["organizerDoor"], icon: "door", label: "door.title" },
   { routes: ["organizerMessages"], icon: "chat", label: "workspace.messages" },
   {
     routes: ["organizerPayouts", "statement"],
@@ -24,5 +25,6 @@ export const SECTIONS: Section[] = [
     needsPayments: true,
   },
   { routes: ["organizerReviews"], icon: "star", label: "interactions.reviewTitle" },
+  { routes: ["organizerTeam"], icon: "people", label: "teams.team" },
   { routes: ["organizerSettings"], icon: "settings", label: "nav.settings" },
 ];

@@ -17,6 +17,7 @@ vi.mock("@/users/session", () => ({ onSignOut }));
 vi.useFakeTimers();
 
 import { useCacheInvalidation } from "@/site/queryCache";
+import { acting, type Membership } from "@/teams/acting";
 
 const app = createApp({}).use(createPinia()).use(PiniaColada, {});
 app.runWithContext(useCacheInvalidation);
@@ -77,3 +78,14 @@ it.each(["events", "ticketing"])(
     expect(data.value).toBe(2);
   },
 );
+
+it.each([
+  ["ticketing", undefined],
+  ["chat", 1],
+])("after a change of team, a cached %s query starts with %s", async (keyPrefix, expected) => {
+  const first = mountQuery("team", async () => 1, keyPrefix);
+  await vi.advanceTimersByTimeAsync(0);
+  first.scope.stop();
+  acting.value = { organizationId: keyPrefix } as Membership;
+  expect(mountQuery("team", async () => 2, keyPrefix).data.value).toBe(expected);
+});

@@ -7,12 +7,21 @@ import LikeButton from "@/interactions/LikeButton.vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { canForEvent } from "@/teams/acting";
+import { selectedTeam, selectTeam } from "@/teams/memberships";
 import { userId } from "@/users/session";
 
 const { event } = defineProps<{ event: Event }>();
 
 const isCreator = computed(() => event.creatorId === userId.value);
 const mayEdit = computed(() => isCreator.value || event.collaboratorIds.includes(userId.value));
+
+const mayEditForTeam = computed(() => {
+  const team = selectedTeam.value;
+  if (!team || ![event.creatorId, ...event.collaboratorIds].includes(team.organizationId))
+    return false;
+  return canForEvent("edit-events", event.eventId, team);
+});
 
 async function share(): Promise<void> {
   const shareData = { title: event.title ?? "", url: location.origin + location.pathname };
@@ -34,9 +43,10 @@ async function share(): Promise<void> {
       </a>
     </template>
     <RouterLink
-      v-if="mayEdit && event.status !== 'COMPLETED'"
+      v-if="(mayEdit || mayEditForTeam) && event.status !== 'COMPLETED'"
       :to="{ name: 'editEvent', params: { id: event.eventId } }"
       class="button"
+      @click.capture="!mayEditForTeam && selectTeam(null)"
     >
       <AppIcon name="edit" />{{ t("edit") }}
     </RouterLink>
@@ -44,6 +54,7 @@ async function share(): Promise<void> {
       v-if="mayEdit"
       :to="{ name: 'sales', params: { id: event.eventId } }"
       class="button"
+      @click.capture="selectTeam(null)"
     >
       <AppIcon name="chart" />{{ t(isCreator ? "event.sales" : "ticketing.attendees") }}
     </RouterLink>

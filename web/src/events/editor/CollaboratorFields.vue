@@ -6,7 +6,7 @@ import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { announce } from "@/kit/toasts";
-import { userId } from "@/users/session";
+import { organizerId } from "@/teams/acting";
 import UserAvatar from "@/users/UserAvatar.vue";
 import UserName from "@/users/UserName.vue";
 
@@ -18,7 +18,7 @@ const input = useTemplateRef<HTMLInputElement>("input");
 const { data, status } = useOrganizations(() => name.value.trim());
 const candidates = computed(() =>
   (data.value?.data ?? []).filter(
-    ({ id }) => id !== userId.value && !selectedIds.value.includes(id),
+    ({ id }) => id !== organizerId.value && !selectedIds.value.includes(id),
   ),
 );
 

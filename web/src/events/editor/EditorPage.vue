@@ -10,7 +10,7 @@ import type { EditorData } from "@/events/editor/saving/saving";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { userId } from "@/users/session";
+import { organizerId } from "@/teams/acting";
 
 const EMPTY: EditorData = { event: {}, types: [] };
 const route = useRoute();
@@ -28,7 +28,7 @@ function onCreated(newId: string): void {
 }
 
 function mayEdit({ event }: EditorData): boolean {
-  return [event.creatorId, ...(event.collaboratorIds ?? [])].includes(userId.value);
+  return [event.creatorId, ...(event.collaboratorIds ?? [])].includes(organizerId.value);
 }
 
 watch(id, (next) => {

@@ -24,7 +24,7 @@ import VenueFields from "@/events/editor/venue/VenueFields.vue";
 import VisibilityFields from "@/events/editor/VisibilityFields.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
-import { userId } from "@/users/session";
+import { organizerId } from "@/teams/acting";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 import { usePaymentSettings } from "@/workspace/payouts/queries";
@@ -40,7 +40,7 @@ const isLeaving = useLeaveGuard(saving);
 const poster = ref(hasOwnPoster(start.event) ? (start.event.poster ?? "") : "");
 const isPublishing = ref(false);
 const isOwner = computed(
-  () => !id.value || (start.event.creatorId ?? userId.value) === userId.value,
+  () => !id.value || (start.event.creatorId ?? organizerId.value) === organizerId.value,
 );
 const { data: paymentSettings } = usePaymentSettings();
 const hasPaidTickets = computed(() => form.tickets.some(isPaidTicket));

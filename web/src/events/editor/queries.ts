@@ -3,7 +3,7 @@ import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { body, events, users } from "@/api/client";
 import { fetchRefundPolicy, fetchTicketTypes } from "@/events/editor/saving/requests";
 import type { EditorData } from "@/events/editor/saving/saving";
-import { userId } from "@/users/session";
+import { organizerId } from "@/teams/acting";
 
 const MAX_RESULTS = 8;
 
@@ -32,10 +32,10 @@ export function useEditorData(id: () => string) {
 /** The organization's own events, the latest first. */
 export function usePreviousEvents() {
   return useInfiniteQuery({
-    key: () => ["events", "search", "own", userId.value],
+    key: () => ["events", "search", "own", organizerId.value],
     query: ({ pageParam }) => {
       const query = {
-        organizationId: userId.value,
+        organizationId: organizerId.value,
         sortBy: "date" as const,
         sortOrder: "desc" as const,
         limit: 20,

@@ -3,15 +3,16 @@ import { useInfiniteQuery, useMutation, useQueryCache } from "@pinia/colada";
 import { body, events } from "@/api/client";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
-import { userId } from "@/users/session";
+import { canForAllEvents, organizerId } from "@/teams/acting";
 
 export function useInvitations() {
   return useInfiniteQuery({
-    key: () => ["events", "invitations", userId.value],
+    key: () => ["events", "invitations", organizerId.value],
     query: ({ pageParam }) =>
       body(events.GET("/invitations", { params: { query: { cursor: pageParam || undefined } } })),
     initialPageParam: "",
     getNextPageParam: (page) => page.nextCursor ?? null,
+    enabled: () => canForAllEvents("edit-events"),
     staleTime: 0,
   });
 }

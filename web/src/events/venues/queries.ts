@@ -5,7 +5,7 @@ import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/events";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
-import { userId } from "@/users/session";
+import { organizerId } from "@/teams/acting";
 
 export type Venue = components["schemas"]["VenueView"];
 export type City = components["schemas"]["CityView"];
@@ -14,7 +14,7 @@ const MIN_CITY_QUERY = 2;
 
 export function useSavedVenues() {
   return useQuery({
-    key: () => ["venues", userId.value],
+    key: () => ["venues", organizerId.value],
     query: async () => (await body(events.GET("/venues"))).items,
   });
 }

@@ -9,15 +9,17 @@ import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { formatRelativeTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
-import { userId } from "@/users/session";
+import { canForEvent, organizerId } from "@/teams/acting";
 import UserName from "@/users/UserName.vue";
 
 const { review } = defineProps<{ review: Review }>();
 
 const isWriting = ref(false);
 useFocusFallback(useTemplateRef("part"));
-const mayReply = computed(() =>
-  [review.creatorId, ...review.collaboratorIds].includes(userId.value),
+const mayReply = computed(
+  () =>
+    canForEvent("contact-attendees", review.eventId) &&
+    [review.creatorId, ...review.collaboratorIds].includes(organizerId.value),
 );
 const { mutate: withdraw } = useReviewChange(async () => {
   const path = { event_id: review.eventId, user_id: review.userId };

@@ -34,7 +34,7 @@ const offered = computed(() =>
 );
 const form = useTemplateRef("form");
 const payButton = useTemplateRef("payButton");
-const refundPolicy = useTemplateRef("refundPolicy");
+const refundPolicy = useTemplateRef<InstanceType<typeof EventRefundPolicy>>("refundPolicy");
 const items = useSelection(eventId, defaultItems());
 const isSubmitted = ref(false);
 const isWaiting = ref(false);

@@ -1,10 +1,11 @@
 <script setup lang="ts">
 /** Shows the camera image and emits scanned QR codes. The camera pauses while the tab is hidden. */
-import { onMounted, onScopeDispose, ref, useTemplateRef } from "vue";
+import { onMounted, onScopeDispose, ref, useTemplateRef, watch } from "vue";
 import { t } from "@/kit/language";
 import { createDetector } from "@/ticketing/check-in/camera";
 
-const emit = defineEmits<{ read: [text: string] }>();
+const { isTorchOn = false } = defineProps<{ isTorchOn?: boolean }>();
+const emit = defineEmits<{ read: [text: string]; started: [hasTorch: boolean] }>();
 
 const SCAN_INTERVAL_MS = 200;
 /** How long a QR code must be out of view before it is reported again. */
@@ -32,6 +33,20 @@ async function start(): Promise<void> {
   if (isDisposed || !picture.value) return stop();
   picture.value.srcObject = stream;
   await picture.value.play().catch(() => undefined);
+  emit("started", hasTorch());
+  applyTorch();
+}
+
+function hasTorch(): boolean {
+  const capabilities = stream?.getVideoTracks()[0]?.getCapabilities?.() ?? {};
+  return "torch" in capabilities && Boolean(capabilities.torch);
+}
+
+function applyTorch(): void {
+  if (!hasTorch()) return;
+  const advanced = [{ torch: isTorchOn } as MediaTrackConstraintSet];
+  const [track] = stream?.getVideoTracks() ?? [];
+  track?.applyConstraints({ advanced }).catch(() => undefined);
 }
 
 function stop(): void {
@@ -60,6 +75,7 @@ onMounted(async () => {
   permission = await navigator.permissions.query({ name: "camera" }).catch(() => undefined);
   if (!isDisposed) permission?.addEventListener("change", syncCamera);
 });
+watch(() => isTorchOn, applyTorch);
 const scanTimer = setInterval(scanFrame, SCAN_INTERVAL_MS);
 document.addEventListener("visibilitychange", syncCamera);
 onScopeDispose(() => {

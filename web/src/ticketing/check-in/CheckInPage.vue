@@ -8,13 +8,13 @@ import { useEvent } from "@/events/queries";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { formatDay } from "@/kit/time";
+import { can, organizerId } from "@/teams/acting";
 import { useCheckIn, useUndoCheckIn, verdict } from "@/ticketing/check-in/admission";
 import { rememberCheckInEvent, defaultCheckInEvent } from "@/ticketing/check-in/checkInEvent";
 import CheckInResult from "@/ticketing/check-in/CheckInResult.vue";
 import CodeScanner from "@/ticketing/check-in/CodeScanner.vue";
 import { parseTicketCode, type Code } from "@/ticketing/check-in/ticketCode";
 import { useWakeLock } from "@/ticketing/wakeLock";
-import { userId } from "@/users/session";
 
 const route = useRoute();
 /** The event being checked in. If it cannot be determined, the first ticket's event is used. */
@@ -29,7 +29,7 @@ const mayRetry = computed(
 const canSwitchEvent = computed(
   () =>
     data.value?.rejectionReason === "other-event" &&
-    (!eventId.value || data.value.event.creatorId === userId.value),
+    (!eventId.value || data.value.event.creatorId === organizerId.value),
 );
 
 /** Results that were replaced before staff could read them, because another code was queued. */
@@ -63,7 +63,7 @@ async function checkIn(next: Code | null): Promise<void> {
 
 function describeResult({ ticketId }: Code): string {
   const kind = data.value ? verdict(data.value) : mayRetry.value ? "unknown" : "refused";
-  return `${data.value?.attendeeName ?? ticketId}: ${t(`ticketing.verdict.${kind}`)}`;
+  return `${data.value?.attendeeName || ticketId}: ${t(`ticketing.verdict.${kind}`)}`;
 }
 
 function undo({ ticketId }: Code): void {
@@ -101,7 +101,7 @@ onMounted(() => code.value && enqueueCheckIn(code.value));
       </button>
     </p>
     <CodeScanner @read="enqueueCheckIn(parseTicketCode($event))" />
-    <p v-if="data?.admitted && code">
+    <p v-if="data?.admitted && code && can('manage-door')">
       <button type="button" class="button" @click="undo(code)">
         {{ t("ticketing.undoCheckIn") }}
       </button>

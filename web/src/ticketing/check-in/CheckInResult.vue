@@ -68,8 +68,8 @@ watch([() => admission, () => error, () => isChecking], () => {
     <AppIcon v-if="icon" :name="icon" class="sign" />
     <h2>{{ title }}</h2>
     <template v-if="admission">
-      <p class="name">{{ admission.attendeeName }}</p>
-      <p class="type">{{ typeName(admission.type) }}</p>
+      <p v-if="admission.attendeeName" class="name">{{ admission.attendeeName }}</p>
+      <p v-if="admission.type" class="type">{{ typeName(admission.type) }}</p>
     </template>
     <p v-if="reason" class="strong">{{ reason }}</p>
     <p v-if="checkedInAt">{{ checkedInAt }}</p>

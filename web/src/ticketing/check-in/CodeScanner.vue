@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** Reads ticket codes from the camera, the keyboard or a barcode scanner. */
-import { onScopeDispose, ref, useTemplateRef } from "vue";
+import { ref, useTemplateRef } from "vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { isGlobalKeyPress } from "@/site/shortcuts";
 import CameraScanner from "@/ticketing/check-in/CameraScanner.vue";
+import { useKeyboardWedge } from "@/ticketing/check-in/keyboardWedge";
 import { parseTicketCode } from "@/ticketing/check-in/ticketCode";
 
 const emit = defineEmits<{ read: [text: string] }>();
@@ -23,15 +23,7 @@ function submit(): void {
   if (!error.value) text.value = "";
 }
 
-/** Focuses the field on any key press, so that barcode scanner input never triggers shortcuts. */
-function redirectKeysToField(event: KeyboardEvent): void {
-  if (!/^\S$/.test(event.key) || !isGlobalKeyPress(event)) return;
-  event.stopPropagation();
-  field.value?.focus({ preventScroll: true });
-}
-
-window.addEventListener("keydown", redirectKeysToField, true);
-onScopeDispose(() => window.removeEventListener("keydown", redirectKeysToField, true));
+useKeyboardWedge(field);
 </script>
 
 <template>

@@ -39,12 +39,26 @@ function correctLayout(typed: string, digitRow: string): string {
   return typed.replace(/./g, (symbol) => "0123456789AWW"[mistyped.indexOf(symbol)] ?? symbol);
 }
 
+/** Returns the key ID and the Ed25519 signature in the `text` of a parsed code. */
+export function signatureOf(text: string): { keyId: string; signature: Uint8Array<ArrayBuffer> } {
+  const hex = payloadHex(text);
+  const bytes = hex.slice(38).match(/../g) ?? [];
+  return {
+    keyId: String(parseInt(hex.slice(0, 4), 16)),
+    signature: Uint8Array.from(bytes, (byte) => parseInt(byte, 16)),
+  };
+}
+
 function decode(text: string): Code {
+  const hex = payloadHex(text);
+  const uuid = hex.slice(4, 36).replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+  return { ticketId: `ticket_${uuid}`, generation: parseInt(hex.slice(36, 38), 16), text };
+}
+
+/** Returns the payload: key ID (2 bytes), ticket UUID (16), generation (1) and signature (64). */
+function payloadHex(text: string): string {
   const bits = text
     .slice(1)
     .replace(/./g, (symbol) => ALPHABET.indexOf(symbol).toString(2).padStart(5, "0"));
-  const hex = bits.replace(/.{4}/g, (nibble) => parseInt(nibble, 2).toString(16));
-  // The payload starts with the key ID (2 bytes), the ticket's UUID (16) and the generation (1).
-  const uuid = hex.slice(4, 36).replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
-  return { ticketId: `ticket_${uuid}`, generation: parseInt(hex.slice(36, 38), 16), text };
+  return bits.slice(0, -1).replace(/.{4}/g, (nibble) => parseInt(nibble, 2).toString(16));
 }

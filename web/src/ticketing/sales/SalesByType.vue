@@ -1,5 +1,6 @@
 <script setup lang="ts">
 /** A table of ticket counts and revenue per ticket type. */
+import { computed } from "vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { typeName } from "@/ticketing/offers";
@@ -7,7 +8,11 @@ import type { Sales } from "@/ticketing/sales/sales";
 
 const { sales } = defineProps<{ sales: Sales }>();
 
-const COUNTS = ["sold", "held", "available", "admitted", "refunded"] as const;
+const COUNTS = ["sold", "givenAway", "held", "available", "admitted", "refunded"] as const;
+
+const counts = computed(() =>
+  COUNTS.filter((count) => count !== "givenAway" || sales.types.some((type) => type.givenAway)),
+);
 </script>
 
 <template>
@@ -18,7 +23,7 @@ const COUNTS = ["sold", "held", "available", "admitted", "refunded"] as const;
         <thead>
           <tr>
             <th scope="col">{{ t("ticketing.type") }}</th>
-            <th v-for="count in COUNTS" :key="count" scope="col">
+            <th v-for="count in counts" :key="count" scope="col">
               {{ t(`ticketing.count.${count}`) }}
             </th>
             <th scope="col">{{ t("reports.revenue") }}</th>
@@ -27,7 +32,7 @@ const COUNTS = ["sold", "held", "available", "admitted", "refunded"] as const;
         <tbody>
           <tr v-for="type in sales.types" :key="type.id">
             <th scope="row">{{ typeName(type.type) }}</th>
-            <td v-for="count in COUNTS" :key="count">{{ type[count] }}</td>
+            <td v-for="count in counts" :key="count">{{ type[count] ?? 0 }}</td>
             <td>{{ formatMoney(type.revenue.amount, type.revenue.currency) }}</td>
           </tr>
         </tbody>

@@ -6,15 +6,15 @@ import { useEvent } from "@/events/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
+import { can, organizerId } from "@/teams/acting";
 import SalesReport from "@/ticketing/sales/SalesReport.vue";
-import { userId } from "@/users/session";
 import EventLinks from "@/workspace/events/EventLinks.vue";
 import { usePaymentSettings } from "@/workspace/payouts/queries";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const id = String(useRoute().params.id);
 const eventQuery = useEvent(() => id);
-const isCreator = computed(() => eventQuery.data.value?.creatorId === userId.value);
+const isCreator = computed(() => eventQuery.data.value?.creatorId === organizerId.value);
 const query = computed(() => ({ event: eventQuery.data.value?.eventId }));
 const { data: settings } = usePaymentSettings();
 </script>
@@ -22,23 +22,29 @@ const { data: settings } = usePaymentSettings();
 <template>
   <WorkspaceLayout :title="eventQuery.data.value?.title || t('ticketing.sales')">
     <QueryResult v-slot="{ data: event }" :query="eventQuery">
-      <div v-if="isCreator || event.collaboratorIds.includes(userId)" class="stack">
+      <div v-if="isCreator || event.collaboratorIds.includes(organizerId)" class="stack">
         <p v-if="event.date" class="date quiet">
           {{ formatDay(event, "long") }} · {{ formatTimeRange(event) }}
         </p>
         <EventLinks :event="event">
-          <RouterLink :to="{ name: 'organizerAttendees', query }" class="chip">{{
-            t("workspace.attendees")
-          }}</RouterLink>
+          <RouterLink
+            v-if="can('manage-door')"
+            :to="{ name: 'organizerAttendees', query }"
+            class="chip"
+            >{{ t("workspace.attendees") }}</RouterLink
+          >
           <template v-if="isCreator">
             <RouterLink :to="{ name: 'organizerOrders', query }" class="chip">{{
               t("workspace.orders")
             }}</RouterLink>
-            <RouterLink :to="{ name: 'organizerMessages', query }" class="chip">{{
-              t("workspace.messages")
-            }}</RouterLink>
             <RouterLink
-              v-if="settings && settings.payoutMode !== 'none'"
+              v-if="can('contact-attendees')"
+              :to="{ name: 'organizerMessages', query }"
+              class="chip"
+              >{{ t("workspace.messages") }}</RouterLink
+            >
+            <RouterLink
+              v-if="can('read-finances') && settings && settings.payoutMode !== 'none'"
               :to="{ name: 'statement', params: { id: event.eventId } }"
               class="chip"
               >{{ t("statement.title") }}</RouterLink

@@ -4,6 +4,7 @@ import { computed } from "vue";
 import type { Event } from "@/events/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { can } from "@/teams/acting";
 import BuyerLimit from "@/ticketing/sales/BuyerLimit.vue";
 import RefundAll from "@/ticketing/sales/RefundAll.vue";
 import { useSales, useSalesUpdates } from "@/ticketing/sales/sales";
@@ -33,7 +34,7 @@ useSalesUpdates(event.eventId);
     <SalesByType v-if="data.types.length" :sales="data" />
     <SalesByDay :days="data.days" />
     <BuyerLimit
-      v-if="['DRAFT', 'PUBLISHED'].includes(event.status)"
+      v-if="can('edit-events') && ['DRAFT', 'PUBLISHED'].includes(event.status)"
       class="panel"
       :event-id="event.eventId"
       :limit="data.buyerLimit"

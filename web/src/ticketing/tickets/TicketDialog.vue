@@ -8,6 +8,7 @@ import { formatDay, formatTimeRange } from "@/kit/time";
 import { typeName } from "@/ticketing/offers";
 import { ensureTicketCached } from "@/ticketing/tickets/offlineCache";
 import TicketCode from "@/ticketing/tickets/TicketCode.vue";
+import TicketGate from "@/ticketing/tickets/TicketGate.vue";
 import WalletPass from "@/ticketing/tickets/WalletPass.vue";
 import type { Ticket } from "@/ticketing/types";
 import { useWakeLock } from "@/ticketing/wakeLock";
@@ -52,6 +53,7 @@ function next(): void {
       <div class="words" aria-live="polite">
         <p class="name">{{ ticket.attendeeName }}</p>
         <p class="strong">{{ typeName(ticket.type) }}</p>
+        <TicketGate :key="ticket.id" :ticket-id="ticket.id" />
         <p v-if="event">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
         <p v-if="event">{{ formatVenue(event) }}</p>
         <p>{{ t("ticketing.order", { number: ticket.orderNumber }) }}</p>

@@ -6,8 +6,10 @@ import { body, users } from "@/api/client";
 import { t } from "@/kit/language";
 import { bustImageCache } from "@/kit/pictures";
 import { showToast } from "@/kit/toasts";
+import { acting, organizerId } from "@/teams/acting";
+import { selectTeam } from "@/teams/memberships";
 import PictureCrop from "@/users/profile/PictureCrop.vue";
-import { updateSession, session, userId } from "@/users/session";
+import { updateSession, session } from "@/users/session";
 import UserAvatar from "@/users/UserAvatar.vue";
 
 const cache = useQueryCache();
@@ -19,12 +21,16 @@ const { mutate, isLoading } = useMutation({
     // Without a file, the service resets the avatar and returns the default image's URL.
     if (content) form.set("avatar", content, "avatar.jpg");
     const options = { body: {}, bodySerializer: () => form };
-    const params = { path: { user_id: userId.value } };
+    const params = { path: { user_id: organizerId.value } };
     return body(users.POST("/{user_id}/avatar", { params, ...options }));
   },
   onSuccess: ({ avatarUrl }) => {
-    bustImageCache(userId.value);
-    if (session.value) updateSession({ profile: { ...session.value.profile, avatar: avatarUrl } });
+    bustImageCache(organizerId.value);
+    if (acting.value) {
+      acting.value = { ...acting.value, avatar: avatarUrl };
+      selectTeam(acting.value);
+    } else if (session.value)
+      updateSession({ profile: { ...session.value.profile, avatar: avatarUrl } });
     picture.value = null;
     void cache.invalidateQueries({ key: ["users"] });
     showToast(t("users.saved"));
@@ -44,7 +50,7 @@ async function open(event: Event): Promise<void> {
 
 <template>
   <div class="row">
-    <UserAvatar v-if="session" :url="session.profile.avatar" :size="96" />
+    <UserAvatar v-if="session" :url="acting?.avatar ?? session.profile.avatar" :size="96" />
     <div class="stack small">
       <label class="button">
         {{ t("users.choosePicture") }}

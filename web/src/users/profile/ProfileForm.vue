@@ -1,19 +1,28 @@
 <script setup lang="ts">
 /** The profile form: name, bio and the fields specific to members or organizations. */
+import { useQueryCache } from "@pinia/colada";
 import { useTemplateRef } from "vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
-import { useAccountChange } from "@/users/account";
+import { organizerId } from "@/teams/acting";
+import { saveAccount, useAccountChange, type Change } from "@/users/account";
 import { useFormSubmit } from "@/users/formSubmit";
 import { useFormBackup } from "@/users/profile/formBackup";
-import { isOrganization, session } from "@/users/session";
+import type { User } from "@/users/queries";
+import { session } from "@/users/session";
 import SubmitButton from "@/users/SubmitButton.vue";
+
+/** `organization` is set when a team member edits that profile instead of their own. */
+const { organization = undefined } = defineProps<{ organization?: User }>();
 
 const GENDERS = ["female", "male", "other"] as const;
 const today = new Date().toISOString().slice(0, 10);
-const { account, profile } = session.value ?? {};
-const { values, isRestored, pickEdited, markSaved } = useFormBackup("profile", {
+const { account, profile } = organization ?? session.value ?? {};
+const isOrganization = Boolean(organization) || session.value?.role === "organization";
+const backupName = organization ? `profile-${organizerId.value}` : "profile";
+const cache = useQueryCache();
+const { values, isRestored, pickEdited, markSaved } = useFormBackup(backupName, {
   name: profile?.name ?? "",
   bio: profile?.bio ?? "",
   contacts: profile?.contacts?.join("\n") ?? "",
@@ -26,7 +35,7 @@ const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
     const { name, bio, contacts, birthDate, gender } = values;
-    await mutateAsync({
+    await save({
       account: pickEdited({
         birthDate: birthDate ? `${birthDate}T00:00:00.000Z` : null,
         gender: gender || null,
@@ -38,9 +47,15 @@ const { errors, isSubmitting, submit } = useFormSubmit(
   },
 );
 
+async function save(change: Change): Promise<void> {
+  if (!organization) return mutateAsync(change);
+  await saveAccount(change, organizerId.value);
+  await cache.invalidateQueries({ key: ["users"] }).catch(() => undefined);
+}
+
 function linesOf(text: string): string[] | null {
   const lines = text.split("\n").map((line) => line.trim());
-  return isOrganization.value ? lines.filter(Boolean) : null;
+  return isOrganization ? lines.filter(Boolean) : null;
 }
 </script>
 

@@ -30,7 +30,7 @@ function refund(): void {
 <template>
   <ModalDialog v-model="isOpen" :title="title">
     <template v-if="attendee">
-      <p>
+      <p v-if="attendee.price">
         {{
           t("ticketing.refundOneWarning", {
             money: formatMoney(attendee.price.amount, attendee.price.currency),

@@ -5,6 +5,7 @@ import { computed, ref } from "vue";
 import { t } from "@/kit/language";
 import { formatTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
+import { can } from "@/teams/acting";
 import { useCheckIn, useUndoCheckIn } from "@/ticketing/check-in/admission";
 import { typeName } from "@/ticketing/offers";
 import type { Attendee } from "@/ticketing/sales/sales";
@@ -22,7 +23,9 @@ const cache = useQueryCache();
 const admission = useCheckIn();
 const { mutate: undoCheckIn } = useUndoCheckIn();
 const isChecking = ref(false);
-const name = computed(() => attendee.attendeeName || t("orders.deletedBuyer"));
+const name = computed(
+  () => attendee.attendeeName || t(attendee.guestKind ? "guests.erased" : "orders.deletedBuyer"),
+);
 const isValid = computed(() => ["ACTIVE", "USED"].includes(attendee.status.value));
 
 async function checkIn(): Promise<void> {
@@ -54,8 +57,11 @@ function toggleCheckIn(click: MouseEvent): void {
       <p class="name strong">{{ name }}</p>
       <p class="quiet">
         {{ typeName(attendee.type) }} ·
+        <template v-if="attendee.guestKind"
+          >{{ t(`guests.kind.${attendee.guestKind}`) }} ·
+        </template>
         <RouterLink
-          v-if="isSeller"
+          v-if="isSeller && can('read-orders')"
           :to="{ name: 'organizerOrder', params: { id: attendee.orderId } }"
           class="number"
           >{{ attendee.orderNumber }}</RouterLink
@@ -67,7 +73,12 @@ function toggleCheckIn(click: MouseEvent): void {
       </StatusBadge>
     </div>
     <div v-if="isValid" class="row small">
-      <button v-if="isSeller" type="button" class="button plain" @click="emit('refund')">
+      <button
+        v-if="isSeller && can('refund') && !attendee.guestKind"
+        type="button"
+        class="button plain"
+        @click="emit('refund')"
+      >
         {{ t("ticketing.refund") }} <span class="unseen">{{ name }}</span>
       </button>
       <button

@@ -2,8 +2,10 @@
 /** The start page of the organizer workspace: tonight's events, the next events and performance. */
 import { computed } from "vue";
 import { useInvitations } from "@/events/invitations/invitations";
+import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { acting } from "@/teams/acting";
 import { useSalesUpdates } from "@/ticketing/sales/sales";
 import GettingStarted from "@/workspace/dashboard/GettingStarted.vue";
 import PerformanceReport from "@/workspace/dashboard/PerformanceReport.vue";
@@ -32,7 +34,7 @@ useSalesUpdates();
 
 <template>
   <WorkspaceLayout :title="t('workspace.dashboard')">
-    <template v-if="hasPublished" #actions><CreateEventLink /></template>
+    <template v-if="hasPublished || acting" #actions><CreateEventLink /></template>
     <p v-if="invitations?.pages[0]?.items.length" class="notice">
       <RouterLink :to="{ name: 'organizerEvents', query: { tab: 'invitations' } }">{{
         t("dashboard.invited")
@@ -58,6 +60,7 @@ useSalesUpdates();
         </section>
         <PerformanceReport />
       </template>
+      <EmptyNotice v-else-if="acting" class="panel" :text="t('workspace.noPublishedEvents')" />
       <GettingStarted v-else />
     </QueryResult>
   </WorkspaceLayout>

@@ -4,7 +4,7 @@ import EventPoster from "@/events/EventPoster.vue";
 import { formatVenue, type Event } from "@/events/queries";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
-import { userId } from "@/users/session";
+import { can, canForAllEvents, organizerId } from "@/teams/acting";
 import EventFigures from "@/workspace/events/EventFigures.vue";
 import EventLinks from "@/workspace/events/EventLinks.vue";
 import { checkInRoute } from "@/workspace/events/ownEvents";
@@ -18,11 +18,18 @@ const { events, summary, tonight } = defineProps<{
   tonight?: boolean;
 }>();
 
-const hasFigures = (event: Event) => event.creatorId === userId.value && event.status !== "DRAFT";
+const hasSales = (event: Event) =>
+  can("read-sales") && event.creatorId === organizerId.value && event.status !== "DRAFT";
+const hasFigures = (event: Event) => hasSales(event) && canForAllEvents("read-sales");
 const figuresOf = useEventFigures(() => events.filter(hasFigures).map(({ eventId }) => eventId));
 
-function manageRoute({ status, eventId }: Event) {
-  return { name: status === "DRAFT" ? "editEvent" : "sales", params: { id: eventId } };
+/** Returns the most useful page of an event that the user may open, if there is one. */
+function manageRoute(event: Event) {
+  const params = { id: event.eventId };
+  if (event.status === "DRAFT") return can("edit-events") ? { name: "editEvent", params } : "";
+  if (can("read-sales")) return { name: "sales", params };
+  if (can("manage-door")) return { name: "organizerDoor", query: { event: event.eventId } };
+  return checkInRoute(event);
 }
 
 function statusText(event: Event): string {
@@ -31,7 +38,7 @@ function statusText(event: Event): string {
     event.status === "CANCELLED" && t("event.cancelled"),
     event.soldOut && t("ticketing.soldOut"),
     event.unlisted && t("event.unlisted"),
-    event.creatorId !== userId.value && t("workspace.coHost"),
+    event.creatorId !== organizerId.value && t("workspace.coHost"),
   ];
   return labels.filter(Boolean).join(" · ");
 }
@@ -47,16 +54,20 @@ function statusText(event: Event): string {
         <div>
           <p v-if="statusText(event)" class="status strong">{{ statusText(event) }}</p>
           <h3>
-            <RouterLink :id="`manage-${event.eventId}`" :to="manageRoute(event)">{{
-              event.title || t("event.untitled")
-            }}</RouterLink>
+            <RouterLink
+              v-if="manageRoute(event)"
+              :id="`manage-${event.eventId}`"
+              :to="manageRoute(event)"
+              >{{ event.title || t("event.untitled") }}</RouterLink
+            >
+            <template v-else>{{ event.title || t("event.untitled") }}</template>
           </h3>
           <p v-if="event.date">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
           <p class="quiet">{{ formatVenue(event) }}</p>
         </div>
       </div>
       <EventFigures v-if="hasFigures(event)" v-bind="figuresOf(event.eventId)" />
-      <p v-if="tonight" class="actions row small">
+      <p v-if="tonight && can('manage-door')" class="actions row small">
         <RouterLink :id="`check-in-${event.eventId}`" :to="checkInRoute(event)" class="button main">
           {{ t("ticketing.scanTickets") }}<span class="unseen">{{ event.title }}</span>
         </RouterLink>
@@ -68,7 +79,7 @@ function statusText(event: Event): string {
         </RouterLink>
       </p>
       <EventLinks v-if="!summary" :event="event" class="actions">
-        <RouterLink v-if="hasFigures(event)" :to="manageRoute(event)" class="chip">{{
+        <RouterLink v-if="hasSales(event)" :to="manageRoute(event)" class="chip">{{
           t("ticketing.sales")
         }}</RouterLink>
       </EventLinks>

@@ -3,6 +3,7 @@
 import { computed } from "vue";
 import { useRoute } from "vue-router";
 import { t } from "@/kit/language";
+import { canForAllEvents } from "@/teams/acting";
 import { useSalesUpdates } from "@/ticketing/sales/sales";
 import CreateEventLink from "@/workspace/events/CreateEventLink.vue";
 import EventsTab from "@/workspace/events/EventsTab.vue";
@@ -12,7 +13,10 @@ import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 const TABS = ["upcoming", "drafts", "past", "invitations"] as const;
 
 const route = useRoute();
-const tab = computed(() => TABS.find((option) => option === route.query.tab) ?? "upcoming");
+const tabs = computed(() =>
+  TABS.filter((option) => option !== "invitations" || canForAllEvents("edit-events")),
+);
+const tab = computed(() => tabs.value.find((option) => option === route.query.tab) ?? "upcoming");
 useSalesUpdates();
 </script>
 
@@ -22,7 +26,7 @@ useSalesUpdates();
     <div class="stack">
       <nav class="row small" :aria-label="t('workspace.events')">
         <RouterLink
-          v-for="option in TABS"
+          v-for="option in tabs"
           :key="option"
           :to="{ query: { tab: option } }"
           class="chip"

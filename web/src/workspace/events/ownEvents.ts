@@ -2,7 +2,7 @@
 import { computed } from "vue";
 import { uniqueItems } from "@/api/pagination";
 import { useSearch, type Event, type Filters } from "@/events/queries";
-import { userId } from "@/users/session";
+import { organizerId } from "@/teams/acting";
 
 export const TAB_FILTERS = {
   upcoming: { status: ["PUBLISHED"], sortBy: "date", sortOrder: "asc" },
@@ -12,8 +12,8 @@ export const TAB_FILTERS = {
 
 export function useOwnEvents(filters: Filters) {
   const list = useSearch(
-    () => ({ organizationId: userId.value, ...filters }),
-    () => userId.value !== "",
+    () => ({ organizationId: organizerId.value, ...filters }),
+    () => organizerId.value !== "",
   );
   return { list, events: computed(() => uniqueItems(list.data.value, ({ eventId }) => eventId)) };
 }

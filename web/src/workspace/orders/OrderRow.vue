@@ -12,7 +12,11 @@ const { order } = defineProps<{ order: Order }>();
 <template>
   <RouterLink :id="order.id" :to="{ name: 'organizerOrder', params: { id: order.id } }">
     <div>
-      <p class="strong">{{ order.buyerName ?? t("orders.deletedBuyer") }}</p>
+      <p v-if="order.guestKind" class="strong">
+        {{ t(`guests.kind.${order.guestKind}`) }} ·
+        {{ order.tickets[0]?.attendeeName || t("guests.erased") }}
+      </p>
+      <p v-else class="strong">{{ order.buyerName ?? t("orders.deletedBuyer") }}</p>
       <p class="quiet small number">{{ order.orderNumber }}</p>
     </div>
     <div class="event">

@@ -6,6 +6,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
+import { can } from "@/teams/acting";
 import { typeName } from "@/ticketing/offers";
 import { usePollForDocuments } from "@/ticketing/orders/documents";
 import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
@@ -36,8 +37,13 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
 
 <template>
   <WorkspaceLayout :title="t('ticketing.order', { number: order?.orderNumber ?? '' })">
-    <template v-if="order" #actions>
-      <button v-if="canResend" type="button" class="button" @click="resend(id)">
+    <template v-if="order && !order.guestKind" #actions>
+      <button
+        v-if="canResend && can('contact-attendees')"
+        type="button"
+        class="button"
+        @click="resend(id)"
+      >
         {{ t("orders.resend") }}
       </button>
       <OrderRefund v-if="!order.heldUntil" :order="order" />
@@ -60,6 +66,7 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
               data.buyerName
             }}</RouterLink>
           </dd>
+          <dd v-else-if="data.guestKind">{{ t(`guests.kind.${data.guestKind}`) }}</dd>
           <dd v-else>{{ t("orders.deletedBuyer") }}</dd>
         </div>
         <div>
@@ -92,7 +99,9 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
             </div>
             <div class="row">
               <TicketReissue
-                v-if="data.buyerName && ticket.status.value === 'ACTIVE'"
+                v-if="
+                  can('contact-attendees') && data.buyerName && ticket.status.value === 'ACTIVE'
+                "
                 :ticket="ticket"
               />
               <span class="number">{{ format(ticket.price) }}</span>

@@ -4,9 +4,9 @@ import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import { t, type Key } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { organizerId } from "@/teams/acting";
 import { downloadDocument } from "@/ticketing/files";
 import type { Ticket } from "@/ticketing/types";
-import { userId } from "@/users/session";
 
 export const ORDER_STATES = ["confirmed", "pending", "refunded", "cancelled"] as const;
 
@@ -25,7 +25,7 @@ const REISSUE_ERRORS: Record<number, Key> = { ...RESEND_ERRORS, 429: "orders.rei
 
 export function useOrderSearch(filters: () => OrderFilters) {
   return useInfiniteQuery({
-    key: () => ["ticketing", "organizer orders", userId.value, { ...filters() }],
+    key: () => ["ticketing", "organizer orders", organizerId.value, { ...filters() }],
     query: ({ pageParam, entry, signal }) =>
       fetchOrders(entry.key.at(-1) as OrderFilters, pageParam, signal),
     initialPageParam: "",
@@ -37,7 +37,7 @@ export function useOrderSearch(filters: () => OrderFilters) {
 async function fetchOrders(filters: OrderFilters, cursor: string, signal: AbortSignal) {
   for (;;) {
     const query = { ...filters, limit: PAGE_SIZE, cursor: cursor || undefined };
-    const params = { path: { user_id: userId.value }, query };
+    const params = { path: { user_id: organizerId.value }, query };
     const page = await body(ticketing.GET("/organizations/{user_id}/orders", { params, signal }));
     if (page.items.length || !page.nextCursor) return page;
     cursor = page.nextCursor;
@@ -45,7 +45,7 @@ async function fetchOrders(filters: OrderFilters, cursor: string, signal: AbortS
 }
 
 export function exportOrders(query: OrderFilters): Promise<void> {
-  const params = { path: { user_id: userId.value }, query };
+  const params = { path: { user_id: organizerId.value }, query };
   const request = ticketing.GET("/organizations/{user_id}/orders/csv", { params, parseAs: "blob" });
   return downloadDocument(body(request), "orders.csv");
 }

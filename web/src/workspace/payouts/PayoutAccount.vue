@@ -4,6 +4,7 @@ import { useMutation } from "@pinia/colada";
 import { computed } from "vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { can } from "@/teams/acting";
 import { startOnboarding, type Seller } from "@/workspace/payouts/queries";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 
@@ -31,7 +32,7 @@ const { mutate: onboard, isLoading } = useMutation({
       <StatusBadge :tone="TONES[state]">{{ t(`payouts.accountState.${state}`) }}</StatusBadge>
     </p>
     <p>{{ t(`payouts.accountHint.${state}`) }}</p>
-    <template v-if="state !== 'active'">
+    <template v-if="state !== 'active' && can('manage-payouts')">
       <p v-if="seller.details">
         <button
           type="button"

@@ -6,6 +6,7 @@
  */
 import { computed } from "vue";
 import { t } from "@/kit/language";
+import { can } from "@/teams/acting";
 import { useSettlement } from "@/workspace/payouts/queries";
 import { isPaidOut } from "@/workspace/payouts/statement";
 
@@ -14,6 +15,7 @@ defineSlots<{ default(props: { isChecking: boolean }): unknown }>();
 
 const { data, error, isLoading } = useSettlement(eventId);
 const warning = computed(() => {
+  if (!can("read-finances")) return t("teams.refundWarning");
   if (data.value && isPaidOut(data.value)) return t("payouts.refundWarning");
   return error.value ? t("payouts.refundWarningUnknown") : "";
 });

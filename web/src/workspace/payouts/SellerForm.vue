@@ -5,6 +5,7 @@ import { computed, reactive, useTemplateRef } from "vue";
 import FormField from "@/kit/components/FormField.vue";
 import { locale, t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { acting } from "@/teams/acting";
 import { useFormSubmit } from "@/users/formSubmit";
 import { session } from "@/users/session";
 import SubmitButton from "@/users/SubmitButton.vue";
@@ -18,7 +19,7 @@ const fields = reactive({
   legalName: details?.legalName ?? "",
   address: details?.address ?? "",
   country: details?.country ?? "",
-  email: details?.email ?? session.value?.account.email ?? "",
+  email: details?.email ?? (acting.value ? "" : (session.value?.account.email ?? "")),
   vatNumber: details?.vatNumber ?? "",
 });
 const countries = computed(() => countryOptions(locale.value));

@@ -3,6 +3,7 @@
 import { nextTick, ref, useTemplateRef } from "vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { can } from "@/teams/acting";
 import PayoutAccount from "@/workspace/payouts/PayoutAccount.vue";
 import { useSeller } from "@/workspace/payouts/queries";
 import SellerForm from "@/workspace/payouts/SellerForm.vue";
@@ -47,10 +48,11 @@ function onSaved(): void {
             <p>{{ data.details.email }}</p>
             <p v-if="data.details.vatNumber">{{ data.details.vatNumber }}</p>
           </div>
-          <p>
+          <p v-if="can('manage-payouts')">
             <button type="button" class="button" @click="edit">{{ t("seller.edit") }}</button>
           </p>
         </div>
+        <p v-else-if="!can('manage-payouts')" class="panel">{{ t("teams.ownerSetsUpPayouts") }}</p>
         <SellerForm v-else class="panel" :details="data.details ?? null" @saved="onSaved" />
       </QueryResult>
     </section>

@@ -3,8 +3,8 @@ import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/ticketing";
+import { can, organizerId } from "@/teams/acting";
 import { downloadDocument } from "@/ticketing/files";
-import { userId } from "@/users/session";
 
 export type Seller = components["schemas"]["SellerView"];
 export type SellerDetails = NonNullable<Seller["details"]>;
@@ -13,7 +13,7 @@ export type Settlement = components["schemas"]["SettlementView"];
 const PAGE_SIZE = 25;
 
 function organization() {
-  return { path: { user_id: userId.value } };
+  return { path: { user_id: organizerId.value } };
 }
 
 export function usePaymentSettings() {
@@ -24,7 +24,7 @@ export function usePaymentSettings() {
 }
 
 export function sellerKey() {
-  return ["ticketing", "seller", userId.value];
+  return ["ticketing", "seller", organizerId.value];
 }
 
 /** Queries the seller. It is refetched on focus, because onboarding may end in another tab. */
@@ -50,7 +50,7 @@ export async function startOnboarding(returnUrl: string): Promise<string> {
 
 export function useBalance() {
   return useQuery({
-    key: () => ["ticketing", "balance", userId.value],
+    key: () => ["ticketing", "balance", organizerId.value],
     query: () =>
       body(ticketing.GET("/organizations/{user_id}/balance", { params: organization() })),
     staleTime: 0,
@@ -59,7 +59,7 @@ export function useBalance() {
 
 export function useSettlements() {
   return useInfiniteQuery({
-    key: () => ["ticketing", "settlements", userId.value],
+    key: () => ["ticketing", "settlements", organizerId.value],
     query: ({ pageParam }) => {
       const query = { limit: PAGE_SIZE, cursor: pageParam || undefined };
       const params = { ...organization(), query };
@@ -84,6 +84,7 @@ export function useSettlement(eventId: string) {
         throw error;
       }
     },
+    enabled: () => can("read-finances"),
     staleTime: 0,
   });
 }

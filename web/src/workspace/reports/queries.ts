@@ -2,7 +2,7 @@
 import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { body, interactions, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
-import { userId } from "@/users/session";
+import { canForAllEvents, organizerId } from "@/teams/acting";
 import { lastDays, type Period } from "@/workspace/reports/charts";
 
 export type EventSales = components["schemas"]["EventSalesView"];
@@ -12,7 +12,7 @@ const MAX_EVENT_IDS = 50;
 const PAGE_SIZE = 10;
 
 function withQuery<Query>(query: Query) {
-  return { params: { path: { organization_id: userId.value }, query } };
+  return { params: { path: { organization_id: organizerId.value }, query } };
 }
 
 export function useDailySales(period: () => Period) {
@@ -71,6 +71,7 @@ function useEventReport<Item>(
       }
       return items;
     },
+    enabled: () => canForAllEvents("read-sales"),
     placeholderData: (previous) => previous,
   }).data;
 }

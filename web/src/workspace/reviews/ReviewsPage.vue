@@ -4,11 +4,11 @@ import RatingBars from "@/interactions/reviews/RatingBars.vue";
 import ReviewList from "@/interactions/reviews/ReviewList.vue";
 import { useReviews } from "@/interactions/reviews/reviews";
 import { t } from "@/kit/language";
-import { userId } from "@/users/session";
+import { canForAllEvents, organizerId } from "@/teams/acting";
 import EventCounts from "@/workspace/reviews/EventCounts.vue";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
-const reviewed = { organizationId: userId.value };
+const reviewed = { organizationId: organizerId.value };
 const { statistics } = useReviews(() => reviewed);
 </script>
 
@@ -20,7 +20,7 @@ const { statistics } = useReviews(() => reviewed);
         <h2>{{ t("workspace.latestReviews") }}</h2>
         <ReviewList :reviewed="reviewed" />
       </section>
-      <EventCounts />
+      <EventCounts v-if="canForAllEvents('read-sales')" />
     </div>
   </WorkspaceLayout>
 </template>

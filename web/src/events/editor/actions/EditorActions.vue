@@ -5,6 +5,7 @@ import { useDuplicate } from "@/events/editor/actions/duplicate";
 import RemoveEvent from "@/events/editor/actions/RemoveEvent.vue";
 import type { EditorData } from "@/events/editor/saving/saving";
 import { t } from "@/kit/language";
+import { canForAllEvents } from "@/teams/acting";
 
 const { id, start, isDraft, isOwner } = defineProps<{
   id: string;
@@ -30,7 +31,7 @@ async function leave(): Promise<void> {
 <template>
   <p class="row small">
     <button
-      v-if="start.event.eventId"
+      v-if="start.event.eventId && canForAllEvents('edit-events')"
       type="button"
       class="button"
       :aria-disabled="isLoading"

@@ -2,6 +2,7 @@
 import type { Form } from "@/events/editor/form";
 import type { DraftAttempt } from "@/events/editor/saving/requests";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
+import { acting } from "@/teams/acting";
 import { onSignOut, userId } from "@/users/session";
 
 export interface Backup {
@@ -22,7 +23,8 @@ onSignOut(() => {
 });
 
 function storageKey(eventId: string): string {
-  return `event:${userId.value}:${eventId || "new"}`;
+  const team = acting.value ? `:${acting.value.organizationId}` : "";
+  return `event:${userId.value}${team}:${eventId || "new"}`;
 }
 
 export function saveBackup(eventId: string, backup: Backup): void {

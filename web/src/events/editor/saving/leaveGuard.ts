@@ -3,6 +3,7 @@ import { onScopeDispose, ref, type Ref } from "vue";
 import { onBeforeRouteLeave, onBeforeRouteUpdate, type RouteLocation } from "vue-router";
 import type { Saving } from "@/events/editor/saving/saving";
 import { t } from "@/kit/language";
+import { hasLostAccess } from "@/teams/acting";
 import { userId } from "@/users/session";
 
 const TIMEOUT_MS = 3_000;
@@ -17,6 +18,7 @@ export function useLeaveGuard({ id, isDraft, isFullySaved, save, discard }: Savi
   const isLeaving = ref(false);
 
   async function mayLeave(to: RouteLocation): Promise<boolean> {
+    if (hasLostAccess.value) return true;
     if (!userId.value || isFullySaved.value || (id.value && to.query.draft === id.value))
       return true;
     const timeout = new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS));

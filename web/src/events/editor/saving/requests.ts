@@ -6,7 +6,7 @@ import { sortedTiers, type Tier } from "@/events/editor/refunds/policy";
 import { toSchedule } from "@/events/editor/schedule/schedule";
 import { ticketBody, type TicketFields } from "@/events/editor/tickets/tickets";
 import { fetchEvent, type Event } from "@/events/queries";
-import { userId } from "@/users/session";
+import { organizerId } from "@/teams/acting";
 
 /** A request to create a draft, with its idempotency key. */
 export interface DraftAttempt {
@@ -16,7 +16,7 @@ export interface DraftAttempt {
 
 /** Creates a draft and returns its ID. Repeating the same attempt does not create a duplicate. */
 export async function createDraft({ form, key }: DraftAttempt): Promise<string> {
-  const event = JSON.stringify({ ...eventBody(form, "DRAFT"), creatorId: userId.value });
+  const event = JSON.stringify({ ...eventBody(form, "DRAFT"), creatorId: organizerId.value });
   const params = { header: { "Idempotency-Key": key } };
   const created = await body(
     events.POST("/", { params, body: { event }, bodySerializer: multipart }),
@@ -59,7 +59,7 @@ export function updateEvent(stored: Event, form: Form, status: string) {
   const isMoved = !isEqual(form.when, toSchedule(stored, form.when.timeZone));
   const time = isMoved ? {} : { date: stored.date ?? null, endDate: stored.endDate ?? null };
   // The form shows a default time zone for an event without one. Do not save it unintentionally.
-  const keepsZone = !isMoved && (stored.date || stored.creatorId !== userId.value);
+  const keepsZone = !isMoved && (stored.date || stored.creatorId !== organizerId.value);
   const zone = keepsZone ? { timeZone: stored.timeZone } : {};
   const changed = { ...eventBody(form, status), ...time, ...zone };
   return body(events.PUT("/{event_id}", { params, body: changed }));

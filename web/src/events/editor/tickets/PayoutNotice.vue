@@ -3,6 +3,7 @@
 import { computed, watch } from "vue";
 import { t } from "@/kit/language";
 import { announce } from "@/kit/toasts";
+import { can } from "@/teams/acting";
 import { usePaymentSettings, useSeller } from "@/workspace/payouts/queries";
 
 const { isRejected } = defineProps<{
@@ -13,7 +14,7 @@ const emit = defineEmits<{ activated: [] }>();
 
 const { data: settings } = usePaymentSettings();
 const isRequired = computed(() => settings.value?.payoutMode === "connect");
-const { data: seller, refetch } = useSeller(() => isRequired.value);
+const { data: seller, refetch } = useSeller(() => isRequired.value && can("manage-payouts"));
 const state = computed(() => seller.value?.accountState);
 const isShown = computed(() =>
   state.value ? isRequired.value && state.value !== "active" : isRejected,
@@ -24,14 +25,17 @@ watch(state, (current) => current === "active" && emit("activated"));
 // The account may have been restricted since it was fetched.
 watch(
   () => isRejected,
-  (rejected) => rejected && void refetch(),
+  (rejected) => rejected && can("manage-payouts") && void refetch(),
 );
 </script>
 
 <template>
   <div v-if="isShown" class="notice stack">
-    <p>{{ t("editor.payoutRequired") }} {{ t("editor.payoutRequiredHint") }}</p>
     <p>
+      {{ t("editor.payoutRequired") }}
+      {{ t(can("manage-payouts") ? "editor.payoutRequiredHint" : "teams.ownerSetsUpPayouts") }}
+    </p>
+    <p v-if="can('manage-payouts')">
       <!-- A new tab leaves the editor open, with the ticket types that are not saved yet. -->
       <RouterLink :to="{ name: 'organizerPayouts' }" target="_blank" class="button">{{
         t("editor.payoutSetUp")

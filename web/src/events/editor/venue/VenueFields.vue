@@ -15,6 +15,7 @@ import { useSavedVenues, useSaveVenue } from "@/events/venues/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
+import { canForAllEvents } from "@/teams/acting";
 
 const place = defineModel<Place>({ required: true });
 const timeZone = defineModel<string>("timeZone", { required: true });
@@ -74,7 +75,7 @@ function save(): void {
     <AddressFields :key="fieldsKey" v-model="place" v-model:time-zone="timeZone" />
     <p v-if="location?.city" class="row">
       <button
-        v-if="location.name && venues"
+        v-if="location.name && venues && canForAllEvents('edit-events')"
         type="button"
         class="button"
         :aria-disabled="isSaved || isSaving"

@@ -1,0 +1,61 @@
+/** Marks the API requests that a team member sends for an organization. */
+import { acting, type Membership } from "@/teams/acting";
+
+const HEADER = "X-Organization-Id";
+
+// Personal operations, such as chat, respond to the header with 403. A test compares these paths
+// with `x-team-permissions` in the OpenAPI documents.
+const TEAM_PATHS = [
+  /^events\/(venues\/[^/]+)?$/,
+  /^events\/(?!(calendar|feed|health|tags)\b)[^/]+(\/(poster|collaboration|calendar))?$/,
+  /^ticketing\/(admission$|(events|organizations|receipts)\/|ticket-types\/(?!values$))/,
+  /^ticketing\/orders\/[^/]+(\/(cancellation|refund|refund\/retry|resend))?$/,
+  /^ticketing\/tickets\/[^/]+\/(admission|reissue|verify)$/,
+  /^interactions\/events\/.+\/reply$/,
+  /^interactions\/organizations\/[^/]+\/(insights|reviews|views\/\w+)$/,
+  /^users\/organizations\//,
+];
+
+type RejectionListener = (code: string, organizationId: string) => void;
+let rejectionListener: RejectionListener | undefined;
+
+/** Returns whether an API path is open to the members of an organization's team. */
+export function isTeamPath(pathname: string, organizationId: string): boolean {
+  const path = pathname.replace(/^\/api\//, "");
+  // The member's own account has the same routes as the organization's, so compare the ID.
+  const isProfile = [`users/${organizationId}`, `users/${organizationId}/avatar`].includes(path);
+  return isProfile || TEAM_PATHS.some((pattern) => pattern.test(path));
+}
+
+/** Returns whether a request reads an event outside the member's limit, such as their ticket's. */
+function readsOtherEvent(method: string, pathname: string, { eventIds }: Membership): boolean {
+  const eventId = /^\/api\/events\/([\da-f-]{24,})$/.exec(pathname)?.[1];
+  return method === "GET" && Boolean(eventId && eventIds && !eventIds.includes(eventId));
+}
+
+/** Sets the listener for 403 responses to requests that were sent for an organization. */
+export function onTeamRejection(listener: RejectionListener): void {
+  rejectionListener = listener;
+}
+
+/** Sends a request, with the organization's ID if the page acts for one and the path allows it. */
+export async function sendForTeam(
+  request: Request,
+  send: (request: Request) => Promise<Response>,
+): Promise<Response> {
+  if (!acting.value) return send(request);
+  const { organizationId } = acting.value;
+  const { pathname } = new URL(request.url);
+  if (
+    !isTeamPath(pathname, organizationId) ||
+    readsOtherEvent(request.method, pathname, acting.value)
+  )
+    return send(request);
+  request.headers.set(HEADER, organizationId);
+  const response = await send(request);
+  if (response.status === 403) {
+    const problem = response.clone().json() as Promise<{ code?: string }>;
+    rejectionListener?.((await problem.catch(() => undefined))?.code ?? "", organizationId);
+  }
+  return response;
+}

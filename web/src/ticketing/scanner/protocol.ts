@@ -1,0 +1,111 @@
+/** The messages of docs/door-protocol.md. All times are milliseconds since the Unix epoch. */
+
+export interface Gate {
+  id: string;
+  name: string;
+  /** Absent if the gate accepts all ticket types. */
+  typeIds?: string[];
+}
+
+export interface Rules {
+  gates: Gate[];
+  validFrom?: number;
+  validUntil?: number;
+  reentry: "never" | "after-check-out" | "free";
+  isStrict: boolean;
+  isCancelled: boolean;
+  revokedTypes: Record<string, "refunded" | "cancelled">;
+}
+
+export type Direction = "in" | "out";
+export type Revocation = "refunded" | "cancelled" | "disputed" | "unpaid";
+
+/** Where a ticket's holder is, and the scan that recorded it. Empty before the first entry. */
+export interface Whereabouts {
+  presence?: "inside" | "outside";
+  scannedAt?: number;
+  gateId?: string;
+}
+
+export interface Ticket extends Whereabouts {
+  id: string;
+  typeId: string;
+  generation?: number;
+  revoked?: Revocation;
+  /** The guest list's cut-off. */
+  validUntil?: number;
+  /** Only lead devices receive `name`, `group` and `isGuest`. */
+  name?: string;
+  /** Equal for the tickets of an order that has several. */
+  group?: string;
+  isGuest?: boolean;
+}
+
+export type Verdict =
+  | "accepted"
+  | Revocation
+  | "replaced"
+  | "used"
+  | "no-reentry"
+  | "too-early"
+  | "too-late"
+  | "cut-off"
+  | "wrong-type"
+  | "wrong-gate"
+  | "unreadable"
+  | "unverified"
+  | "forged"
+  | "other-event"
+  | "unknown";
+
+export interface EventSummary {
+  title: string;
+  startsAt?: number;
+  timeZone?: string;
+}
+
+export interface Config {
+  device: { id: string; name: string; kind: "scanner" | "lead"; gateId: string; expiresAt: number };
+  event: EventSummary & { id: string };
+  rules: Rules;
+  ticketTypes: { id: string; name: string }[];
+  keys: { kid: string; x: string }[];
+  serverTime: number;
+}
+
+export interface SyncPage {
+  cursor: string;
+  hasMore: boolean;
+  isReset: boolean;
+  config: Config;
+  tickets: Ticket[];
+}
+
+export interface ScanInput {
+  id: string;
+  sequence: number;
+  action: Direction | "undo" | "walk-in";
+  deviceTime: number;
+  clockOffset: number;
+  code?: string;
+  ticketId?: string;
+  overrideReason?: string;
+  undoes?: string;
+  count?: number;
+  verdict?: Verdict;
+  isOnline?: boolean;
+  gateId?: string;
+}
+
+export interface OnlineVerdict {
+  verdict: Verdict;
+  ticket?: Ticket;
+  assignedGateId?: string;
+  orderSize?: number;
+  otherEvent?: EventSummary;
+}
+
+export interface UploadResult {
+  id: string;
+  status: "stored" | "duplicate" | "invalid";
+}

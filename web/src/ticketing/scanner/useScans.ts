@@ -1,0 +1,93 @@
+/** Runs the scans of the scanner screen in order, and presents their results. */
+import { onScopeDispose, shallowRef } from "vue";
+import { enqueue } from "@/api/queue";
+import { t } from "@/kit/language";
+import { announce } from "@/kit/toasts";
+import { signal } from "@/ticketing/scanner/feedback";
+import type { Config } from "@/ticketing/scanner/protocol";
+import { describeOutcomes, type Result } from "@/ticketing/scanner/results";
+import {
+  countWalkIns,
+  NotReadyError,
+  scanTicket,
+  undoScan,
+  type Outcome,
+  type ScanRequest,
+} from "@/ticketing/scanner/scanning";
+import { StorageError } from "@/ticketing/scanner/store";
+
+const ACCEPTED_DISPLAY_MS = 2_500;
+const HISTORY_LENGTH = 3;
+
+/** `onChange` is called after each action, whether or not the action was stored. */
+export function useScans(config: () => Config, onChange: () => void) {
+  /** The result that fills the screen, and its outcome if it is about one ticket. */
+  const current = shallowRef<{ result: Result; outcome?: Outcome }>();
+  /** The latest results, newest first. A fast queue can replace a result before it is read. */
+  const history = shallowRef<Result[]>([]);
+  /** The accepted scans of the latest action. */
+  const undoable = shallowRef<Outcome[]>([]);
+  let closeTimer: ReturnType<typeof setTimeout> | undefined;
+
+  function close(): void {
+    clearTimeout(closeTimer);
+    current.value = undefined;
+  }
+
+  function show(result: Result, outcome?: Outcome): void {
+    close();
+    current.value = { result, outcome };
+    history.value = [result, ...history.value].slice(0, HISTORY_LENGTH);
+    signal(result.tone);
+    announce([result.title, result.subject, result.reason].filter(Boolean).join(". "));
+    const hasOrder = (outcome?.orderSize ?? 1) > 1;
+    if (result.tone === "good" && !hasOrder) closeTimer = setTimeout(close, ACCEPTED_DISPLAY_MS);
+  }
+
+  function showError(error: unknown): void {
+    // The page explains why the device has stopped.
+    if (error instanceof NotReadyError) return signal("bad");
+    const reason = t(error instanceof StorageError ? "scanner.storageFull" : "problem.generic");
+    show({ tone: "bad", icon: "alert", title: t("scanner.notSaved"), reason });
+  }
+
+  function run(action: () => Promise<void>): Promise<void> {
+    // The previous guest's verdict must not be taken for the next guest's.
+    close();
+    return enqueue("scanner", () => action().catch(showError).finally(onChange));
+  }
+
+  function scan(...requests: ScanRequest[]): Promise<void> {
+    return run(async () => {
+      const outcomes: Outcome[] = [];
+      undoable.value = [];
+      for (const request of requests) {
+        outcomes.push(await scanTicket(request));
+        undoable.value = outcomes.filter(({ verdict }) => verdict === "accepted");
+      }
+      const [first, ...others] = outcomes;
+      if (!first) return;
+      show(describeOutcomes(config(), [first, ...others]), others.length ? undefined : first);
+    });
+  }
+
+  function undo(): Promise<void> {
+    // A scan that is still in progress must not become the target.
+    const targets = undoable.value;
+    undoable.value = [];
+    return run(async () => {
+      for (const outcome of targets) await undoScan(outcome.scan);
+      show({ tone: "warn", icon: "back", title: t("scanner.undone") });
+    });
+  }
+
+  function addWalkIns(count: number): Promise<void> {
+    return run(async () => {
+      await countWalkIns(count);
+      signal(count > 0 ? "good" : "warn");
+    });
+  }
+
+  onScopeDispose(close);
+  return { current, history, undoable, scan, undo, addWalkIns, close };
+}

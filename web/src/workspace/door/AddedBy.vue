@@ -1,0 +1,12 @@
+<script setup lang="ts">
+/** Names the team member who added a device. */
+import { t } from "@/kit/language";
+import { useUser } from "@/users/queries";
+
+const { userId } = defineProps<{ userId: string }>();
+const { data: user } = useUser(() => userId);
+</script>
+
+<template>
+  <p v-if="user" class="quiet small">{{ t("door.addedBy", { name: user.account.username }) }}</p>
+</template>

@@ -1,0 +1,54 @@
+<script setup lang="ts">
+/** The tabs of one event's door. The selected tab is stored in the URL as `?tab=NAME`. */
+import { computed } from "vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { t } from "@/kit/language";
+import { can } from "@/teams/acting";
+import DeviceList from "@/workspace/door/DeviceList.vue";
+import GuestList from "@/workspace/door/GuestList.vue";
+import LiveView from "@/workspace/door/LiveView.vue";
+import { useDoorRules } from "@/workspace/door/queries";
+import RulesForm from "@/workspace/door/RulesForm.vue";
+import { useQueryParameter, type OrganizedEvent } from "@/workspace/eventFilter";
+
+const { event } = defineProps<{ event: OrganizedEvent }>();
+
+const TABS = ["live", "guests", "complimentary-tickets", "devices", "rules"] as const;
+
+const rules = useDoorRules(event.eventId);
+const requestedTab = useQueryParameter("tab");
+const scope = computed(() => ({ eventId: event.eventId, timeZone: event.timeZone ?? "UTC" }));
+// Guests use the ticket stock, which belongs to the event's creator.
+function isAllowed(name: (typeof TABS)[number]): boolean {
+  if (name === "complimentary-tickets") return event.isCreator && can("edit-events");
+  return name !== "guests" || event.isCreator;
+}
+const tabs = computed(() => TABS.filter(isAllowed));
+const tab = computed(() => tabs.value.find((name) => name === requestedTab.value) ?? "live");
+</script>
+
+<template>
+  <div class="row small" role="group" :aria-label="t('door.title')">
+    <button
+      v-for="name in tabs"
+      :key="name"
+      type="button"
+      class="chip"
+      :aria-pressed="name === tab"
+      @click="requestedTab = name"
+    >
+      {{ t(`door.tab.${name}`) }}
+    </button>
+  </div>
+  <GuestList
+    v-if="tab === 'guests' || tab === 'complimentary-tickets'"
+    :key="tab"
+    v-bind="scope"
+    :kind="tab"
+  />
+  <QueryResult v-else v-slot="{ data }" :query="rules">
+    <LiveView v-if="tab === 'live'" v-bind="scope" :rules="data" />
+    <DeviceList v-else-if="tab === 'devices'" v-bind="scope" :rules="data" />
+    <RulesForm v-else v-bind="scope" :rules="data" />
+  </QueryResult>
+</template>
