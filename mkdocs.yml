@@ -58,7 +58,9 @@ nav:
           - guides/venues.md
           - guides/organizer-workspace.md
           - guides/orders-and-attendees.md
+          - guides/run-the-door.md
           - guides/get-paid.md
+          - guides/teams.md
       - Members:
           - guides/find-events.md
           - guides/buy-tickets.md
@@ -116,6 +118,7 @@ nav:
           - metrics.md
           - versions.md
           - ticket-codes.md
+          - door-protocol.md
           - glossary.md
       - Development:
           - code-conventions.md
