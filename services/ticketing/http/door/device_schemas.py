@@ -57,7 +57,7 @@ class DoorPairingInput(Input, frozen=True):
     code: Annotated[ScannedText, about("The fragment of the pairing URL.", "x")]
 
 
-class DoorSyncInput(Input, frozen=True, kw_only=True):
+class DoorSyncInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """A request for changes, with the device's state."""
 
     cursor: Annotated[str | None, about("The `cursor` of the previous response.", "x")] = None
