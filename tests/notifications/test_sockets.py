@@ -1,5 +1,6 @@
 """Real-time notifications on the running stack, directly and through the gateway."""
 
+import asyncio
 from collections.abc import AsyncIterator
 from typing import NamedTuple
 
@@ -164,6 +165,8 @@ async def test_password_reset_closes_sockets_of_earlier_sessions(
     product: Client, users: ConnectedUsers
 ) -> None:
     person = users.member
+    # Password times have whole seconds, so a password set in the request's second counts as reset.
+    await asyncio.sleep(1)
     body = {"email": users.member.email}
     response = await product.users(
         "POST", "/password/forgotten", json=body, headers=random_ip_header()
