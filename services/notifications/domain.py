@@ -371,7 +371,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     @property
     def night_of(self) -> str | None:
-        """The local date on which the event's night begins."""
+        """The event's night-of date, in the venue's time zone."""
         if not self.date:
             return None
         return str(nights.night_of(datetime.fromisoformat(self.date), self.time_zone))

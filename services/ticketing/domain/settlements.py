@@ -161,7 +161,7 @@ class Settlement(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
         return self.with_payout(replace(payout, state="unknown"))
 
     def after_lookup(self, started_at: datetime) -> "Settlement":
-        """Return a copy for a lookup, begun at `started_at`, that missed the payout in flight."""
+        """Return a copy after a lookup at `started_at` found no transfer for the open payout."""
         payout = self.in_flight
         if payout is None or started_at < payout.created_at + SEND_TIMEOUT:
             return self
