@@ -12,6 +12,7 @@ from services.events.storage.calendar_secrets import MongoCalendarSecrets
 from services.kit.restore_hooks import Hook, Restore
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
+from services.kit.storage.revocations import RESTORED
 from services.ticketing.storage.revoked_codes import RevokedCodes
 from services.ticketing.storage.ticket_keys import TicketKeys
 from services.users.application.team_models import Access, Invitation
@@ -30,6 +31,8 @@ async def after_target(database: Mongo, collection: str, hook: Hook) -> AsyncIte
     log = await revocations.updated({}, databases, since=utc_now() - timedelta(days=1))
     for row in rows:
         await database[collection].replace_one({"_id": row["_id"]}, row, upsert=True)
+    # A restore starts with an empty log, but other tests share this database.
+    await database[RESTORED].delete_many({})
     await revocations.restore(log, databases)
     for _ in range(2):
         await hook(Restore(id="restore", target=utc_now()), AsyncMock())

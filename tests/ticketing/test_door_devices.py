@@ -286,6 +286,7 @@ async def test_restore_resets_devices_and_revives_no_credential(door: Door) -> N
         for row in rows:
             await database[name].insert_one(row)
     log = await database[revocations.COLLECTION].find({"_id": {"$regex": stolen.id}}).to_list()
+    await database[revocations.RESTORED].delete_many({})
     await database[revocations.RESTORED].insert_many(log)
     hooks = service.restore_hooks
     assert hooks.reapply_revocations

@@ -262,6 +262,7 @@ async def test_restore_does_not_revive_revoked_tickets(party: Party) -> None:
         for row in rows:
             await database[name].replace_one({"_id": row["_id"]}, row)
     log = database[revocations.COLLECTION].find({"_id": {"$regex": "^guest ticket:"}})
+    await database[revocations.RESTORED].delete_many({})
     await database[revocations.RESTORED].insert_many(await log.to_list())
     reapply = party.backend.running_service("ticketing").restore_hooks.reapply_revocations
     assert reapply
