@@ -53,6 +53,9 @@ status: venv ## show the state, port and memory of each component [tonight=1: sh
 logs: venv ## show recent log lines [component=NAME] [follow=1]
 	@$(BIN)/python -m local logs $(component) $(if $(follow),--follow)
 
+admin-code: venv ## print a one-time code for the demo administrator, marta.admin
+	@$(BIN)/python -m local admin-code
+
 diff: venv ## show drift from manifests/local.yaml without changing anything; fails if there is drift
 	@$(BIN)/python -m local diff
 
@@ -351,7 +354,7 @@ bench: venv web ## measure performance ratios and fail on a regression [name="li
 mutants: venv .cache/mutmut/.stamp ## run mutation tests on the domain modules, up to 30 minutes per service [name="chat ticketing"]
 	@PYTHONPATH=$$(echo $(abspath $(VENV))/lib/*/site-packages) nice -n 10 scripts/mutants .cache/mutants .cache/mutmut/bin/python $(name)
 
-.PHONY: up down restart reset backup restore status logs diff dlq statement payouts reconciliation reconcile help venv lock node web
+.PHONY: up down restart reset backup restore status logs admin-code diff dlq statement payouts reconciliation reconcile help venv lock node web
 .PHONY: lint lint-style lint-types lint-generated lint-web format generated docs plugin images kind-up kind-down
 .PHONY: test test-tools test-vitest test-unit test-service test-integration test-system test-hostile
 .PHONY: test-faults test-browser test-charts test-apiserver test-kind test-cluster test-coverage

@@ -32,6 +32,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
+from services.kit.storage.restrictions import MongoRestrictions
 
 EVENTS = 100_000
 FOLLOWS = 500
@@ -58,6 +59,7 @@ async def measure(env: Environment) -> list[Figure]:
             profiles=MongoReplica(database, PROFILES, Profile),
             privacy=MongoReplica(database, PRIVACY_SETTINGS, Privacy),
             cursors=Cursors(lambda: "secret"),
+            restrictions=MongoRestrictions(database),
         )
         await feed.profiles.put(USER, Profile(MEMBER, "Member"), 1)
         variants = {

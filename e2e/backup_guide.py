@@ -32,7 +32,7 @@ TEST_VALUES: Object = {
     # A destroyed cluster runs no finalizer.
     "deletionPolicy": "Retain",
     "seed": {"enabled": False},
-    "abuseProtection": {"requireVerifiedEmail": False},
+    "abuseProtection": {"requireVerifiedEmail": False, "requireSellerApproval": False},
     "prometheus": {"enabled": False},
     "alertmanager": {"mailTo": []},
 }

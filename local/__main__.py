@@ -6,7 +6,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from local import backup_commands, commands, map_source, payment_provider
+from local import backup_commands, commands, demo_administrator, map_source, payment_provider
 from local.backup import BackupFailedError
 from local.downloads import FetchError
 from local.lifecycle import StackNotRunningError
@@ -36,6 +36,7 @@ def _parser() -> argparse.ArgumentParser:
         "browser": ("install Chromium for the browser tests", commands.fetch_browser),
         "prometheus": ("install Prometheus and Alertmanager", commands.fetch_prometheus),
         "address": ("print the URL of the running web app", commands.address),
+        "admin-code": ("print the demo administrator's code", demo_administrator.print_code),
         "down": ("stop the stack", commands.down),
         "diff": ("show drift from manifests/local.yaml", commands.show_diff),
         "reconcile": ("repair drift from manifests/local.yaml", commands.reconcile),

@@ -18,6 +18,7 @@ from eventonight_operator import reconcile as operator
 from eventonight_operator.cli import render
 from local import (
     backup,
+    demo_administrator,
     demo_history,
     downloads,
     environment,
@@ -502,6 +503,7 @@ def _seed_and_print_urls(config: StackConfig, *, seed: bool) -> int:
     if seed and not marker.exists():
         console.print("Loading demo users and events ...")
         variables = {**os.environ, **environment.service_variables(config, "users")}
+        variables["SEED_ADMIN_TOKEN"] = demo_administrator.set_up(config, SEED_SOURCE)
         for arguments in (
             [
                 "services",

@@ -5,7 +5,9 @@ import os
 from eventonight_operator.engine import environment
 from eventonight_operator.spec import ServiceSpec
 from local.components.managed_process import LOOPBACK
-from local.configuration import StackConfig
+from local.configuration import ROOT, StackConfig
+
+DEMO_LEGAL_TEXTS = ROOT / "charts/eventonight/files/demo-legal"
 
 
 def service_variables(config: StackConfig, name: str) -> dict[str, str]:
@@ -14,6 +16,8 @@ def service_variables(config: StackConfig, name: str) -> dict[str, str]:
     spec = config.resource.spec
     variables = environment.variables_for(spec, name, address=_address, namespace="")
     resolved = environment.resolve(variables, config.paths.secret)
+    if name == "frontend":
+        resolved["LEGAL_DIRECTORY"] = str(DEMO_LEGAL_TEXTS)
     return resolved | {key: text for key, text in os.environ.items() if key.startswith("OTEL_")}
 
 

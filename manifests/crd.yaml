@@ -4704,6 +4704,16 @@ spec:
                     x-kubernetes-list-type: map
                     x-kubernetes-list-map-keys:
                     - clientId
+                  administrators:
+                    description: Email addresses of the platform's administrators. An account gets the
+                      admin role once its address is verified and it has OTP. All others lose it.
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 254
+                      pattern: ^[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*$
+                    maxItems: 32
+                    x-kubernetes-list-type: atomic
                 required:
                 - keycloak
                 - roles
@@ -4713,6 +4723,8 @@ spec:
                   message: serviceAccountRoles names a role that is not declared
                   messageExpression: '''serviceAccountRoles names a role that is not declared: %s''.format([self.clients.filter(c,
                     !c.serviceAccountRoles.all(r, r in self.roles)).map(c, c.clientId)])'
+                - rule: '!has(self.administrators) || ''admin'' in self.roles'
+                  message: administrators requires admin in roles
                 - rule: self.realm.name != 'master'
                   message: the master realm is reserved for Keycloak administration
                 - rule: '!self.realm.verifyEmail || has(self.realm.mail)'
@@ -5192,6 +5204,10 @@ spec:
                       address. Verification needs identity.realm.mail.
                     type: boolean
                     default: true
+                  requireSellerApproval:
+                    description: Whether an administrator must verify an organization before it can sell
+                      paid tickets. Defaults to true if identity.roles contains admin.
+                    type: boolean
                   messagesPer10Seconds:
                     description: Maximum chat messages a user can send or edit in 10 seconds.
                     type: integer
@@ -5215,6 +5231,22 @@ spec:
                   messagesPer10Seconds: 30
                   conversationsPerHour: 20
                   unansweredMessagesPerDay: 30
+              legal:
+                description: The installation's legal texts and contact address.
+                type: object
+                properties:
+                  contactEmail:
+                    description: Public contact address for users and authorities.
+                    type: string
+                    maxLength: 254
+                    pattern: ^[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*$
+                  configMapName:
+                    description: ConfigMap with the terms, privacy policy and imprint by language, under
+                      keys such as terms.en.md, privacy.it.md and imprint.de.md.
+                    type: string
+                    maxLength: 253
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
               wallet:
                 description: Settings for issuing tickets as Apple Wallet passes.
                 type: object

@@ -117,6 +117,9 @@ spec:
       queue: users_queue
       routingKey: user.erased
     - exchange: eventonight
+      queue: users_queue
+      routingKey: audit.action.recorded
+    - exchange: eventonight
       queue: events-service-queue
       routingKey: user.created
     - exchange: eventonight
@@ -159,6 +162,9 @@ spec:
       queue: events-service-queue
       routingKey: event.deleted
     - exchange: eventonight
+      queue: events-service-queue
+      routingKey: moderation.restriction.updated
+    - exchange: eventonight
       queue: events_popularity_queue
       routingKey: interactions.like.created
     - exchange: eventonight
@@ -182,6 +188,9 @@ spec:
     - exchange: eventonight
       queue: media_queue
       routingKey: event.published
+    - exchange: eventonight
+      queue: media_queue
+      routingKey: event.hidden-pictures.updated
     - exchange: eventonight
       queue: interactions_queue
       routingKey: user.created
@@ -215,6 +224,9 @@ spec:
     - exchange: eventonight
       queue: interactions_queue
       routingKey: payments.order.refunded
+    - exchange: eventonight
+      queue: interactions_queue
+      routingKey: moderation.restriction.updated
     - exchange: eventonight
       queue: chat_queue
       routingKey: user.created
@@ -243,6 +255,9 @@ spec:
       queue: chat_queue
       routingKey: payments.order.refunded
     - exchange: eventonight
+      queue: chat_queue
+      routingKey: moderation.restriction.updated
+    - exchange: eventonight
       queue: ticketing_queue
       routingKey: user.created
     - exchange: eventonight
@@ -269,6 +284,9 @@ spec:
     - exchange: eventonight
       queue: ticketing_queue
       routingKey: event.deleted
+    - exchange: eventonight
+      queue: ticketing_queue
+      routingKey: moderation.restriction.updated
     - exchange: eventonight
       queue: notifications_queue
       routingKey: interactions.follow.created
@@ -360,6 +378,12 @@ spec:
       queue: notifications_queue
       routingKey: user.deleted
     - exchange: eventonight
+      queue: notifications_queue
+      routingKey: moderation.restriction.updated
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: moderation.notice.created
+    - exchange: eventonight
       queue: notifications_chat_queue
       routingKey: chat.message.created
     - exchange: eventonight
@@ -378,8 +402,8 @@ spec:
     - name: users
       permissions:
         configure: ^$
-        write: ^(eventonight|(users_queue)\.dlq)$
-        read: ^(users_queue)(\.\d+)?$
+        write: ^(eventonight|amq\.default|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?)$
+        read: ^((users_queue)(\.\d+)?|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$
       secretRef:
         name: users-rabbitmq
     - name: events
@@ -445,7 +469,7 @@ spec:
         encryption: StartTLS
         secretRef: {name: smtp}
         sender: hello@eventonight.example
-    roles: [member, organization, service, platform]
+    roles: [member, organization, service, platform, admin]
     clients:
     - clientId: users-service
       secretRef: {name: users-client}

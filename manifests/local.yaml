@@ -112,6 +112,9 @@ spec:
       queue: users_queue
       routingKey: user.erased
     - exchange: eventonight
+      queue: users_queue
+      routingKey: audit.action.recorded
+    - exchange: eventonight
       queue: events-service-queue
       routingKey: user.created
     - exchange: eventonight
@@ -154,6 +157,9 @@ spec:
       queue: events-service-queue
       routingKey: event.deleted
     - exchange: eventonight
+      queue: events-service-queue
+      routingKey: moderation.restriction.updated
+    - exchange: eventonight
       queue: events_popularity_queue
       routingKey: interactions.like.created
     - exchange: eventonight
@@ -177,6 +183,9 @@ spec:
     - exchange: eventonight
       queue: media_queue
       routingKey: event.published
+    - exchange: eventonight
+      queue: media_queue
+      routingKey: event.hidden-pictures.updated
     - exchange: eventonight
       queue: interactions_queue
       routingKey: user.created
@@ -210,6 +219,9 @@ spec:
     - exchange: eventonight
       queue: interactions_queue
       routingKey: payments.order.refunded
+    - exchange: eventonight
+      queue: interactions_queue
+      routingKey: moderation.restriction.updated
     - exchange: eventonight
       queue: chat_queue
       routingKey: user.created
@@ -238,6 +250,9 @@ spec:
       queue: chat_queue
       routingKey: payments.order.refunded
     - exchange: eventonight
+      queue: chat_queue
+      routingKey: moderation.restriction.updated
+    - exchange: eventonight
       queue: ticketing_queue
       routingKey: user.created
     - exchange: eventonight
@@ -264,6 +279,9 @@ spec:
     - exchange: eventonight
       queue: ticketing_queue
       routingKey: event.deleted
+    - exchange: eventonight
+      queue: ticketing_queue
+      routingKey: moderation.restriction.updated
     - exchange: eventonight
       queue: notifications_queue
       routingKey: interactions.follow.created
@@ -355,6 +373,12 @@ spec:
       queue: notifications_queue
       routingKey: user.deleted
     - exchange: eventonight
+      queue: notifications_queue
+      routingKey: moderation.restriction.updated
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: moderation.notice.created
+    - exchange: eventonight
       queue: notifications_chat_queue
       routingKey: chat.message.created
     - exchange: eventonight
@@ -373,8 +397,8 @@ spec:
     - name: users
       permissions:
         configure: ^$
-        write: ^(eventonight|(users_queue)\.dlq)$
-        read: ^(users_queue)(\.\d+)?$
+        write: ^(eventonight|amq\.default|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?)$
+        read: ^((users_queue)(\.\d+)?|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$
       secretRef:
         name: users-rabbitmq
     - name: events
@@ -434,7 +458,8 @@ spec:
         host: 127.0.0.1
         port: 1025
         sender: hello@eventonight.example
-    roles: [member, organization, service, platform]
+    roles: [member, organization, service, platform, admin]
+    administrators: [marta.admin@example.com]
     clients:
     - clientId: users-service
       secretRef: {name: users-client}
@@ -478,6 +503,10 @@ spec:
     secretRef: {name: redis}
   abuseProtection:
     requireVerifiedEmail: false
+    requireSellerApproval: false
+  # The local stack serves the legal texts in charts/eventonight/files/demo-legal.
+  legal:
+    contactEmail: hello@eventonight.example
   payments:
     provider: simulated
     url: http://127.0.0.1:8090

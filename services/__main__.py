@@ -162,7 +162,14 @@ async def demo(args: argparse.Namespace) -> None:
             sys.stdout.write(json.dumps(account) + "\n")
         return
     try:
-        await run_seed.seed(args.gateway, args.wait, args.host, args.source, args.journal)
+        await run_seed.seed(
+            args.gateway,
+            args.wait,
+            args.host,
+            args.source,
+            args.journal,
+            admin_token=os.environ.get("SEED_ADMIN_TOKEN", ""),
+        )
     except SeedError as error:
         sys.stderr.write(f"{error}\n")
         raise SystemExit(2) from error

@@ -144,15 +144,18 @@ def _queue(queue: Queue) -> dict[str, object]:
 
 def _broker_user(name: str, declared: Sequence[Queue]) -> dict[str, object]:
     queue_pattern = "|".join(re.escape(queue.name) for queue in declared if queue.owner == name)
+    # Counting messages requires some permission on their queue (RabbitMQ 4.2.7). Write permission
+    # allows neither reading nor purging.
+    write = rf"^({EXCHANGE}|({queue_pattern})\.dlq)$"
+    read = rf"^({queue_pattern})(\.\d+)?$"
+    if name == "users":
+        # The admin area counts all queues, and replays dead letters through the default exchange.
+        all_queues = "|".join(re.escape(queue.name) for queue in declared)
+        write = rf"^({EXCHANGE}|amq\.default|({all_queues})(\.\d+)?)$"
+        read = rf"^(({queue_pattern})(\.\d+)?|({all_queues})\.dlq)$"
     return {
         "name": name,
-        "permissions": {
-            "configure": "^$",
-            # Counting dead letters requires some permission on their queue (RabbitMQ 4.2.7). Write
-            # permission allows neither reading nor purging.
-            "write": rf"^({EXCHANGE}|({queue_pattern})\.dlq)$",
-            "read": rf"^({queue_pattern})(\.\d+)?$",
-        },
+        "permissions": {"configure": "^$", "write": write, "read": read},
         "secretRef": {"name": f"{name}-rabbitmq"},
     }
 

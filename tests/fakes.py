@@ -18,7 +18,8 @@ from typing import Any, Generic, NamedTuple, TypeVar
 import msgspec
 
 from services.contracts.errors import InvalidError, UnavailableError
-from services.contracts.messages import Message, decode, encode
+from services.contracts.messages import Message, RestrictionUpdated, decode, encode
+from services.contracts.moderation import ActiveRestrictions, Restriction, TargetType
 from services.kit.pictures import Picture
 from services.kit.storage.intents import RecoveryHandler
 from services.kit.storage.models import Block, Change
@@ -390,3 +391,23 @@ class SingleMemberGroups:
 
     async def __call__(self, work: Callable[[], Awaitable[R]]) -> R:
         return await self.transaction(work)
+
+
+class Restrictions:
+    """Moderation measures that take effect immediately."""
+
+    def __init__(self) -> None:
+        self._stored: dict[tuple[str, str], tuple[int, Restriction]] = {}
+
+    @property
+    def active(self) -> ActiveRestrictions:
+        return ActiveRestrictions.of(restriction for _, restriction in self._stored.values())
+
+    async def apply(self, message: RestrictionUpdated, version: int) -> None:
+        key = (message.target_type, message.target_id)
+        if key not in self._stored or self._stored[key][0] <= version:
+            self._stored[key] = (version, Restriction(*key, tuple(message.measures)))
+
+    async def measures(self, target_type: TargetType, target_id: str) -> frozenset[str]:
+        stored = self._stored.get((target_type, target_id))
+        return frozenset(stored[1].measures if stored else ())

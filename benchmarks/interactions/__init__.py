@@ -25,6 +25,7 @@ from services.kit.http.paging import Window
 from services.kit.messaging import inbox
 from services.kit.messaging.outbox import Outbox
 from services.kit.storage.mongo import Document, Mongo
+from services.kit.storage.restrictions import MongoRestrictions
 
 COMMITS = 600
 CONCURRENCY = 16
@@ -183,7 +184,9 @@ async def _wait_until_consumed(env: Environment, service: str, message_ids: list
 async def _lists(database: Mongo) -> list[Figure]:
     """Measure the latency of like lists and review statistics relative to a driver query."""
     await _fill(database)
-    stores = mongo_stores(database, Outbox(database), "http://media.example")
+    stores = mongo_stores(
+        database, Outbox(database), MongoRestrictions(database), "http://media.example"
+    )
     likes = build_use_cases(stores).likes
     reviews = build_use_cases(stores).reviews
     rows = database["likes"]

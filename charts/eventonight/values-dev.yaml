@@ -9,6 +9,12 @@ memberAntiAffinity: Preferred
 mail:
   showCaught: true
 
+abuseProtection:
+  requireSellerApproval: false
+
+legal:
+  contactEmail: hello@eventonight.example
+
 serviceDefaults:
   replicas: 1
   resources:

@@ -67,6 +67,18 @@ services:
       requests: {cpu: 100m, memory: 192Mi}
       limits: {memory: 2Gi}
 
+# Email addresses of the platform's administrators. Each must register, verify the address and add an
+# authenticator app before you list it. See docs/guides/administrators.md.
+administrators: []
+
+# Legal texts by language (en, it, de, es, fr); see docs/install.md. A line that starts with "## " is
+# a heading, and a blank line separates paragraphs.
+legal:
+  contactEmail: "" # public contact address for users and authorities
+  terms: {} # for example {en: "## Buying tickets ..."}
+  privacy: {}
+  imprint: {}
+
 # Keycloak realm settings; see `kubectl explain etn.spec.identity.realm`.
 realm: {}
 
@@ -412,5 +424,6 @@ pod:
   priorityClassName: ""
   securityContext: {} # replaces the default user and group IDs; on OpenShift: {runAsNonRoot: true}
 
-# Overrides of spec.abuseProtection (see docs/crd.md). requireVerifiedEmail is true unless the demo is seeded.
+# Overrides of spec.abuseProtection (see docs/crd.md). requireVerifiedEmail and requireSellerApproval
+# are true unless the demo is seeded.
 abuseProtection: {}

@@ -4,6 +4,7 @@ production: {enabled: false}
 seed: {enabled: false}
 abuseProtection:
   requireVerifiedEmail: false
+  requireSellerApproval: false
   messagesPer10Seconds: 1000000
   unansweredMessagesPerDay: 1000000
 

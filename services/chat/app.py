@@ -48,6 +48,7 @@ def build_use_cases(stores: Stores, limits: Limits, clock: Clock = utc_now) -> U
     changes = MessageChanges(
         conversations=stores.conversations,
         messages=stores.messages,
+        restrictions=stores.restrictions,
         outbox=stores.outbox,
         clock=clock,
     )
@@ -59,6 +60,7 @@ def build_use_cases(stores: Stores, limits: Limits, clock: Clock = utc_now) -> U
         contacts=stores.contacts,
         conversations=stores.conversations,
         messages=stores.messages,
+        restrictions=stores.restrictions,
         outbox=stores.outbox,
         transaction=stores.group_commit,
         clock=clock,
@@ -70,6 +72,7 @@ def build_use_cases(stores: Stores, limits: Limits, clock: Clock = utc_now) -> U
         contacts=stores.contacts,
         conversations=stores.conversations,
         messages=stores.messages,
+        restrictions=stores.restrictions,
     )
     user_data = UserData(
         changes=changes,
@@ -91,7 +94,9 @@ def build_use_cases(stores: Stores, limits: Limits, clock: Clock = utc_now) -> U
 def build(settings: Settings) -> Service:
     """Build the chat service without opening any connection."""
     context = PictureContext("chat", settings, "messages")
-    stores = mongo_stores(context.database, context.outbox, settings.public_url("media"))
+    stores = mongo_stores(
+        context.database, context.outbox, context.restrictions, settings.public_url("media")
+    )
     limits = Limits(
         messages_per_10_seconds=settings.messages_per_10_seconds,
         conversations_per_hour=settings.conversations_per_hour,
@@ -102,6 +107,7 @@ def build(settings: Settings) -> Service:
         access=use_cases.access,
         changes=use_cases.changes,
         messages=stores.messages,
+        restrictions=stores.restrictions,
         pictures=context.pictures,
         intents=context.intents,
         transaction=context.database.transaction,
@@ -110,6 +116,7 @@ def build(settings: Settings) -> Service:
         users=stores.users,
         blocks=stores.blocks,
         contacts=stores.contacts,
+        restrictions=stores.restrictions,
         erasure=context.erasure(use_cases.user_data),
     )
     return context.service(

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from services.contracts import idempotency, texts
 from services.contracts.errors import ConflictError, ForbiddenError, InvalidError
 from services.contracts.messages import DELETED_USER_ID
+from services.contracts.pictures import NAMES
 
 MAX_CONTENT = 10_000
 ORGANIZATION = "organization"
@@ -90,13 +91,17 @@ class Conversation(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     updated_at: datetime
     unanswered: Unanswered | None = None
 
+    def has_participant(self, user_id: str) -> bool:
+        """Return whether a user is one of the two participants."""
+        return user_id != DELETED_USER_ID and user_id in self.parties
+
     def partner(self, user_id: str) -> str:
         """Return the ID of the other participant.
 
         Raises:
             ForbiddenError: the user is not a participant.
         """
-        if user_id == DELETED_USER_ID or user_id not in self.parties:
+        if not self.has_participant(user_id):
             raise ForbiddenError("conversationId: you are not a participant")
         organization_id, member_id = self.parties
         return member_id if user_id == organization_id else organization_id
@@ -121,6 +126,11 @@ class Message(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
     unread_by: str | None = None
     event_id: str | None = None
     has_picture: bool = False
+
+    @property
+    def picture_key(self) -> str | None:
+        """The picture's key in the media service, or None if the message has no picture."""
+        return f"messages/{self.id}/{NAMES['messages']}.jpg" if self.has_picture else None
 
     def edited(self, content: str, now: datetime) -> "Message":
         """Return a copy of the message with new content."""

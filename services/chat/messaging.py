@@ -16,6 +16,7 @@ from services.contracts.messages import (
     FollowDeleted,
     OrderConfirmed,
     OrderRefunded,
+    RestrictionUpdated,
     UserCreated,
     UserDeleted,
     UserProfile,
@@ -24,7 +25,7 @@ from services.contracts.messages import (
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Batch, Delivery
 from services.kit.messaging.subscriptions import Subscriptions
-from services.kit.storage.ports import Blocks, Replica
+from services.kit.storage.ports import Blocks, Replica, Restrictions
 
 
 class UseCases(NamedTuple):
@@ -34,6 +35,7 @@ class UseCases(NamedTuple):
     blocks: Blocks
     contacts: Contacts
     erasure: Erasure
+    restrictions: Restrictions
 
 
 subscriptions = Subscriptions[UseCases]("chat_queue", owner="chat")
@@ -100,3 +102,10 @@ async def _order_refunded(use_cases: UseCases, message: OrderRefunded, delivery:
     is_free_return = message.is_whole and message.amount == 0
     if is_free_return and (contact := await use_cases.contacts.get(message.order_id)):
         await use_cases.contacts.record([(replace(contact, active=False), delivery.version)])
+
+
+@subscriptions.on(RestrictionUpdated, idempotent=True)
+async def _restriction_updated(
+    use_cases: UseCases, message: RestrictionUpdated, delivery: Delivery
+) -> None:
+    await use_cases.restrictions.apply(message, delivery.version)

@@ -586,6 +586,64 @@ class UserErased(Message, frozen=True, kw_only=True, rename="camel"):
     retained: list[RetainedData] = []
 
 
+class RestrictionUpdated(Message, frozen=True, kw_only=True, rename="camel"):
+    """The moderation measures against an event, profile, review or chat message changed.
+
+    ``measures`` lists all measures that are now in force: ``hide``, ``stop-sales``,
+    ``hold-payouts`` and ``suspend``. It is empty after the last one has ended.
+    """
+
+    routing_key: ClassVar[str] = "moderation.restriction.updated"
+
+    target_type: str
+    target_id: str
+    measures: list[str]
+
+
+class HiddenPicturesUpdated(Message, frozen=True, kw_only=True, rename="camel"):
+    """A list of users and events whose avatars and posters are hidden by moderation changed.
+
+    The message replaces the list with the same ``listId``. A picture is hidden while any list
+    contains its owner.
+    """
+
+    routing_key: ClassVar[str] = "event.hidden-pictures.updated"
+
+    list_id: str
+    user_ids: list[str]
+    event_ids: list[str]
+
+
+class ModerationNoticeCreated(Message, frozen=True, kw_only=True, rename="camel"):
+    """A reporter or an affected user must be informed about a moderation case.
+
+    The notifications service requests the address and the text when it sends the email.
+    ``userId`` is absent for a reporter without an account.
+    """
+
+    routing_key: ClassVar[str] = "moderation.notice.created"
+
+    notice_id: str
+    user_id: str | None = None
+
+
+class ActionAudited(Message, frozen=True, kw_only=True, rename="camel"):
+    """An entry for the audit log. It contains only IDs and codes.
+
+    ``action`` is ``<target type>.<verb>``. ``organizationId`` is set if the actor acted for a team.
+    ``actorId`` is absent for an automatic action and for a visitor without an account.
+    """
+
+    routing_key: ClassVar[str] = "audit.action.recorded"
+
+    actor_id: str | None = None
+    organization_id: str | None = None
+    action: str
+    target_id: str
+    reason: str | None = None
+    case_id: str | None = None
+
+
 MESSAGES: tuple[type[Message], ...] = (
     UserCreated,
     UserUpdated,
@@ -627,6 +685,10 @@ MESSAGES: tuple[type[Message], ...] = (
     MessageDeleted,
     UserErased,
     TeamMemberInvited,
+    RestrictionUpdated,
+    HiddenPicturesUpdated,
+    ModerationNoticeCreated,
+    ActionAudited,
 )
 
 

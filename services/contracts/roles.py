@@ -5,5 +5,7 @@ from typing import Final
 MEMBER: Final = "member"
 ORGANIZATION: Final = "organization"
 SERVICE: Final = "service"
-# The platform administrator role. Grant it with `python -m services.users grant`.
+# Moderates the platform. The EvenToNight resource grants this role.
+ADMIN: Final = "admin"
+# May only read the sale health page. Grant it with `python -m services.users grant`.
 PLATFORM: Final = "platform"

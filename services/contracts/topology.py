@@ -22,7 +22,7 @@ class Queue:
 
     name: str
     owner: str
-    messages: tuple[type[Message], ...]
+    messages: tuple[type[Message], ...] = ()
     partitions: int = 1
     delivery_limit: int = 10
 
@@ -32,3 +32,18 @@ class Queue:
         if self.partitions == 1:
             return (self.name,)
         return tuple(f"{self.name}.{index}" for index in range(self.partitions))
+
+
+# All queues without their bindings, for the admin area. A test compares them with the handlers.
+QUEUES = (
+    Queue(name="users_queue", owner="users"),
+    Queue(name="events-service-queue", owner="events", partitions=4),
+    Queue(name="events_popularity_queue", owner="events"),
+    Queue(name="media_queue", owner="media"),
+    Queue(name="interactions_queue", owner="interactions", partitions=4),
+    Queue(name="chat_queue", owner="chat"),
+    Queue(name="ticketing_queue", owner="ticketing"),
+    Queue(name="notifications_queue", owner="notifications"),
+    Queue(name="notifications_chat_queue", owner="notifications", partitions=4),
+    Queue(name="notifications_likes_queue", owner="notifications"),
+)

@@ -3,10 +3,12 @@
 import httpx
 
 from services.events import messaging
+from services.events.application.administration import Administration
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.calendars import CalendarUseCases
 from services.events.application.cancellation import EventCanceller
 from services.events.application.collaborations import CollaborationUseCases
+from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile
@@ -35,6 +37,7 @@ from services.events.storage.geocoding import (
     MongoAddressCache,
     MongoGeocoderLimits,
 )
+from services.events.storage.moderation import MongoAdminSearch, MongoHiddenContent
 from services.events.storage.user_relations import RELATION_INDEXES, MongoUserRelations
 from services.events.storage.venues import MongoSavedVenues
 from services.kit.database_context import PictureContext, PictureSettings
@@ -108,15 +111,17 @@ def build(settings: Settings) -> Service:
         intents=context.intents,
         transaction=database.transaction,
         group_commit=GroupCommit(database),
+        restrictions=context.restrictions,
     )
     collaborations = CollaborationUseCases(
         events=events,
         user_events=user_events,
         relations=relations,
+        restrictions=context.restrictions,
         outbox=context.outbox,
         transaction=database.transaction,
     )
-    search = SearchEvents(events=events, cursors=cursors)
+    search = SearchEvents(events=events, cursors=cursors, restrictions=context.restrictions)
     feed = FeedUseCases(
         events=events,
         feeds=feeds,
@@ -124,6 +129,7 @@ def build(settings: Settings) -> Service:
         profiles=profiles,
         privacy=privacy,
         cursors=cursors,
+        restrictions=context.restrictions,
     )
     calendars = CalendarUseCases(
         base_url=f"{settings.public_url('events')}/calendar",
@@ -131,15 +137,31 @@ def build(settings: Settings) -> Service:
         relations=relations,
         profiles=profiles,
         calendar_secrets=calendar_secrets,
+        restrictions=context.restrictions,
     )
     background = BackgroundChanges(
         events=events, profiles=profiles, outbox=context.outbox, transaction=database.transaction
+    )
+    enforcement = Enforcement(
+        restrictions=context.restrictions,
+        hidden_content=MongoHiddenContent(database),
+        feeds=feeds,
+        outbox=context.outbox,
+    )
+    administration = Administration(
+        events=events,
+        admin_search=MongoAdminSearch(database),
+        restrictions=context.restrictions,
+        canceller=canceller,
+        outbox=context.outbox,
+        transaction=database.transaction,
     )
     user_data = UserData(
         events=events,
         user_events=user_events,
         canceller=canceller,
         background=background,
+        enforcement=enforcement,
         feeds=feeds,
         relations=relations,
         profiles=profiles,
@@ -149,6 +171,7 @@ def build(settings: Settings) -> Service:
     )
     message_use_cases = messaging.UseCases(
         background=background,
+        enforcement=enforcement,
         feed=feed,
         profiles=profiles,
         privacy=privacy,
@@ -165,11 +188,14 @@ def build(settings: Settings) -> Service:
         memberships=context.memberships(settings.users_url),
         dependencies=RouteDependencies(
             events=event_use_cases,
+            administration=administration,
             collaborations=collaborations,
             search=search,
             feed=feed,
             calendars=calendars,
-            venues=VenueUseCases(venues=venues),
+            venues=VenueUseCases(
+                venues=venues, outbox=context.outbox, transaction=database.transaction
+            ),
             places=build_place_search(settings, database, geocoder_client),
             media=MediaUrl(settings.public_url("media")),
         ),

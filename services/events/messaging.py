@@ -17,6 +17,7 @@ from services.contracts.messages import (
     OrderConfirmed,
     OrderRefunded,
     PrivacyUpdated,
+    RestrictionUpdated,
     TicketOffer,
     TicketTypeCreated,
     TicketTypeDeleted,
@@ -28,6 +29,7 @@ from services.contracts.messages import (
 )
 from services.contracts.roles import ORGANIZATION
 from services.events.application.background_changes import BackgroundChanges
+from services.events.application.enforcement import Enforcement
 from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile, Relation, RelationKind, TicketType
 from services.events.application.user_data import UserData
@@ -44,6 +46,7 @@ class UseCases(NamedTuple):
     """The dependencies of the message handlers."""
 
     background: BackgroundChanges
+    enforcement: Enforcement
     feed: FeedUseCases
     profiles: Replica[Profile]
     privacy: Replica[Privacy]
@@ -174,6 +177,7 @@ async def _published(use_cases: UseCases, message: EventPublished, _: Delivery) 
     if profile is None or profile.name != message.creator_name:
         await use_cases.renaming.run_pass(message.creator_id)
     await use_cases.feed.invalidate(message.creator_id)
+    await use_cases.enforcement.hide_pictures_of(message.creator_id)
 
 
 @subscriptions.on(EventUpdated)
@@ -185,3 +189,10 @@ async def _updated(use_cases: UseCases, message: EventUpdated, _: Delivery) -> N
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
     await use_cases.event_erasure.run_pass(message.event_id)
+
+
+@subscriptions.on(RestrictionUpdated)
+async def _restriction_updated(
+    use_cases: UseCases, message: RestrictionUpdated, delivery: Delivery
+) -> None:
+    await use_cases.enforcement.apply(message, delivery.version)

@@ -4,15 +4,17 @@ from functools import partial
 
 import httpx
 
+from services.frontend.application.legal import Legal
 from services.frontend.application.pages import Pages
 from services.frontend.application.sale_health import SaleHealthCheck
 from services.frontend.domain.pages import MapSource, with_map
 from services.frontend.gateways.page_data import HttpPageData
 from services.frontend.gateways.probe import probe_periodically
 from services.frontend.gateways.prometheus import HttpPrometheus
+from services.frontend.http.legal import legal_router
 from services.frontend.http.pages import build_app
 from services.frontend.http.sale_health import router
-from services.frontend.storage import BuiltApp
+from services.frontend.storage import BuiltApp, read_legal_translations
 from services.kit.identity.signing_keys import SigningKeys
 from services.kit.identity.verifier import TokenVerifier
 from services.kit.runtime import http_client
@@ -33,6 +35,8 @@ class Settings(CallerSettings, frozen=True, kw_only=True):
     prometheus_namespace: str = ""
     probe_url: Url = ""
     consoles: str = ""
+    legal_directory: str = ""
+    contact_email: str = ""
 
 
 def build_sale_health_check(settings: Settings, client: httpx.AsyncClient) -> SaleHealthCheck:
@@ -41,6 +45,14 @@ def build_sale_health_check(settings: Settings, client: httpx.AsyncClient) -> Sa
     consoles = dict(entry.split("=", 1) for entry in settings.consoles.split())
     monitoring = HttpPrometheus(url, settings.prometheus_namespace, client) if url else None
     return SaleHealthCheck(monitoring=monitoring, consoles=consoles)
+
+
+def build_legal(settings: Settings) -> Legal:
+    """Build the use case that provides the legal texts."""
+    return Legal(
+        read_translations=partial(read_legal_translations, settings.legal_directory),
+        contact_email=settings.contact_email,
+    )
 
 
 def build(settings: Settings) -> Service:
@@ -73,7 +85,7 @@ def build(settings: Settings) -> Service:
         pages=pages,
         health=health,
         tile_origins=map_source.origins,
-        extra_routers=[router(sale_health)],
+        extra_routers=[router(sale_health), legal_router(build_legal(settings))],
     )
     keycloak_client = http_client.new_client("frontend", settings.keycloak_ca_file)
     keys = SigningKeys(settings.realm_url, keycloak_client)

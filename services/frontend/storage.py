@@ -4,12 +4,14 @@ import hashlib
 import json
 import mimetypes
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
 import msgspec
 
 from services.contracts.errors import UnavailableError
+from services.contracts.languages import LANGUAGES
 from services.frontend.domain.pages import File, Scripts
 
 FILES: Final = Path(__file__).parent / "files"
@@ -68,3 +70,15 @@ def _file(path: Path) -> File:
     # Drop the uncompressed copy to save memory, since every browser accepts gzip.
     plain = None if "gzip" in coded else content
     return File(plain, guessed or "application/octet-stream", etag, coded)
+
+
+def read_legal_translations(directory: str, document: str) -> dict[str, str]:
+    """Read the files ``<document>.<language>.md``, and return their texts by language."""
+    if not directory:
+        return {}
+    texts = {}
+    for language in LANGUAGES:
+        path = Path(directory, f"{document}.{language}.md")
+        with suppress(FileNotFoundError):
+            texts[language] = path.read_text(encoding="utf-8-sig", errors="replace")
+    return texts

@@ -11,6 +11,7 @@ from services.interactions.application.page_views import PageViewUseCases
 from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases
 from services.interactions.application.user_data import UserData
+from services.interactions.application.visibility import Visibility
 from services.interactions.http.api import API, RouteDependencies
 from services.interactions.http.cache_policy import USER_INVALIDATION
 from services.interactions.storage.relations import EVENTS, USERS
@@ -46,9 +47,13 @@ class UseCases:
 
 def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
     """Build each use case from the repositories it needs."""
+    visibility = Visibility(
+        events=stores.events, users=stores.users, restrictions=stores.restrictions
+    )
     likes = LikeUseCases(
         events=stores.events,
         users=stores.users,
+        visibility=visibility,
         likes=stores.likes,
         blocks=stores.blocks,
         outbox=stores.outbox,
@@ -57,6 +62,7 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
     )
     follows = FollowUseCases(
         users=stores.users,
+        visibility=visibility,
         follows=stores.follows,
         blocks=stores.blocks,
         outbox=stores.outbox,
@@ -66,6 +72,7 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
     attendance = AttendanceUseCases(
         events=stores.events,
         users=stores.users,
+        visibility=visibility,
         attendance=stores.attendance,
         follows=stores.follows,
         reviews=stores.reviews,
@@ -77,6 +84,7 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
     reviews = ReviewUseCases(
         events=stores.events,
         users=stores.users,
+        visibility=visibility,
         attendance=stores.attendance,
         blocks=stores.blocks,
         reviews=stores.reviews,
@@ -96,10 +104,12 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
     insights = InsightUseCases(
         events=stores.events,
         users=stores.users,
+        visibility=visibility,
         insights=stores.insights,
+        reviews=stores.reviews,
         transactions=stores.transactions,
     )
-    page_views = PageViewUseCases(events=stores.events, page_views=stores.page_views, clock=clock)
+    page_views = PageViewUseCases(visibility=visibility, page_views=stores.page_views, clock=clock)
     user_data = UserData(
         events=stores.events,
         users=stores.users,
@@ -111,6 +121,7 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
         insights=stores.insights,
         page_views=stores.page_views,
         purchase_times=stores.purchase_times,
+        restrictions=stores.restrictions,
     )
     return UseCases(
         likes=likes,
@@ -127,13 +138,16 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
 def build(settings: Settings) -> Service:
     """Build the interactions service without opening any connection."""
     context = DatabaseContext("interactions", settings)
-    stores = mongo_stores(context.database, context.outbox, settings.public_url("media"))
+    stores = mongo_stores(
+        context.database, context.outbox, context.restrictions, settings.public_url("media")
+    )
     use_cases = build_use_cases(stores)
     handler_dependencies = messaging.UseCases(
         events=stores.events,
         users=stores.users,
         attendance=use_cases.attendance,
         insights=use_cases.insights,
+        restrictions=stores.restrictions,
         erasure=context.erasure(use_cases.user_data),
         event_erasure=context.event_erasure(use_cases.user_data.erase_event),
     )

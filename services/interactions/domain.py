@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from services.contracts import texts
 from services.contracts.errors import ForbiddenError, InvalidError, NotFoundError
 from services.contracts.messages import HIDDEN_EVENT_ID
+from services.contracts.moderation import ActiveRestrictions, review_target_id
 
 MAX_TITLE = 200
 MAX_COMMENT = 5_000
@@ -40,12 +41,44 @@ class NewEntry(NamedTuple):
     opted_in: bool = False
 
 
+class HiddenContent(NamedTuple):
+    """The content that moderation hides from one viewer. Owners still see their own content."""
+
+    restrictions: ActiveRestrictions = ActiveRestrictions()
+    viewer_id: str | None = None
+
+    @property
+    def user_ids(self) -> frozenset[str]:
+        """The IDs of the hidden accounts, except the viewer's."""
+        user_ids = self.restrictions.hidden_users
+        return user_ids - {self.viewer_id} if self.viewer_id in user_ids else user_ids
+
+    @property
+    def may_hide_events(self) -> bool:
+        """Whether any event or any possible creator is hidden."""
+        return bool(self.restrictions.hidden_events or self.user_ids)
+
+    def hides_event(self, event_id: str, creator_id: str | None) -> bool:
+        """Return whether an event or its creator is hidden."""
+        is_own = creator_id is not None and creator_id == self.viewer_id
+        return not is_own and self.restrictions.hides_event(event_id, creator_id)
+
+    def hides_review(self, event_id: str, author_id: str) -> bool:
+        """Return whether a review or its author is hidden. The event is not checked."""
+        is_hidden = review_target_id(event_id, author_id) in self.restrictions.hidden_reviews
+        return author_id != self.viewer_id and (is_hidden or author_id in self.user_ids)
+
+
 class ReviewFilter(NamedTuple):
-    """Selects the reviews whose `field` equals `value`, optionally with a specific rating."""
+    """Selects the reviews whose `field` equals `value`, optionally with a specific rating.
+
+    Reviews that are `hidden`, or whose event is, are excluded.
+    """
 
     field: str
     value: str
     rating: int | None = None
+    hidden: HiddenContent = HiddenContent()
 
 
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -162,6 +195,19 @@ class Review(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         since = now if self.reply is None else self.reply.created_at
         reply = Reply(user_id=user_id, text=text, created_at=since, updated_at=now)
         return replace(self, reply=reply)
+
+    def is_hidden_by(self, hidden: HiddenContent) -> bool:
+        """Return whether moderation hides the review, its author, its event or the creator."""
+        is_event_hidden = hidden.hides_event(self.event_id, self.creator_id)
+        return is_event_hidden or hidden.hides_review(self.event_id, self.user_id)
+
+    def without_organizers(self, user_ids: frozenset[str]) -> "Review":
+        """Return a copy of the review without these collaborators and without their reply."""
+        return replace(
+            self,
+            collaborator_ids=tuple(key for key in self.collaborator_ids if key not in user_ids),
+            reply=None if self.reply and self.reply.user_id in user_ids else self.reply,
+        )
 
     def as_listed_for(self, user_id: str | None, event: Event | None) -> "Review":
         """Return the review, without an unlisted event's ID unless the user wrote or received it.

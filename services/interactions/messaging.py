@@ -14,6 +14,7 @@ from services.contracts.messages import (
     EventUpdated,
     OrderConfirmed,
     OrderRefunded,
+    RestrictionUpdated,
     UserCreated,
     UserDeleted,
     UserProfile,
@@ -27,7 +28,7 @@ from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Batch, Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.runtime.clock import parse_instant
-from services.kit.storage.ports import Replica
+from services.kit.storage.ports import Replica, Restrictions
 
 
 class UseCases(NamedTuple):
@@ -39,6 +40,7 @@ class UseCases(NamedTuple):
     insights: InsightUseCases
     erasure: Erasure
     event_erasure: ChunkedJob
+    restrictions: Restrictions
 
 
 subscriptions = Subscriptions[UseCases]("interactions_queue", owner="interactions", partitions=4)
@@ -130,3 +132,10 @@ async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Deliv
         await use_cases.attendance.record_refund(
             message.event_id, message.user_id, delivery.occurred_at
         )
+
+
+@subscriptions.on(RestrictionUpdated, idempotent=True)
+async def _restriction_updated(
+    use_cases: UseCases, message: RestrictionUpdated, delivery: Delivery
+) -> None:
+    await use_cases.restrictions.apply(message, delivery.version)

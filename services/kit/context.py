@@ -11,6 +11,7 @@ from litestar import Litestar
 
 from services.kit.http.app import Api, build_app
 from services.kit.http.personal_data import ExportSource, personal_data_route
+from services.kit.http.status import get_service_status
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.signing_keys import SigningKeys
 from services.kit.identity.verifier import TokenVerifier
@@ -82,7 +83,7 @@ class Context:
         return Service(
             name=self.name,
             app=self._app(
-                replace(api, routes=[personal_data_route(export), *api.routes]),
+                replace(api, routes=[personal_data_route(export), get_service_status, *api.routes]),
                 health,
                 dependencies,
             ),

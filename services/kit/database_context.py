@@ -25,10 +25,11 @@ from services.kit.restored_database import RestoredDatabase
 from services.kit.runtime.health import Check
 from services.kit.runtime.settings import MongoUrl, Url
 from services.kit.service import RELAY, Job, RealtimeServer, Service
-from services.kit.storage import intents, tombstones
+from services.kit.storage import intents, restrictions, tombstones
 from services.kit.storage.database_identity import DatabaseIdentity
 from services.kit.storage.intents import Intents, RecoveryHandler, Sweeper
 from services.kit.storage.mongo import Indexes, Mongo
+from services.kit.storage.restrictions import MongoRestrictions
 from services.kit.storage.tombstones import Tombstones
 
 U = TypeVar("U")
@@ -37,6 +38,7 @@ INDEXES: Indexes = {
     **outbox.INDEXES,
     **inbox.INDEXES,
     **intents.INDEXES,
+    **restrictions.INDEXES,
     **tombstones.INDEXES,
 }
 
@@ -63,6 +65,8 @@ class DatabaseContext(Context):
         self.cache = ResponseCache(name, self.verifier)
         self.outbox = Outbox(self.database, changed=self.cache.changed)
         self.intents = Intents(self.database)
+        self.restrictions = MongoRestrictions(self.database)
+        self.restrictions.on_change(self.cache.clear)
         self._intent_grace = settings.intent_grace
         self._recovery_handlers: dict[str, RecoveryHandler] = {}
         self._balancer_jobs: dict[str, Job] = {}
@@ -152,12 +156,19 @@ class DatabaseContext(Context):
             export=export,
             dependencies=dependencies,
             checks={"mongodb": self.database.ping, **checks},
-            prepare=[identity.prepare, lambda: self.database.ensure_indexes(indexes), *prepare],
+            prepare=[
+                self.restrictions.refresh,
+                identity.prepare,
+                lambda: self.database.ensure_indexes(indexes),
+                *prepare,
+            ],
             jobs={"identity": identity.watch, **self._jobs(handlers, cached), **jobs},
             close=[*close, self.database.close],
         )
         service.app.state.response_cache = self.cache
         service.app.state.memberships = memberships
+        service.app.state.outbox = self.outbox
+        service.app.state.restrictions = self.restrictions
         fenced_kinds = [*self._recovery_handlers, *restore_hooks.intents]
         restored = RestoredDatabase(self.database, {kind: handlers[kind] for kind in fenced_kinds})
         return replace(service, sockets=sockets, database=restored, restore_hooks=restore_hooks)
@@ -178,6 +189,7 @@ class DatabaseContext(Context):
             **self._balancer_jobs,
             **streams,
             RELAY: relay.run,
+            "restrictions": self.restrictions.refresh_periodically,
             "disk": self.database.watch_disk,
             "sweeper": Sweeper(self.database, handlers, grace=self._intent_grace).run,
         }

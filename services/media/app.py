@@ -6,6 +6,7 @@ from services.kit.runtime.settings import Settings as KitSettings
 from services.kit.service import Service
 from services.media import messaging
 from services.media.application.erasure import Erasure
+from services.media.application.hidden_pictures import HiddenPictures
 from services.media.application.pictures import PictureUseCases
 from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
@@ -42,14 +43,20 @@ def build(settings: Settings) -> Service:
     pictures = PictureUseCases(store=store, processor=pool)
     variants = Variants(store=store, processor=pool)
     poster_access = PosterAccess(store=store)
+    hidden_pictures = HiddenPictures(store)
     erasure = Erasure(store=store, reports=BrokerErasureReports(context.broker))
-    consumer_use_cases = messaging.UseCases(erasure=erasure, poster_access=poster_access)
+    consumer_use_cases = messaging.UseCases(
+        erasure=erasure, poster_access=poster_access, hidden_pictures=hidden_pictures
+    )
     return context.service(
         API,
         context.consumers(messaging.subscriptions, consumer_use_cases),
         export=erasure.export,
         dependencies=RouteDependencies(
-            pictures=pictures, variants=variants, poster_access=poster_access
+            pictures=pictures,
+            variants=variants,
+            poster_access=poster_access,
+            hidden_pictures=hidden_pictures,
         ),
         checks={"s3": store.ping},
         jobs={

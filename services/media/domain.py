@@ -35,8 +35,6 @@ MAX_PATH: Final = 512
 VARIANTS: Final = "variants"
 TOMBSTONES: Final = "tombstones"
 ACCESS_RULES: Final = "access"
-# Nothing can be stored under this path, so reading it returns the default poster.
-MISSING_POSTER: Final = "events/missing"
 
 _ID = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,63}")
 _UNSAFE = re.compile(r"[^A-Za-z0-9._-]+")
@@ -189,6 +187,20 @@ def readable_key(path: str) -> str:
     if not is_safe or not fits or segments[0] in {VARIANTS, TOMBSTONES, ACCESS_RULES, *PRIVATE}:
         raise NotFoundError("no such picture")
     return key
+
+
+def owner_at(path: str) -> Owner | None:
+    """Return the owner of a request path, or ``None`` if no public picture can be stored there."""
+    try:
+        kind, _, rest = readable_key(path).partition("/")
+        return parse_owner(kind, rest.partition("/")[0])
+    except (InvalidError, NotFoundError):
+        return None
+
+
+def missing_path(owner: Owner) -> str:
+    """Return a path under which nothing can be stored, and which has the owner's default."""
+    return f"{owner.kind}/missing"
 
 
 def default_key(key: str) -> str:

@@ -16,8 +16,10 @@ from services.notifications.application.announcements import AnnouncementUseCase
 from services.notifications.application.deliveries import DeliveryWorker, PendingNotifications
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.mails import MailUseCases
+from services.notifications.application.moderation import ModerationUseCases
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.notifier import Notifier
+from services.notifications.application.order_emails import OrderEmails
 from services.notifications.application.orders import OrderUseCases
 from services.notifications.application.payouts import PayoutUseCases
 from services.notifications.application.ports import Realtime
@@ -60,6 +62,7 @@ class UseCases:
     likes: LikeUseCases
     orders: OrderUseCases
     payouts: PayoutUseCases
+    moderation: ModerationUseCases
     user_data: UserData
     pending: PendingNotifications
 
@@ -77,6 +80,7 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
         notifications=stores.notifications,
         interests=stores.interests,
         realtime=realtime,
+        restrictions=stores.restrictions,
         transaction=stores.transaction,
     )
     announcements = AnnouncementUseCases(
@@ -110,16 +114,21 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
     payouts = PayoutUseCases(
         interests=stores.interests, email_queue=stores.email_queue, clock=clock
     )
+    moderation = ModerationUseCases(
+        restrictions=stores.restrictions, notifications=stores.notifications, notifier=notifier
+    )
     user_data = UserData(
         notifications=stores.notifications,
         announcements=stores.announcements,
         interests=stores.interests,
+        events=stores.events,
         blocks=stores.blocks,
         privacy=stores.privacy,
         profiles=stores.profiles,
         subscriptions=stores.subscriptions,
         email_queue=stores.email_queue,
         realtime=realtime,
+        restrictions=stores.restrictions,
     )
     pending = PendingNotifications(
         notifications=stores.notifications,
@@ -134,6 +143,7 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
         likes=likes,
         orders=orders,
         payouts=payouts,
+        moderation=moderation,
         user_data=user_data,
         pending=pending,
     )
@@ -149,6 +159,7 @@ def build_handler_dependencies(
         likes=use_cases.likes,
         orders=use_cases.orders,
         payouts=use_cases.payouts,
+        moderation=use_cases.moderation,
         notifications=stores.notifications,
         announcement_queue=stores.announcements,
         interests=stores.interests,
@@ -167,13 +178,15 @@ def build(settings: Settings) -> Service:
     database = context.database
     mail_recipients = MongoRecipients(database, "mail")
     push_recipients = MongoRecipients(database, "push")
-    stores = mongo_stores(database, channels=[mail_recipients, push_recipients])
+    stores = mongo_stores(
+        database, context.restrictions, channels=[mail_recipients, push_recipients]
+    )
     key = SharedKey(database, "channels")
     sockets = Sockets(
         service=context.name,
         verifier=context.verifier,
         sessions=context.sessions,
-        store=MongoNotifications(database),
+        store=MongoNotifications(database, context.restrictions),
         redis=open_redis(settings.redis_url, settings.redis_ca_file),
         key=key,
     )
@@ -197,6 +210,8 @@ def build(settings: Settings) -> Service:
         events=stores.events,
         contacts=contacts,
         invitations=contacts,
+        notices=contacts,
+        restrictions=stores.restrictions,
         tickets=HttpTicketDocuments(settings.ticketing_url, context.tokens, context.client),
         mailer=mailer if settings.smtp_host else None,
         app_url=app_url,
@@ -227,6 +242,7 @@ def build(settings: Settings) -> Service:
             notifications=use_cases.notifications,
             mails=mails,
             web_push=web_push,
+            order_emails=OrderEmails(queue=stores.email_queue),
         ),
         prepare=[key.prepare],
         jobs={

@@ -35,12 +35,15 @@ ListedKind = Literal[
     "organizer-message",
     "ticket-reissued",
 ]
-EmailOnlyKind = Literal["payout-updated", "complimentary-tickets", "team-invitation"]
+EmailOnlyKind = Literal[
+    "payout-updated", "complimentary-tickets", "team-invitation", "moderation-notice"
+]
 Kind = ListedKind | EmailOnlyKind | Literal["message", "message-updated", "message-deleted"]
 # These kinds are only emailed. They are never listed or sent to a socket.
 PAYOUT: Final = "payout-updated"
 COMPLIMENTARY: Final = "complimentary-tickets"
 TEAM_INVITATION: Final = "team-invitation"
+MODERATION_NOTICE: Final = "moderation-notice"
 # Web push covers chat messages as well as the listed notification kinds.
 PushedKind = ListedKind | Literal["message"]
 ListVersion = Literal["v1", "v2"]
@@ -267,6 +270,22 @@ class EmailContent(msgspec.Struct, frozen=True):
     html: str
 
 
+class EmailRecord(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The delivery history of a transactional email.
+
+    Attributes:
+        attempt_failed_at: the time of the latest failed attempt that was scheduled for a retry.
+        outcome: `sent`, `skipped`, `rejected` (by the SMTP server) or `failed` (no more retries).
+            Empty while the email is queued.
+    """
+
+    type: str
+    created_at: datetime
+    attempt_failed_at: datetime | None = None
+    finished_at: datetime | None = None
+    outcome: str = ""
+
+
 class Subscription(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """A browser's web push endpoint and encryption keys (RFC 8291).
 
@@ -357,6 +376,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     """
 
     status: str = ""
+    creator_id: str | None = None
     name: str | None = None
     date: str | None = None
     end_date: str | None = None

@@ -25,6 +25,7 @@ from services.contracts.messages import (
     MessageCreated,
     MessageDeleted,
     MessageUpdated,
+    ModerationNoticeCreated,
     OrderConfirmed,
     OrderDisputed,
     OrderRefunded,
@@ -35,6 +36,7 @@ from services.contracts.messages import (
     OrganizerMessageCreated,
     PayoutUpdated,
     PrivacyUpdated,
+    RestrictionUpdated,
     ReviewCreated,
     ReviewDeleted,
     ReviewReplied,
@@ -51,12 +53,14 @@ from services.kit.storage.ports import Blocks, Replica
 from services.notifications.application import guest_texts, payloads
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.likes import LikeUseCases
+from services.notifications.application.moderation import ModerationUseCases
 from services.notifications.application.notifier import Notifier
 from services.notifications.application.orders import OrderChange, OrderUseCases, order_metadata
 from services.notifications.application.payouts import PayoutChange, PayoutUseCases
 from services.notifications.application.ports import Announcements, Events, Interests, Notifications
 from services.notifications.domain import (
     COMPLIMENTARY,
+    MODERATION_NOTICE,
     TEAM_INVITATION,
     Event,
     Interest,
@@ -73,6 +77,7 @@ class UseCases(NamedTuple):
     likes: LikeUseCases
     orders: OrderUseCases
     payouts: PayoutUseCases
+    moderation: ModerationUseCases
     notifications: Notifications
     announcement_queue: Announcements
     interests: Interests
@@ -400,7 +405,13 @@ async def _event_changed(use_cases: UseCases, message: EventDetails, delivery: D
 
 @subscriptions.on(EventPublished)
 async def _published(use_cases: UseCases, message: EventPublished, delivery: Delivery) -> None:
-    event = Event(status="PUBLISHED", name=message.name, is_unlisted=message.unlisted)
+    is_creator_deleted = await use_cases.interests.is_deleted(message.creator_id)
+    event = Event(
+        status="PUBLISHED",
+        creator_id=None if is_creator_deleted else message.creator_id,
+        name=message.name,
+        is_unlisted=message.unlisted,
+    )
     stored = await use_cases.events.put(message.event_id, event, delivery.version)
     if stored is not None and (stored.is_over or stored.is_unlisted):
         return
@@ -451,3 +462,19 @@ async def _user_updated(use_cases: UseCases, message: UserUpdated, delivery: Del
 @subscriptions.on(UserDeleted)
 async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) -> None:
     await use_cases.erasure.user_deleted(message.id)
+
+
+@subscriptions.on(RestrictionUpdated)
+async def _restriction_updated(
+    use_cases: UseCases, message: RestrictionUpdated, delivery: Delivery
+) -> None:
+    await use_cases.moderation.apply(message, delivery.version)
+
+
+@subscriptions.on(ModerationNoticeCreated)
+async def _notice_created(
+    use_cases: UseCases, message: ModerationNoticeCreated, _: Delivery
+) -> None:
+    user_id = message.user_id or DELETED_USER_ID  # A reporter may have no account.
+    metadata = {"noticeId": message.notice_id}
+    await use_cases.notifier.email(MODERATION_NOTICE, user_id, metadata, key=message.notice_id)

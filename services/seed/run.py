@@ -18,6 +18,7 @@ from services.seed.conversations import CONVERSATIONS
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, ORGANIZATIONS, PASSWORD, DemoAccount
 from services.seed.events import DemoEvent, demo_events
 from services.seed.journal import Journal
+from services.seed.moderation import Moderation
 from services.seed.sales import Sale
 from services.seed.schedule import Schedule, backdated_schedule_of, schedule_of, set_times
 
@@ -47,7 +48,10 @@ def accounts() -> list[dict[str, str]]:
 class Seed:
     """One seeding run."""
 
-    def __init__(self, api: Api, settings: sellers.PaymentSettings) -> None:
+    def __init__(
+        self, api: Api, settings: sellers.PaymentSettings, administrator: Session | None
+    ) -> None:
+        self._administrator = administrator
         self._api = api
         self._settings = settings
         self._is_backdated = api.journal.path is not None
@@ -91,6 +95,19 @@ class Seed:
         _print_progress(f"{len(CONVERSATIONS)} conversations")
         reviews = sum([await self._seed_reviews(event) for event in self._events])
         _print_progress(f"{reviews} reviews")
+        await self._seed_moderation()
+
+    async def _seed_moderation(self) -> None:
+        moderation = Moderation(
+            api=self._api,
+            sessions=self._sessions,
+            event_ids={title: stored["eventId"] for (_, title), stored in self._stored.items()},
+            administrator=self._administrator,
+        )
+        await moderation.seed_cases()
+        if self._settings.payout_mode != "none":
+            await moderation.seed_verifications()
+        _print_progress("reports and verification requests")
 
     async def _seed_account(self, account: DemoAccount) -> bool:
         """Sign in, registering the account if necessary. Return whether it is new."""
@@ -162,6 +179,9 @@ class Seed:
         self._can_charge[account.username] = can_charge
         if not can_charge:
             _print_progress(f"{account.username} has no payout account: skipping paid tickets")
+        elif self._settings.requires_seller_approval:
+            self._can_charge[account.username] = False
+            _print_progress(f"{account.username} needs approval: skipping paid tickets")
 
     async def _seed_events(self, *states: str) -> None:
         await asyncio.gather(
@@ -266,7 +286,13 @@ def event_input(event: DemoEvent, schedule: Schedule) -> dict[str, Any]:
 
 
 async def seed(
-    gateway: str, wait: float, host: str, source: str | None, journal: Path | None
+    gateway: str,
+    wait: float,
+    host: str,
+    source: str | None,
+    journal: Path | None,
+    *,
+    admin_token: str,
 ) -> None:
     """Wait for the API to become ready, then load the demo data.
 
@@ -276,6 +302,7 @@ async def seed(
         host: Host header to send, if it differs from the host in `gateway`.
         source: local IP address to connect from, or ``None`` for any.
         journal: file in which to list the new records, if the caller will backdate them.
+        admin_token: an administrator's access token, or an empty string to decide nothing.
 
     Raises:
         SeedError: the API is not ready in time, or rejects a request.
@@ -288,7 +315,9 @@ async def seed(
     async with httpx.AsyncClient(headers=headers, transport=transport) as client:
         await _wait_until_ready(client, gateway, wait)
         api = Api(gateway, client, Journal(journal))
-        await Seed(api, await sellers.load_settings(api)).run()
+        admin_headers = {"Authorization": f"Bearer {admin_token}"}
+        administrator = Session("", admin_headers) if admin_token else None
+        await Seed(api, await sellers.load_settings(api), administrator).run()
 
 
 async def _wait_until_ready(client: httpx.AsyncClient, gateway: str, wait: float) -> None:

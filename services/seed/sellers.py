@@ -13,6 +13,7 @@ class PaymentSettings(msgspec.Struct, frozen=True, rename="camel"):
 
     payout_mode: Literal["none", "manual", "connect"]
     currencies: list[str]
+    requires_seller_approval: bool = False
 
     def currency_or_default(self, currency: str) -> str:
         """Return the currency if the installation settles in it, and otherwise its first one."""

@@ -19,7 +19,7 @@ from services.ticketing.application.statement import Statement, StatementUseCase
 from services.ticketing.domain.money import major
 from services.ticketing.domain.reconciliation import Mismatch
 from services.ticketing.domain.sellers import Seller
-from services.ticketing.domain.settlements import Settlement
+from services.ticketing.domain.settlements import ON_HOLD, Settlement
 from services.ticketing.storage.ledger import MongoJournal, MongoLedger
 from services.ticketing.storage.lost_orders import MongoLostOrders
 from services.ticketing.storage.orders import MongoOrders
@@ -116,13 +116,15 @@ async def _describe(seller: Seller, database: Mongo) -> Mapping[str, object]:
 
 async def _print_settlement(settlement: Settlement, database: Mongo) -> None:
     seller = await MongoSellers(database).get(settlement.seller_id)
+    holds = await MongoSettlements(database).holds()
+    is_on_hold = holds.covers(settlement) and settlement.state in {"due", "failed"}
     last_payout = settlement.payouts[-1] if settlement.payouts else None
     _print_json(
         {
             "eventId": settlement.id,
             "title": settlement.title,
             **await _describe(seller, database),
-            "state": settlement.state,
+            "state": ON_HOLD if is_on_hold else settlement.state,
             "dueAt": instant_text(settlement.payable_at),
             "currency": settlement.currency,
             "owed": major(settlement.owed, settlement.currency),

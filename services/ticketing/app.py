@@ -12,12 +12,13 @@ from services.kit.restore_hooks import Hook, Report, Restore, RestoreHooks
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.service import Service
 from services.kit.storage.mongo import Mongo
-from services.kit.storage.ports import Outbox, Replica
+from services.kit.storage.ports import Outbox, Replica, Restrictions
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.kit.storage.revocations import Revocations
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing import messaging
 from services.ticketing.application.activity_monitor import ActivityMonitor
+from services.ticketing.application.administration import AdminReports
 from services.ticketing.application.bookkeeping import Bookkeeping
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.door.account_check_in import AccountCheckIn
@@ -33,6 +34,7 @@ from services.ticketing.application.door.use_cases import DoorUseCases
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.guests import GuestRetention, GuestUseCases
 from services.ticketing.application.lost_orders import LostOrderUseCases
+from services.ticketing.application.measures import MeasureUseCases
 from services.ticketing.application.money_monitor import MoneyMonitor
 from services.ticketing.application.money_ports import DocumentPrinter
 from services.ticketing.application.money_reports import MoneyReports
@@ -62,6 +64,7 @@ from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.tickets import TicketUseCases, Wallet
 from services.ticketing.application.user_data import UserData
+from services.ticketing.application.verifications import VerificationUseCases
 from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.domain.events import User
 from services.ticketing.domain.fees import PaymentSettings
@@ -76,6 +79,7 @@ from services.ticketing.gateways.stripe_connect import StripeConnect
 from services.ticketing.http.api import API, RouteDependencies
 from services.ticketing.http.urls import SameSiteReturnUrls, SignedCancelLinks, SignedTicketUrls
 from services.ticketing.storage.activity import MongoActivity
+from services.ticketing.storage.administration import MongoAdminQueries
 from services.ticketing.storage.bookings import MongoBookings
 from services.ticketing.storage.door.devices import MongoDevices
 from services.ticketing.storage.door.feed import MongoFeed
@@ -147,6 +151,8 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         order_writer=order_writer,
         provider=provider,
         cancel_links=cancel_links,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
         transaction=sales_commit,
     )
     accounting = build_accounting(
@@ -161,6 +167,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         provider=provider,
         printer=printer,
         return_urls=return_urls,
+        restrictions=context.restrictions,
         outbox=context.outbox,
     )
     reservations = Reservations(
@@ -169,8 +176,11 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         ticket_types=ticket_types,
         orders=orders,
         order_writer=order_writer,
+        restrictions=context.restrictions,
         transaction=sales_commit,
         collects_payment=provider is not None,
+        seller_approvals=accounting.verifications,
+        requires_seller_approval=payment_settings.requires_seller_approval,
     )
     payment_sessions = PaymentSessions(
         orders=orders, payments=payments, provider=provider, cancel_links=cancel_links
@@ -200,6 +210,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         ticket_types=ticket_types,
         orders=orders,
         order_writer=order_writer,
+        outbox=context.outbox,
         transaction=management_commit,
     )
     event_use_cases = EventUseCases(
@@ -209,6 +220,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         ticket_type_writer=ticket_type_writer,
         orders=orders,
         settlements=accounting.settlements,
+        outbox=context.outbox,
         transaction=database.transaction,
     )
     ticket_type_use_cases = TicketTypeUseCases(
@@ -222,6 +234,9 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         provider=provider,
         payment_settings=payment_settings,
         payout_accounts=accounting.sellers,
+        seller_approvals=accounting.verifications,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
         transaction=management_commit,
         require_verified_email=settings.require_verified_email,
     )
@@ -230,13 +245,18 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
     )
     organizer_orders = OrganizerOrderUseCases(events=events, queries=MongoOrganizerOrders(database))
     resends = ResendUseCases(
-        events=events, orders=orders, order_writer=order_writer, transaction=database.transaction
+        events=events,
+        orders=orders,
+        order_writer=order_writer,
+        outbox=context.outbox,
+        transaction=database.transaction,
     )
     reissues = ReissueUseCases(
         events=events,
         orders=orders,
         order_writer=order_writer,
         record_revocation=revoked_codes.add,
+        outbox=context.outbox,
         transaction=database.transaction,
     )
     message_use_cases = OrganizerMessageUseCases(
@@ -244,6 +264,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         users=users,
         messages=organizer_messages,
         outbox=context.outbox,
+        restrictions=context.restrictions,
         transaction=database.transaction,
         require_verified_email=settings.require_verified_email,
     )
@@ -257,6 +278,8 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         order_writer=order_writer,
         keys=ticket_keys,
         memberships=memberships,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
     )
     tickets = TicketUseCases(
         events=events,
@@ -278,6 +301,8 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         guest_orders=guest_orders,
         revoked_tickets=Revocations(database, "guest ticket"),
         order_writer=order_writer,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
         transaction=database.transaction,
         require_verified_email=settings.require_verified_email,
     )
@@ -299,9 +324,14 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         sent_messages=organizer_messages,
         seller_data=accounting.seller_data,
         door_data=door.personal_data,
+        restrictions=context.restrictions,
     )
     consumer_use_cases = messaging.UseCases(
-        events=event_use_cases, users=users, erasure=context.erasure(user_data)
+        events=event_use_cases,
+        users=users,
+        erasure=context.erasure(user_data),
+        measures=accounting.measures,
+        verifications=accounting.verifications,
     )
     payment_recovery = None
     if provider is not None and accounting.workers is not None:
@@ -347,6 +377,8 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
             ),
             sellers=accounting.sellers,
             reports=accounting.reports,
+            admin_reports=accounting.admin_reports,
+            verifications=accounting.verifications,
             payment_settings=payment_settings,
             return_urls=return_urls,
         ),
@@ -405,6 +437,9 @@ class Accounting:
     sellers: SellerUseCases
     settlements: MongoSettlements
     reports: MoneyReports
+    admin_reports: AdminReports
+    verifications: VerificationUseCases
+    measures: MeasureUseCases
     seller_data: SellerData
     workers: AccountingWorkers | None
 
@@ -422,6 +457,7 @@ def build_accounting(  # noqa: PLR0913 - one named argument per dependency
     provider: StripePayments | None,
     printer: DocumentPrinter,
     return_urls: ReturnUrls,
+    restrictions: Restrictions,
     outbox: Outbox,
     clock: Clock = utc_now,
 ) -> Accounting:
@@ -441,6 +477,8 @@ def build_accounting(  # noqa: PLR0913 - one named argument per dependency
         users=users,
         provider=connect if payment_settings.payout_mode == "connect" else None,
         return_urls=return_urls,
+        outbox=outbox,
+        clock=clock,
         transaction=database.transaction,
     )
     workers = None
@@ -506,6 +544,30 @@ def build_accounting(  # noqa: PLR0913 - one named argument per dependency
             receipts=receipts,
             printer=printer,
         ),
+        admin_reports=AdminReports(
+            events=events,
+            users=users,
+            orders=orders,
+            sellers=sellers,
+            settlements=settlements,
+            queries=MongoAdminQueries(database),
+        ),
+        verifications=VerificationUseCases(
+            sellers=sellers,
+            users=users,
+            restrictions=restrictions,
+            outbox=outbox,
+            transaction=database.transaction,
+            clock=clock,
+        ),
+        measures=MeasureUseCases(
+            events=events,
+            users=users,
+            orders=orders,
+            sellers=sellers,
+            settlements=settlements,
+            restrictions=restrictions,
+        ),
         seller_data=SellerData(sellers=sellers, settlements=settlements, receipts=receipts),
         workers=workers,
     )
@@ -522,7 +584,7 @@ class Door:
     reapply_revocations: Hook
 
 
-def build_door(
+def build_door(  # noqa: PLR0913 - one named argument per dependency
     database: Mongo,
     app_url: str,
     *,
@@ -532,6 +594,8 @@ def build_door(
     order_writer: OrderWriter,
     keys: TicketKeys,
     memberships: Memberships,
+    restrictions: Restrictions,
+    outbox: Outbox,
 ) -> Door:
     """Build the use cases for door devices, scans and the live view."""
     settings = MongoDoorSettings(database)
@@ -548,6 +612,7 @@ def build_door(
         settings=settings,
         devices=devices,
         app_url=app_url,
+        outbox=outbox,
         transaction=database.transaction,
     )
     use_cases = DoorUseCases(
@@ -559,6 +624,7 @@ def build_door(
             scheduled_refunds=ticket_types,
             keys=keys,
             memberships=memberships,
+            restrictions=restrictions,
         ),
         sync=DeviceSync(devices=devices, feed=MongoFeed(database), epoch=epoch),
         codes=codes,

@@ -10,17 +10,21 @@ from services.contracts.messages import (
     EventPublished,
     EventRef,
     EventUpdated,
+    RestrictionUpdated,
     UserCreated,
     UserDeleted,
     UserProfile,
     UserUpdated,
 )
+from services.contracts.roles import ORGANIZATION
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Replica
 from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.measures import MeasureUseCases
+from services.ticketing.application.verifications import VerificationUseCases
 from services.ticketing.domain import events
 from services.ticketing.domain.events import Event, User
 
@@ -31,6 +35,8 @@ class UseCases(NamedTuple):
     events: EventUseCases
     users: Replica[User]
     erasure: Erasure
+    measures: MeasureUseCases
+    verifications: VerificationUseCases
 
 
 subscriptions = Subscriptions[UseCases]("ticketing_queue", owner="ticketing")
@@ -40,6 +46,8 @@ subscriptions = Subscriptions[UseCases]("ticketing_queue", owner="ticketing")
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
     user = User(language=message.language, name=message.name, username=message.username)
     await use_cases.users.put(message.id, user, delivery.version)
+    if isinstance(message, UserUpdated) and message.role == ORGANIZATION:
+        await use_cases.verifications.apply_profile_change(message.id)
 
 
 @subscriptions.on(UserDeleted)
@@ -89,3 +97,10 @@ async def _completed(use_cases: UseCases, message: EventRef, delivery: Delivery)
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, delivery: Delivery) -> None:
     await use_cases.events.apply_deletion(message.event_id, parse_instant(delivery.occurred_at))
+
+
+@subscriptions.on(RestrictionUpdated)
+async def _restriction_updated(
+    use_cases: UseCases, message: RestrictionUpdated, delivery: Delivery
+) -> None:
+    await use_cases.measures.apply(message, delivery.version)

@@ -13,7 +13,8 @@ import uvloop
 
 from services.kit.database_context import DatabaseContext
 from services.kit.runtime.settings import SettingsError, load, parse_peers
-from services.users.app import Settings
+from services.kit.storage.shared_key import SharedKey
+from services.users.app import MODERATION_KEY, Settings, build_account_lifecycle
 from services.users.application.account_deletion import ProfileDeletion
 from services.users.application.receipts import Receipts
 from services.users.application.throttle import Throttle
@@ -37,11 +38,15 @@ async def delete(settings: Settings, name: str) -> str | None:
         user = await users.find_by_sign_in_name(sign_in_name(name))
         if user is None:
             return None
+        moderation_key = SharedKey(database, MODERATION_KEY)
+        await moderation_key.prepare()
+        keycloak = Keycloak.from_settings(context, settings)
         deletion = ProfileDeletion(
             users=users,
             receipts=Receipts(MongoReceipts(database), expected),
             throttle=Throttle(MongoCounters(database)),
             teams=MongoTeams(database),
+            moderation=build_account_lifecycle(context, settings, keycloak, moderation_key),
             outbox=context.outbox,
             intents=context.intents,
             transaction=database.transaction,

@@ -1,17 +1,33 @@
 """Settings and dependency wiring of the users service."""
 
 from services.kit.caching.response_cache import BY_ID
-from services.kit.database_context import PictureContext, PictureSettings
+from services.kit.database_context import DatabaseContext, PictureContext, PictureSettings
 from services.kit.http.client_address import ProxyCount, TrustedProxies
 from services.kit.restore_hooks import RestoreHooks
 from services.kit.runtime.settings import Peers, parse_peers
 from services.kit.service import Service
+from services.kit.storage.shared_key import SharedKey
 from services.users import messaging
 from services.users.application.account_deletion import AccountDeletion, ProfileDeletion
+from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.invitations import InvitationUseCases
 from services.users.application.mail_recipients import Contacts
 from services.users.application.models import REGISTRATION, REMOVAL
+from services.users.application.moderation.account_lifecycle import AccountLifecycle
+from services.users.application.moderation.administration import (
+    AccountDirectory,
+    CaseReader,
+    Deciding,
+)
+from services.users.application.moderation.appeals import Appeals
+from services.users.application.moderation.case_writer import CaseWriter
+from services.users.application.moderation.digests import Digests
+from services.users.application.moderation.intake import Intake, Snapshots
+from services.users.application.moderation.jobs import OUTCOME_EMAILS, ModerationJobs
+from services.users.application.moderation.notice_emails import NoticeEmails
+from services.users.application.moderation.reporting import Reporting
+from services.users.application.operations import Operations
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
@@ -20,10 +36,12 @@ from services.users.application.sign_in import SignInUseCases
 from services.users.application.teams import TeamUseCases
 from services.users.application.throttle import Throttle
 from services.users.application.use_cases import UseCases
+from services.users.gateways.content_sources import HttpContentSources
 from services.users.gateways.export_archive import ZipArchive
 from services.users.gateways.keycloak import Keycloak
+from services.users.gateways.operations import BrokerQueues, HttpServiceProbes
 from services.users.gateways.personal_data_sources import HttpPeers
-from services.users.http.api import API, RouteDependencies
+from services.users.http.api import API, ModerationDependencies, RouteDependencies
 from services.users.storage.accounts import (
     COLLECTION,
     INDEXES,
@@ -33,7 +51,11 @@ from services.users.storage.accounts import (
     MongoRestoredUsers,
     MongoUsers,
 )
+from services.users.storage.audit_log import AUDIT_INDEXES, MongoAuditEntries
+from services.users.storage.moderation import MODERATION_INDEXES, MongoCases, MongoReports
 from services.users.storage.teams import TEAM_INDEXES, MongoTeams
+
+MODERATION_KEY = "moderation"
 
 
 class Settings(PictureSettings, frozen=True, kw_only=True):
@@ -42,6 +64,7 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
     peers: Peers
     trusted_hops: ProxyCount = 0
     send_verification: bool = True
+    contact_email: str = ""
 
 
 def build(settings: Settings) -> Service:
@@ -51,14 +74,25 @@ def build(settings: Settings) -> Service:
     teams = TeamUseCases(
         teams=MongoTeams(context.database),
         users=MongoUsers(context.database),
+        outbox=context.outbox,
         transaction=context.database.transaction,
     )
-    use_cases = _build_use_cases(context, settings, keycloak, teams)
+    moderation_key = SharedKey(context.database, MODERATION_KEY)
+    lifecycle = build_account_lifecycle(context, settings, keycloak, moderation_key)
+    moderation_jobs = ModerationJobs(
+        cases=lifecycle.cases,
+        reports=lifecycle.reports,
+        writer=lifecycle.writer,
+        transaction=context.database.transaction,
+    )
+    use_cases = _build_use_cases(context, settings, keycloak, teams, lifecycle)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, use_cases),
         export=use_cases.exports.export,
         dependencies=RouteDependencies(
+            **_build_moderation(context, settings, lifecycle, moderation_jobs),
+            audit_log=use_cases.audit_log,
             profiles=use_cases.profiles,
             sign_in=use_cases.sign_in,
             passwords=use_cases.passwords,
@@ -69,16 +103,109 @@ def build(settings: Settings) -> Service:
             teams=teams,
             invitations=_build_invitations(context, use_cases.contacts),
             urls=use_cases.profiles.urls,
+            operations=_build_operations(context, settings),
             keys=context.keys,
             trusted_proxies=TrustedProxies(settings.trusted_hops),
         ),
         checks={"keycloak": keycloak.ping},
-        jobs=use_cases.passwords.jobs,
-        indexes={**INDEXES, **TEAM_INDEXES},
+        prepare=[moderation_key.prepare],
+        jobs={
+            **use_cases.passwords.jobs,
+            "measure expiry": moderation_jobs.run_expiry,
+            "moderation backlog": moderation_jobs.run_monitor,
+        },
+        indexes={**INDEXES, **TEAM_INDEXES, **MODERATION_INDEXES, **AUDIT_INDEXES},
         memberships=teams,
         recovery_handlers=use_cases.recovery_handlers(),
         cached={COLLECTION: BY_ID},
         restore_hooks=_build_restore_hooks(context, use_cases, keycloak),
+    )
+
+
+def build_account_lifecycle(
+    context: DatabaseContext, settings: Settings, keycloak: Keycloak, key: SharedKey
+) -> AccountLifecycle:
+    """Build the part of moderation that registration, export and account deletion use."""
+    database = context.database
+    users = MongoUsers(database)
+    cases = MongoCases(database)
+    digests = Digests(key)
+    writer = CaseWriter(
+        cases=cases, users=users, restrictions=context.restrictions, outbox=context.outbox
+    )
+    appeals = Appeals(
+        users=users,
+        cases=cases,
+        contacts=Contacts(users=users, accounts=keycloak),
+        writer=writer,
+        digests=digests,
+        transaction=database.transaction,
+        contact_email=settings.contact_email,
+    )
+    return AccountLifecycle(
+        cases=cases,
+        reports=MongoReports(database),
+        audit_entries=MongoAuditEntries(database),
+        appeals=appeals,
+        writer=writer,
+        digests=digests,
+    )
+
+
+def _build_moderation(
+    context: PictureContext, settings: Settings, lifecycle: AccountLifecycle, jobs: ModerationJobs
+) -> ModerationDependencies:
+    database = context.database
+    users = MongoUsers(database)
+    cases = lifecycle.cases
+    reports = lifecycle.reports
+    sources = HttpContentSources(
+        urls=parse_peers(settings.peers),
+        media_url=settings.media_url,
+        tokens=context.tokens,
+        client=context.client,
+    )
+    snapshots = Snapshots(users=users, sources=sources, restrictions=context.restrictions)
+    intake = Intake(
+        cases=cases,
+        reports=reports,
+        sources=sources,
+        writer=lifecycle.writer,
+        transaction=database.transaction,
+    )
+    reporting = Reporting(
+        users=users,
+        cases=cases,
+        reports=reports,
+        snapshots=snapshots,
+        intake=intake,
+        throttle=Throttle(MongoCounters(database)),
+        digests=lifecycle.digests,
+        contact_email=settings.contact_email,
+    )
+    case_reader = CaseReader(cases=cases, reports=reports, teams=MongoTeams(database))
+    return ModerationDependencies(
+        reporting=reporting,
+        appeals=lifecycle.appeals,
+        notice_emails=NoticeEmails(
+            reporting=reporting,
+            appeals=lifecycle.appeals,
+            contacts=lifecycle.appeals.contacts,
+            contact_email=settings.contact_email,
+        ),
+        directory=AccountDirectory(users=users, cases=cases),
+        case_reader=case_reader,
+        deciding=Deciding(
+            users=users,
+            cases=cases,
+            reader=case_reader,
+            writer=lifecycle.writer,
+            snapshots=snapshots,
+            intake=intake,
+            outcome_emails=context.chunked_job(OUTCOME_EMAILS, jobs.request_outcome_emails),
+            digests=lifecycle.digests,
+            transaction=database.transaction,
+        ),
     )
 
 
@@ -88,6 +215,17 @@ def _build_invitations(context: PictureContext, contacts: Contacts) -> Invitatio
         users=MongoUsers(context.database),
         contacts=contacts,
         throttle=Throttle(MongoCounters(context.database)),
+        restrictions=context.restrictions,
+        outbox=context.outbox,
+        transaction=context.database.transaction,
+    )
+
+
+def _build_operations(context: PictureContext, settings: Settings) -> Operations:
+    urls = {context.name: f"http://127.0.0.1:{settings.port}", **parse_peers(settings.peers)}
+    return Operations(
+        services=HttpServiceProbes(urls=urls, tokens=context.tokens, client=context.client),
+        queues=BrokerQueues(context.broker),
         outbox=context.outbox,
         transaction=context.database.transaction,
     )
@@ -115,7 +253,11 @@ def _build_restore_hooks(
 
 
 def _build_use_cases(
-    context: PictureContext, settings: Settings, keycloak: Keycloak, teams: TeamUseCases
+    context: PictureContext,
+    settings: Settings,
+    keycloak: Keycloak,
+    teams: TeamUseCases,
+    moderation: AccountLifecycle,
 ) -> UseCases:
     database = context.database
     users = MongoUsers(database)
@@ -131,6 +273,7 @@ def _build_use_cases(
     profiles = ProfileUseCases(
         users=users,
         pictures=context.pictures,
+        restrictions=context.restrictions,
         outbox=context.outbox,
         intents=context.intents,
         transaction=database.transaction,
@@ -140,6 +283,7 @@ def _build_use_cases(
         users=users,
         accounts=keycloak,
         verifier=context.verifier,
+        moderation=moderation,
         outbox=context.outbox,
         intents=context.intents,
         transaction=database.transaction,
@@ -162,6 +306,7 @@ def _build_use_cases(
         receipts=receipts,
         throttle=throttle,
         teams=MongoTeams(database),
+        moderation=moderation,
     )
     account_deletion = AccountDeletion(
         users=users,
@@ -170,9 +315,17 @@ def _build_use_cases(
         transaction=database.transaction,
         receipts=receipts,
         profile_deletion=profile_deletion,
+        moderation=moderation,
     )
     contacts = Contacts(users=users, accounts=keycloak)
-    exports = Exports(users=users, accounts=keycloak, teams=teams, peers=peers, archive=ZipArchive)
+    exports = Exports(
+        users=users,
+        accounts=keycloak,
+        teams=teams,
+        moderation=moderation,
+        peers=peers,
+        archive=ZipArchive,
+    )
     return UseCases(
         profiles=profiles,
         sign_in=sign_in,
@@ -180,5 +333,6 @@ def _build_use_cases(
         account_deletion=account_deletion,
         contacts=contacts,
         exports=exports,
+        audit_log=AuditLog(moderation.audit_entries),
         receipts=receipts,
     )

@@ -1,8 +1,9 @@
-"""Message handlers that send verification emails, sync locales and update deletion receipts."""
+"""Message handlers for verification emails, locales, deletion receipts and the audit log."""
 
-from services.contracts.messages import UserCreated, UserErased, UserUpdated
+from services.contracts.messages import ActionAudited, UserCreated, UserErased, UserUpdated
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
+from services.kit.runtime.clock import parse_instant
 from services.users.application.use_cases import UseCases
 
 # The handlers run outside a transaction because they call Keycloak. Redelivery is harmless.
@@ -23,3 +24,8 @@ async def _user_updated(use_cases: UseCases, message: UserUpdated, _: Delivery) 
 @subscriptions.on(UserErased)
 async def _user_erased(use_cases: UseCases, message: UserErased, _: Delivery) -> None:
     await use_cases.receipts.collect(message)
+
+
+@subscriptions.on(ActionAudited, idempotent=True)
+async def _action_audited(use_cases: UseCases, message: ActionAudited, delivery: Delivery) -> None:
+    await use_cases.audit_log.record(message, delivery.id, parse_instant(delivery.occurred_at))

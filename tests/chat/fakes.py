@@ -42,8 +42,12 @@ class Messages:
         self.rows: Table[Message] = Table(database)
         self.removed: Table[bool] = Table(database)
 
-    def of(self, conversation_id: str) -> list[Message]:
-        matches = [row for row in self.rows.values() if row.conversation_id == conversation_id]
+    def of(self, conversation_id: str, exclude: Collection[str] = ()) -> list[Message]:
+        matches = [
+            row
+            for row in self.rows.values()
+            if row.conversation_id == conversation_id and row.id not in exclude
+        ]
         return sorted(matches, key=attrgetter("number"), reverse=True)
 
     async def get(self, message_id: str) -> Message | None:
@@ -66,23 +70,38 @@ class Messages:
         return self.rows.get(message_id)
 
     async def page(
-        self, conversation_id: str, window: Window, before: int | None
+        self,
+        conversation_id: str,
+        window: Window,
+        before: int | None,
+        *,
+        exclude: Collection[str] = (),
     ) -> Sequence[Message]:
-        matches = [row for row in self.of(conversation_id) if before is None or row.number < before]
+        matches = [
+            row
+            for row in self.of(conversation_id, exclude)
+            if before is None or row.number < before
+        ]
         return matches[window.offset : window.offset + window.limit + 1]
 
     async def count_unread_by_conversation(
-        self, user_id: str, conversation_ids: Sequence[str]
+        self, user_id: str, conversation_ids: Sequence[str], *, exclude: Collection[str] = ()
     ) -> Mapping[str, int]:
         return Counter(
             row.conversation_id
             for row in self.rows.values()
-            if row.unread_by == user_id and row.conversation_id in conversation_ids
+            if row.unread_by == user_id
+            and row.conversation_id in conversation_ids
+            and row.id not in exclude
         )
 
-    async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
+    async def count_unread(
+        self, user_id: str, hidden_senders: Collection[str] = (), *, exclude: Collection[str] = ()
+    ) -> int:
         return sum(
-            row.unread_by == user_id and row.sender_id not in hidden_senders
+            row.unread_by == user_id
+            and row.sender_id not in hidden_senders
+            and row.id not in exclude
             for row in self.rows.values()
         )
 
@@ -170,8 +189,10 @@ class Conversations:
         ]
         return visible[window.offset : window.offset + window.limit + 1]
 
-    async def latest_messages(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
-        matches = {key: self._messages.of(key) for key in conversation_ids}
+    async def latest_messages(
+        self, conversation_ids: Sequence[str], *, exclude: Collection[str] = ()
+    ) -> Mapping[str, Message]:
+        matches = {key: self._messages.of(key, exclude) for key in conversation_ids}
         return {key: messages[0] for key, messages in matches.items() if messages}
 
     async def erase_user(self, user_id: str) -> tuple[int, int]:

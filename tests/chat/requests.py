@@ -74,3 +74,12 @@ async def _picture(scene: Scene, route_case: RouteCase) -> Call:
     attached = await scene.client.chat("PUT", path, headers=scene.owner.auth, files=files)
     assert attached.status_code == 200, attached.text
     return Call(path, {"files": files})
+
+
+@request("chat GET /internal/snapshots/{target_id}")
+async def _snapshot(scene: Scene, _: RouteCase) -> Call:
+    conversation_id, member_id = await _conversation(scene)
+    path = f"/users/{scene.owner.id}/conversations/{conversation_id}/messages"
+    page = await scene.client.chat("GET", path, headers=scene.owner.auth)
+    message_id = page.json()["items"][0]["id"]
+    return Call(f"/internal/snapshots/{message_id}", {"params": {"reporterId": member_id}})

@@ -10,7 +10,7 @@ import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from chat.test_use_cases import LIMITS
-from fakes import Clock, SingleMemberGroups
+from fakes import Clock, Restrictions, SingleMemberGroups
 from services.chat.app import build_use_cases
 from services.chat.application.messages import MessageUseCases
 from services.chat.domain import Contact, Limits, Message, User
@@ -30,7 +30,7 @@ pymongo.monitoring.register(RECORDER)
 
 
 def build_stores(database: Mongo) -> Stores:
-    return mongo_stores(database, Outbox(database), "http://media.here")
+    return mongo_stores(database, Outbox(database), Restrictions(), "http://media.here")
 
 
 def message_use_cases(stores: Stores) -> MessageUseCases:

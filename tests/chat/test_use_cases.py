@@ -14,6 +14,7 @@ from fakes import (
     Intents,
     Outbox,
     Pictures,
+    Restrictions,
     SingleMemberGroups,
 )
 from services.chat import messaging
@@ -82,6 +83,7 @@ class Context:
             conversations=Conversations(self.database, self.stored),
             messages=self.stored,
             rate_counters=RateCounters(),
+            restrictions=Restrictions(),
             outbox=self.outbox,
             group_commit=SingleMemberGroups(self.database.transaction),
         )
@@ -93,6 +95,7 @@ class Context:
             access=use_cases.access,
             changes=use_cases.changes,
             messages=self.stored,
+            restrictions=stores.restrictions,
             pictures=Pictures(self.database),
             intents=self.intents,
             transaction=self.database.transaction,
@@ -105,7 +108,9 @@ class Context:
             intents=self.intents,
             transaction=self.database.transaction,
         )
-        dependencies = messaging.UseCases(users, blocks, stores.contacts, erasure)
+        dependencies = messaging.UseCases(
+            users, blocks, stores.contacts, erasure, stores.restrictions
+        )
         self._handlers = messaging.subscriptions.handlers(dependencies)
 
     @property

@@ -50,8 +50,7 @@ def encoded(kind: type[Message]) -> dict[str, Any]:
 
 
 def test_every_message_has_unique_key_and_golden_file() -> None:
-    assert len(MESSAGES) == 40
-    assert len({kind.routing_key for kind in MESSAGES}) == 40
+    assert len({kind.routing_key for kind in MESSAGES}) == len(MESSAGES)
     assert {path.stem for path in GOLDEN.glob("*.json")} == {kind.routing_key for kind in MESSAGES}
 
 
@@ -104,13 +103,15 @@ def test_asyncapi_document_lists_every_message() -> None:
     assert set(document["channels"]) == {kind.routing_key for kind in MESSAGES}
 
 
-def test_dead_letter_queue_grants_only_write_permission_to_its_owner() -> None:
+def test_only_owner_reads_queue_and_only_users_service_reads_dead_letters() -> None:
     users = yaml.safe_load(catalogue.topology())["users"]
+
+    def holders(right: str, name: str) -> set[str]:
+        return {user["name"] for user in users if re.search(user["permissions"][right], name)}
+
+    assert holders("write", "amq.default") == {"users"}
     for queue in catalogue.queues():
-        rights = [
-            (user["name"], right)
-            for user in users
-            for right, pattern in user["permissions"].items()
-            if re.search(pattern, f"{queue.name}.dlq")
-        ]
-        assert rights == [(queue.owner, "write")]
+        assert holders("read", f"{queue.name}.dlq") == {"users"}
+        assert holders("write", f"{queue.name}.dlq") == {queue.owner} - {"users"}
+        assert holders("configure", f"{queue.name}.dlq") == set()
+        assert all(holders("read", name) == {queue.owner} for name in queue.physical_names)

@@ -17,6 +17,7 @@ from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.times import TimeRange
 from services.events.domain.venues import Venue
+from services.events.domain.visibility import Visibility
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime import write_budget
 from services.kit.runtime.poller import Poller
@@ -71,8 +72,9 @@ class Events:
     async def remove(self, event_id: str) -> None:
         self._rows.pop(event_id, None)
 
-    async def list_published(self, limit: int) -> Page[Event]:
+    async def list_published(self, limit: int, visibility: Visibility) -> Page[Event]:
         published = [event for event in self._rows.values() if event.status is Status.PUBLISHED]
+        published = list(filter(visibility.allows, published))
         published.sort(key=lambda event: event.created_at, reverse=True)
         return page_from_lookahead(published[: limit + 1], Window(limit, 0))
 
@@ -185,12 +187,32 @@ class Events:
                 yield event
 
     async def invitations(
-        self, user_id: str, excluded_creators: Sequence[str], window: Window
+        self, user_id: str, excluded_creators: Sequence[str], visibility: Visibility, window: Window
     ) -> Page[Event]:
-        events = [event async for event in self.iter_by_invitee(user_id)]
+        events = [
+            event async for event in self.iter_by_invitee(user_id) if visibility.allows(event)
+        ]
         return page_from_lookahead(
             [event for event in events if event.creator_id not in excluded_creators], window
         )
+
+
+class HiddenContent:
+    def __init__(self, database: Database, events: Events) -> None:
+        self._events = events
+        self._versions: Table[int] = Table(database)
+
+    async def event_ids(self, creator_id: str) -> list[str]:
+        return [event.id async for event in self._events.created_by(creator_id)]
+
+    async def hide_permanently(self, creator_id: str) -> list[str]:
+        async for event in self._events.created_by(creator_id):
+            await self._events.save(replace(event, is_hidden_permanently=True))
+        return await self.event_ids(creator_id)
+
+    async def next_list_version(self, list_id: str) -> int:
+        self._versions[list_id] = self._versions.get(list_id, 0) + 1
+        return self._versions[list_id]
 
 
 class Orders:
@@ -286,6 +308,9 @@ class UserRelations:
         going = await self.attendees_by_event([user_id], since)
         liked = {relation.target: False for relation in self._active(RelationKind.LIKE, user_id)}
         return {**liked, **dict.fromkeys(going, True)}
+
+    async def has_ordered(self, user_id: str, event_id: str) -> bool:
+        return f"{RelationKind.ATTENDANCE}:{event_id}:{user_id}" in self._relations
 
     async def refunded(self, user_id: str, since: datetime) -> list[str]:
         relations = [
@@ -445,6 +470,7 @@ class Feed(NamedTuple):
 def _matches(event: Event, criteria: Criteria, now: datetime) -> bool:
     return (
         (criteria.statuses is None or event.status_at(now) in criteria.statuses)
+        and criteria.visibility.allows(event)
         and (not criteria.tags or not set(criteria.tags).isdisjoint(event.tags))
         and (not criteria.cities or _city(event) in criteria.cities)
         and (criteria.organization_id is None or event.may_edit(criteria.organization_id))

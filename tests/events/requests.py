@@ -87,3 +87,19 @@ async def _personal_calendar(scene: Scene, _: RouteCase) -> Call:
 async def _save_venue(_: Scene, __: RouteCase) -> Call:
     venue = {"location": {"name": "Sala Ponente", "city": "Rimini"}}
     return Call(f"/venues/{uuid.uuid4()}", {"json": venue})
+
+
+@request("events DELETE /venues/{venue_id}")
+async def _delete_venue(_: Scene, __: RouteCase) -> Call:
+    return Call(f"/venues/{uuid.uuid4()}")
+
+
+@request("events GET /internal/snapshots/{target_id}")
+async def _snapshot(scene: Scene, _: RouteCase) -> Call:
+    return Call(f"/internal/snapshots/{await scene.event('published')}")
+
+
+@request("events POST /admin/events/{event_id}/cancellation")
+async def _admin_cancellation(scene: Scene, route_case: RouteCase) -> Call:
+    event_id = await scene.event("published", fresh=route_case.allowed)
+    return Call(f"/admin/events/{event_id}/cancellation", {"json": {"reason": "fraud"}})

@@ -14,6 +14,7 @@ from events.fakes import (
     CalendarSecrets,
     Events,
     Feeds,
+    HiddenContent,
     Orders,
     PosterAccess,
     SavedVenues,
@@ -29,6 +30,7 @@ from fakes import (
     Outbox,
     Pictures,
     Replica,
+    Restrictions,
     SingleMemberGroups,
     each_crash,
 )
@@ -63,6 +65,7 @@ from services.contracts.roles import MEMBER, ORGANIZATION, SERVICE
 from services.events import messaging
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.cancellation import EventCanceller
+from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile
@@ -112,6 +115,7 @@ class Context:
         self.posters = Pictures(self.database)
         canceller = EventCanceller(events=self.events, outbox=self.outbox)
         self.orders = Orders()
+        self.restrictions = Restrictions()
         relations = UserRelations(self.database)
         self.use_cases = EventUseCases(
             events=self.events,
@@ -125,6 +129,7 @@ class Context:
             group_commit=SingleMemberGroups(self.database.transaction),
             orders=self.orders,
             poster_access=PosterAccess(),
+            restrictions=self.restrictions,
             relations=relations,
         )
         self.background = BackgroundChanges(
@@ -144,13 +149,21 @@ class Context:
             profiles=self.profiles,
             privacy=self.privacy,
             cursors=cursors,
+            restrictions=self.restrictions,
             clock=self.clock,
+        )
+        self.enforcement = Enforcement(
+            restrictions=self.restrictions,
+            hidden_content=HiddenContent(self.database, self.events),
+            feeds=feeds,
+            outbox=self.outbox,
         )
         self.user_data = UserData(
             events=self.events,
             user_events=self.events,
             canceller=canceller,
             background=self.background,
+            enforcement=self.enforcement,
             feeds=feeds,
             relations=relations,
             profiles=self.profiles,
@@ -167,7 +180,9 @@ class Context:
             intents=self.intents,
             transaction=self.database.transaction,
         )
-        self.search = SearchEvents(events=self.events, cursors=cursors, clock=self.clock)
+        self.search = SearchEvents(
+            events=self.events, cursors=cursors, restrictions=self.restrictions, clock=self.clock
+        )
 
     async def create(self, draft: EventValues = PUBLISHED, caller: Identity = CLUB) -> str:
         """Create an event and return its ID. Published events get a poster."""
@@ -206,6 +221,7 @@ class Context:
         )
         use_cases = messaging.UseCases(
             background=self.background,
+            enforcement=self.enforcement,
             feed=self.feed,
             profiles=self.profiles,
             privacy=self.privacy,

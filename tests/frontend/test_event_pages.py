@@ -4,6 +4,7 @@ import json
 import re
 from collections.abc import AsyncIterator
 from typing import Any
+from unittest.mock import patch
 
 import httpx
 import pytest
@@ -114,3 +115,16 @@ async def test_unavailable_tickets_are_not_offered(
 ) -> None:
     event.update(change)
     assert (await structured_data(site)).get("offers", {}).get("availability") == availability
+
+
+async def test_sitemap_drops_event_and_organizer_within_three_seconds(
+    site: httpx.AsyncClient, event: dict[str, Any]
+) -> None:
+    with patch("services.frontend.application.pages.time") as time:
+        time.monotonic.return_value = 100.0
+        assert "@luna" in (await site.get("/sitemap.xml")).text
+        event.update(slug="another-event", organizer=None)
+        time.monotonic.return_value = 103.0
+        sitemap = (await site.get("/sitemap.xml")).text
+    assert "full-moon" not in sitemap
+    assert "@luna" not in sitemap

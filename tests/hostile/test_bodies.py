@@ -11,6 +11,7 @@ import pytest
 import routes
 from client import Client, Person, picture
 from hostile.raw_http import time_limit
+from moderation.administrators import administrator
 from scene import RouteCase, Scene, build_request
 
 pytestmark = pytest.mark.hostile
@@ -40,12 +41,7 @@ BODIES: dict[str, bytes] = {
     "XML": b"<?xml version='1.0'?><!DOCTYPE a [<!ENTITY b 'c'>]><a>&b;</a>",
     "a pickle": b"\x80\x04\x95\x0b\x00\x00\x00\x00\x00\x00\x00",
 }
-MALFORMED_JSON_CASES = [
-    pytest.param(kind, route, id=f"{kind}-{route.name}")
-    for route in routes.all_routes()
-    for kind in BODIES
-    if route.takes_json and (route.needs_json or kind not in {"nothing", "null"})
-]
+JSON_ROUTES = [route for route in routes.all_routes() if route.takes_json]
 
 
 async def timed_request(
@@ -60,17 +56,25 @@ async def timed_request(
     return response
 
 
-@pytest.mark.parametrize(("kind", "route"), MALFORMED_JSON_CASES)
-async def test_malformed_json_returns_400(scene: Scene, kind: str, route: routes.Route) -> None:
+@pytest.fixture(scope="module")
+async def admin(product: Client) -> Person:
+    return await administrator(product)
+
+
+@pytest.mark.parametrize("route", JSON_ROUTES, ids=lambda route: route.name)
+async def test_malformed_json_returns_400(scene: Scene, admin: Person, route: routes.Route) -> None:
     call = await build_request(
         route.name, scene, RouteCase(route.path, "owner", "draft", allowed=False)
     )
-    headers = {"Content-Type": JSON, **scene.owner.auth, **call.headers}
-    response = await timed_request(
-        scene.client, route.service, route.method, call.path, content=BODIES[kind], headers=headers
-    )
-    assert response.status_code == 400
-    assert 0 < len(response.text) < 1_000
+    caller = admin if route.path.startswith("/admin/") else scene.owner
+    headers = {"Content-Type": JSON, **caller.auth, **call.headers}
+    for kind, body in BODIES.items():
+        if route.needs_json or kind not in {"nothing", "null"}:
+            response = await timed_request(
+                scene.client, route.service, route.method, call.path, content=body, headers=headers
+            )
+            assert response.status_code == 400, kind
+            assert 0 < len(response.text) < 1_000, kind
 
 
 LOGIN: dict[str, Any] = {"username": "x", "password": "y"}

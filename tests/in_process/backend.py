@@ -7,6 +7,7 @@ a full stack needs to start. There is no gateway and no Redis.
 
 import asyncio
 import inspect
+import itertools
 import uuid
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
@@ -24,6 +25,8 @@ from in_process.commands import CommandLog, Commands, uncounted
 from in_process.identity import ISSUER, SignedAccounts, TokenIssuer
 from servers import Servers
 from services import catalogue
+from services.contracts.messages import RestrictionUpdated
+from services.contracts.roles import ADMIN
 from services.kit.messaging import outbox
 from services.kit.messaging.broker import Broker
 from services.kit.runtime.settings import load
@@ -91,6 +94,7 @@ class Backend(Client):
         self.broker = InMemoryBroker()
         self.databases: dict[str, Mongo] = {}
         self._issuer = TokenIssuer()
+        self._restriction_versions = itertools.count(1)
         self._commands = Commands()
         self._services: dict[str, Service] = {}
         self.http.event_hooks["response"].append(self._check_documented)
@@ -120,6 +124,33 @@ class Backend(Client):
 
         await eventually(is_delivered, every=0.01)
         return person
+
+    async def administrator(self, *, second_factor: bool = True, role: str = ADMIN) -> Person:
+        """Register a user whose access token has the administrator role."""
+        person = await self.register()
+        methods = ["pwd", "otp"] if second_factor else ["pwd"]
+        token = self._issuer.sign(
+            person.id, [person.role, role], user_id=person.id, sid=person.id, amr=methods
+        )
+        return replace(person, access=token)
+
+    async def restrict(self, target_type: str, target_id: str, *measures: str) -> None:
+        """Set a target's measures without a case, and wait until every service enforces them."""
+        message = RestrictionUpdated(
+            target_type=target_type, target_id=target_id, measures=list(measures)
+        )
+        version = next(self._restriction_versions)
+        await self.drain()
+        await self._services["users"].app.state.restrictions.apply(message, version)
+        await self.publish(target_id, message, version=version)
+        await self.enforce_restrictions()
+
+    async def enforce_restrictions(self) -> None:
+        """Deliver all messages and reload the restrictions, without waiting for the next poll."""
+        await self.drain()
+        for service in self._services.values():
+            if restrictions := service.app.state.get("restrictions"):
+                await restrictions.refresh()
 
     async def drain(self) -> None:
         """Wait until every message in the services' outboxes has been handled."""

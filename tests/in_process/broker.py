@@ -5,7 +5,8 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import cast
+from types import SimpleNamespace
+from typing import Self, cast
 
 from aio_pika.abc import AbstractIncomingMessage
 
@@ -41,6 +42,26 @@ async def deliver(consumer: Consumer, messages: Sequence[IncomingMessage]) -> No
         await consumer.receive(backlog, cast("AbstractIncomingMessage", message))
     while backlog.next_batch():
         await consumer.process_next(backlog)
+
+
+class EmptyQueues:
+    """An AMQP connection and channel on which every queue is empty and has one consumer."""
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        pass
+
+    async def channel(self, **_: object) -> Self:
+        return self
+
+    async def declare_queue(self, _name: str, **_: object) -> SimpleNamespace:
+        counts = SimpleNamespace(message_count=0, consumer_count=1)
+        return SimpleNamespace(declaration_result=counts)
+
+    async def close(self) -> None:
+        pass
 
 
 class InMemoryBroker:
@@ -91,6 +112,9 @@ class InMemoryBroker:
                 for message in messages
                 if not message.is_acknowledged
             ]
+
+    async def connect(self) -> EmptyQueues:
+        return EmptyQueues()
 
     async def ping(self) -> None:
         pass

@@ -25,7 +25,7 @@ class TokenIssuer:
     def __init__(self) -> None:
         self._key = RSAKey.generate_key(auto_kid=True)
 
-    def sign(self, subject: str, roles: Iterable[str], **extra_claims: str) -> str:
+    def sign(self, subject: str, roles: Iterable[str], **extra_claims: object) -> str:
         now = int(time.time())
         claims = {
             "iss": ISSUER,

@@ -97,33 +97,46 @@ class Relation(Generic[Name]):
         *,
         first: Collection[str] = (),
         needs_opt_in: bool = False,
+        exclude: Collection[str] = (),
     ) -> Sequence[str]:
         matches = [
             user_id
             for of, user_id, _, hidden in self._newest()
-            if of == target and not hidden and (self._opted_in[user_id] or not needs_opt_in)
+            if of == target
+            and not hidden
+            and user_id not in exclude
+            and (self._opted_in[user_id] or not needs_opt_in)
         ]
         matches.sort(key=lambda user_id: user_id not in first)
         return matches[window.offset : window.offset + window.limit]
 
-    async def count_hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
-        total = sum(row[0] == target for row in self._rows.values())
-        return total - len(await self.users(target, Window(total, 0), needs_opt_in=needs_opt_in))
+    async def count_hidden(
+        self, target: str, *, needs_opt_in: bool = False, exclude: Collection[str] = ()
+    ) -> int:
+        total = sum(row[0] == target and row[1] not in exclude for row in self._rows.values())
+        listed = await self.users(target, EVERYTHING, needs_opt_in=needs_opt_in, exclude=exclude)
+        return total - len(listed)
+
+    async def count_among(self, target: str, user_ids: Collection[str]) -> int:
+        return sum([await self.exists(target, user_id) for user_id in user_ids])
 
     async def list_entries(
-        self, user_id: str, window: Window, *, oldest: bool = False
+        self, user_id: str, window: Window, *, oldest: bool = False, exclude: Collection[str] = ()
     ) -> Sequence[RelationEntry]:
         matches = [
             RelationEntry(target, at)
             for target, owner_id, at, _ in self._newest()
-            if owner_id == user_id
+            if owner_id == user_id and target not in exclude
         ]
         if oldest:
             matches.reverse()
         return matches[window.offset : window.offset + window.limit]
 
-    async def count(self, user_id: str) -> int:
-        return sum(owner_id == user_id for _, owner_id, _, _ in self._rows.values())
+    async def count(self, user_id: str, *, exclude: Collection[str] = ()) -> int:
+        return sum(
+            owner_id == user_id and target not in exclude
+            for target, owner_id, _, _ in self._rows.values()
+        )
 
     async def set_visibility(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
         self._opted_in[user_id] = opted_in
@@ -167,7 +180,7 @@ class Reviews:
         self._revision += 1
         return self._revision
 
-    def _of(self, review_filter: ReviewFilter) -> list[Review]:
+    def _of(self, review_filter: ReviewFilter, *, is_hidden: bool = False) -> list[Review]:
         def values(review: Review) -> Collection[str]:
             return {
                 "eventId": [review.event_id],
@@ -180,6 +193,7 @@ class Reviews:
 
         matches = [item for item in self._rows.values() if review_filter.value in values(item)]
         wanted = [item for item in matches if review_filter.rating in {None, item.rating}]
+        wanted = [item for item in wanted if item.is_hidden_by(review_filter.hidden) == is_hidden]
         return sorted(wanted, key=lambda item: item.created_at, reverse=True)
 
     async def page(self, review_filter: ReviewFilter, window: Window) -> Sequence[Review]:
@@ -187,6 +201,9 @@ class Reviews:
 
     async def ratings(self, review_filter: ReviewFilter) -> Ratings:
         return count_ratings(item.rating for item in self._of(review_filter))
+
+    async def list_hidden(self, review_filter: ReviewFilter) -> Sequence[Review]:
+        return self._of(review_filter, is_hidden=True)
 
     async def reviewed_event_ids(self, event_ids: Sequence[str], user_id: str) -> Collection[str]:
         return {event_id for event_id in event_ids if f"{event_id}:{user_id}" in self._rows}
@@ -254,6 +271,12 @@ class Insights:
 
     async def credit_creator(self, event_id: str, creator_id: str) -> None: ...
     async def erase_event(self, event_id: str) -> None: ...
+
+    async def detach_events(self, creator_id: str) -> Sequence[str]:
+        event_ids = [key for key, event in self._events.items() if event.creator_id == creator_id]
+        for event_id in event_ids:
+            self._events.change(event_id, creator_id="nobody")
+        return event_ids
 
     async def delete_daily_counts(self, organization_id: str) -> int:
         return len(await self.days(organization_id, date.min, date.max))

@@ -131,3 +131,8 @@ async def _blocked(scene: Scene, route_case: RouteCase) -> Call:
     path = route_case.path.format(user_id=scene.owner.id, other_id=scene.users["organization"].id)
     await _send(scene, scene.owner, "PUT", path)
     return Call(path)
+
+
+@request("interactions GET /internal/snapshots/{target_id}")
+async def _snapshot(scene: Scene, _: RouteCase) -> Call:
+    return Call(f"/internal/snapshots/{await _reviewed(scene, READING)}:{scene.owner.id}")

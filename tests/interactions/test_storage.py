@@ -14,7 +14,7 @@ import pymongo.monitoring
 import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
-from fakes import SingleMemberGroups
+from fakes import Restrictions, SingleMemberGroups
 from fault_injection import run_with_concurrent_write
 from services.contracts.errors import ConflictError, RefusedError
 from services.contracts.messages import DELETED_USER_ID, decode
@@ -41,7 +41,7 @@ pymongo.monitoring.register(RECORDER)
 
 
 def build_stores(database: Mongo) -> Stores:
-    return mongo_stores(database, Outbox(database), "http://media.here")
+    return mongo_stores(database, Outbox(database), Restrictions(), "http://media.here")
 
 
 def as_caller(user_id: str) -> Identity:

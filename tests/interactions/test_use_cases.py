@@ -9,7 +9,7 @@ from unittest.mock import AsyncMock
 
 import pytest
 
-from fakes import Clock, Database, Intents, Outbox, Replica, SingleMemberGroups
+from fakes import Clock, Database, Intents, Outbox, Replica, Restrictions, SingleMemberGroups
 from interactions.fakes import Insights, Privacy, PurchaseTimes, Relation, Reviews
 from services.contracts.errors import (
     ConflictError,
@@ -19,6 +19,7 @@ from services.contracts.errors import (
     RefusedError,
 )
 from services.contracts.messages import (
+    ActionAudited,
     EventCancelled,
     EventCompleted,
     EventCreated,
@@ -92,6 +93,7 @@ class Context:
             purchase_times=PurchaseTimes(self.database),
             follows=follows,
             blocks=Relation(self.database, "blocks", users),
+            restrictions=Restrictions(),
             outbox=self.outbox,
             transactions=Transactions(
                 single=self.database.transaction,
@@ -119,7 +121,13 @@ class Context:
         )
         self._handlers = messaging.subscriptions.handlers(
             messaging.UseCases(
-                events, users, self.attendance, self.insights, self.erasure, event_erasure
+                events,
+                users,
+                self.attendance,
+                self.insights,
+                self.erasure,
+                event_erasure,
+                self.stores.restrictions,
             )
         )
 
@@ -553,3 +561,18 @@ async def test_collaborator_cannot_reply_to_review_after_leaving(context: Contex
     )
     with pytest.raises(ForbiddenError):
         await context.reviews.reply(BAND, "past", "anna", "Grazie")
+
+
+async def test_team_member_changes_of_reply_are_audited(context: Context) -> None:
+    await context.reviews.create(ANNA, "past", "anna", ReviewContent(5, "Notte", None))
+    member = Identity("s", "club", frozenset(), "web", 0.0, actor_id="bruno")
+    await context.reviews.reply(CLUB, "past", "anna", "Grazie")
+    await context.reviews.reply(member, "past", "anna", "Grazie mille")
+    await context.reviews.delete_reply(member, "past", "anna")
+    messages = [sent.message for sent in context.outbox.sent]
+    assert [message for message in messages if isinstance(message, ActionAudited)] == [
+        ActionAudited(
+            actor_id="bruno", organization_id="club", action=action, target_id="past:anna"
+        )
+        for action in ("review.reply", "review.delete-reply")
+    ]

@@ -88,6 +88,7 @@ def test_deleted_queue_and_binding_are_shown_by_diff_and_reconciled(running: Com
         "rabbitmq: create binding eventonight -> chat_queue [user.deleted]",
         "rabbitmq: create binding eventonight -> media_queue [chat.message.deleted]",
         "rabbitmq: create binding eventonight -> media_queue [event.deleted]",
+        "rabbitmq: create binding eventonight -> media_queue [event.hidden-pictures.updated]",
         "rabbitmq: create binding eventonight -> media_queue [event.published]",
         "rabbitmq: create binding eventonight -> media_queue [user.deleted]",
         "rabbitmq: create queue media_queue",

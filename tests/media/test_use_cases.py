@@ -19,6 +19,7 @@ from services.contracts.personal_data import File
 from services.kit.messaging.consumer import Delivery
 from services.media import messaging
 from services.media.application.erasure import RETENTION, Erasure
+from services.media.application.hidden_pictures import HiddenPictures
 from services.media.application.pictures import PictureUseCases
 from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
@@ -63,7 +64,7 @@ class Context:
 
     async def handle(self, message: Message) -> None:
         handlers = messaging.subscriptions.handlers(
-            messaging.UseCases(self.erasure, PosterAccess(self.store))
+            messaging.UseCases(self.erasure, PosterAccess(self.store), HiddenPictures(self.store))
         )
         await handlers[type(message)](message, Delivery("m", "k", 1, "2026-05-01T20:00:00Z"))
 

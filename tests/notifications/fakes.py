@@ -12,6 +12,7 @@ from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
 from services.notifications.domain import (
     Announcement,
+    EmailRecord,
     Event,
     Interest,
     Kind,
@@ -115,6 +116,11 @@ class Notifications:
     async def run_pending_deletions(self) -> None:
         """Do nothing, because this fake deletes everything immediately."""
 
+    async def list_for_message(self, message_id: str) -> Sequence[Notification]:
+        return [
+            row for row in self.rows.values() if row.type == "message" and message_id in row.about
+        ]
+
     async def update_metadata(self, about: str, metadata: Mapping[str, str]) -> None:
         for row in list(self.rows.values()):
             if about in row.about:
@@ -217,6 +223,15 @@ class Interests(Replica[Interest]):
 
 
 class Events(Replica[Event]):
+    async def detach_events(self, creator_id: str) -> Sequence[str]:
+        event_ids = [key for key, event in self.items() if event.creator_id == creator_id]
+        for event_id in event_ids:
+            self.change(event_id, creator_id=None)
+        return event_ids
+
+    async def erase_creator(self, user_id: str) -> None:
+        await self.detach_events(user_id)
+
     async def starting_between(self, first: str, last: str) -> Mapping[str, Event]:
         return {
             key: event
@@ -313,11 +328,19 @@ class EmailQueue:
     async def claim(self, now: datetime) -> Notification | None:
         return next((self.rows[key] for key, due in self._due.items() if due <= now), None)
 
-    async def postpone(self, notification_id: str, until: datetime) -> None:
+    async def postpone(
+        self, notification_id: str, until: datetime, *, failed_at: datetime | None = None
+    ) -> None:
         self._due[notification_id] = until
+        del failed_at  # The delivery history is tested on a real database.
 
-    async def finish(self, notification_id: str) -> None:
+    async def finish(self, notification_id: str, outcome: str, at: datetime) -> None:
+        del outcome, at
         del self._due[notification_id]
+
+    async def list_for_order(self, order_id: str) -> Sequence[EmailRecord]:
+        rows = [row for row in self.rows.values() if row.metadata.get("orderId") == order_id]
+        return [EmailRecord(type=row.type, created_at=row.created_at) for row in rows]
 
     async def erase_user(self, user_id: str) -> None:
         for key in [

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 from client import Client, eventually
-from fakes import Clock
+from fakes import Clock, Restrictions
 from hostile.keycloak_admin import Keycloak
 from notifications.fakes import Sockets
 from servers import free_port
@@ -115,10 +115,10 @@ class MailHarness:
         self.clock = Clock()
         self.contacts = Contacts()
         self.database = database
-        self.stored = MongoNotifications(database, clock=self.clock)
+        self.stored = MongoNotifications(database, Restrictions(), clock=self.clock)
         self.mailbox = Mailbox(folder)
         self.port = free_port()
-        self.stores = replace(mongo_stores(database), notifications=self.stored)
+        self.stores = replace(mongo_stores(database, Restrictions()), notifications=self.stored)
         self.mails = MailUseCases(
             pending=build_use_cases(self.stores, Sockets()).pending,
             notifications=self.stored,
@@ -151,7 +151,7 @@ class MailHarness:
 async def harness(database: Mongo, tmp_path: Path) -> AsyncIterator[MailHarness]:
     await database.ensure_indexes(INDEXES)
     mail_harness = MailHarness(database, tmp_path)
-    await mongo_stores(database).events.put("e", EVENT, 1)
+    await mongo_stores(database, Restrictions()).events.put("e", EVENT, 1)
     loop = asyncio.get_running_loop()
     server = await loop.create_server(mail_harness.mailbox.smtp, "127.0.0.1", mail_harness.port)
     yield mail_harness

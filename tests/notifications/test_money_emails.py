@@ -225,6 +225,6 @@ async def test_queued_payout_email_has_newest_version_and_is_hidden_from_old_rel
     claimed = await queue.claim(now)
     assert claimed is not None
     assert claimed.metadata == {"version": 3}
-    await queue.finish(claimed.id)
+    await queue.finish(claimed.id, "sent", claimed.created_at)
     await queue.add_or_update(emails)
     assert await queue.claim(now + timedelta(days=1)) is None

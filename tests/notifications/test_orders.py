@@ -4,6 +4,7 @@ from datetime import timedelta
 
 import pytest
 
+from fakes import Restrictions
 from notifications.fakes import Sockets
 from services.contracts.messages import AttendanceCreated, OrderConfirmed, OrderRefunded
 from services.kit.runtime.clock import utc_now
@@ -20,7 +21,7 @@ pytestmark = pytest.mark.shared_database
 
 @pytest.fixture
 def use_cases(database: Mongo) -> UseCases:
-    return build_use_cases(mongo_stores(database), Sockets())
+    return build_use_cases(mongo_stores(database, Restrictions()), Sockets())
 
 
 def sale(user_id: str) -> OrderChange:
@@ -57,7 +58,7 @@ async def test_order_batch_keeps_order_and_skips_duplicates_and_deleted_buyers(
     await orders.apply_batch(
         [sale("anna"), sale("erased"), refund("anna"), sale("bruno"), sale("anna")]
     )
-    store = MongoNotifications(database)
+    store = MongoNotifications(database, Restrictions())
     numbers = await store.latest_sequence_numbers(["anna", "bruno", "erased", "club"])
     assert numbers == {"anna": 2, "bruno": 1, "club": 3}
     pushes = await store.pushes_after("anna", 0, 9)

@@ -91,6 +91,13 @@ class FakeStore:
     async def pushes_after(self, user_id: str, number: int, limit: int) -> Sequence[Push]:
         return self.pushes[user_id][number : number + limit]
 
+    async def may_be_hidden(self, push: Push) -> bool:
+        del push
+        return False
+
+    def suspended_users(self) -> frozenset[str]:
+        return frozenset()
+
     async def is_signed_out(self, user_id: str, session: str) -> bool:
         return user_id in self.deleted_users or session in self.ended
 

@@ -9,6 +9,7 @@ from uuid import uuid4
 
 import pytest
 
+from fakes import Restrictions
 from notifications.fakes import Sockets
 from notifications.test_realtime import Replica, numbers
 from realtime_client import connected_client
@@ -28,13 +29,13 @@ FLOOR = 200_000_000
 
 @pytest.fixture
 async def url(database: Mongo) -> AsyncIterator[str]:
-    store: Any = MongoNotifications(database)
+    store: Any = MongoNotifications(database, Restrictions())
     async with Replica(store, None).running() as replica:
         yield replica.url
 
 
 async def notify(database: Mongo, count: int) -> None:
-    notifier = build_use_cases(mongo_stores(database), Sockets()).notifier
+    notifier = build_use_cases(mongo_stores(database, Restrictions()), Sockets()).notifier
     for _ in range(count):
         await database.transaction(partial(notifier.notify, "like", ["anna"], {}, uuid4().hex))
 
@@ -59,7 +60,9 @@ async def test_lost_cursor_resyncs_and_misses_no_new_notification(
 
 async def test_only_cursors_outside_the_restored_sequence_resync(database: Mongo, url: str) -> None:
     await recover(database)
-    assert await MongoNotifications(database).latest_sequence_numbers(["anna"]) == {"anna": FLOOR}
+    assert await MongoNotifications(database, Restrictions()).latest_sequence_numbers(["anna"]) == {
+        "anna": FLOOR
+    }
     await notify(database, 1)
     invalid = []
     for cursor in (0, FLOOR - 1, FLOOR, FLOOR + 1, FLOOR + 2, NO_REPLAY):

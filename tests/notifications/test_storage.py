@@ -13,7 +13,7 @@ import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
 from client import eventually
-from fakes import Clock
+from fakes import Clock, Restrictions
 from fault_injection import run_with_concurrent_write
 from notifications.fakes import Sockets
 from services.contracts.messages import LikeCreated, LikeDeleted
@@ -58,7 +58,7 @@ async def replicas(database: Mongo) -> AsyncIterator[list[Stores]]:
     """The repositories of two replicas that share one database."""
     other = database.reopened()
     await database.ensure_indexes({**database_context.INDEXES, **INDEXES})
-    yield [mongo_stores(database), mongo_stores(other)]
+    yield [mongo_stores(database, Restrictions()), mongo_stores(other, Restrictions())]
     await other.close()
 
 
@@ -97,10 +97,12 @@ async def test_concurrent_notifications_get_consecutive_sequence_numbers(
     await asyncio.gather(notify(0, range(20)), notify(1, range(20, 40)))
     stored = await database["notifications"].find({"userId": "anna"}).sort("number").to_list()
     assert [row["number"] for row in stored] == list(range(1, 41))
-    assert await MongoNotifications(database).latest_sequence_numbers(["anna", "x"]) == {"anna": 40}
+    assert await MongoNotifications(database, Restrictions()).latest_sequence_numbers(
+        ["anna", "x"]
+    ) == {"anna": 40}
     pushes = [push for fake in sockets for push in fake.of("anna")]
     assert sorted(push.number for push in pushes) == list(range(1, 41))
-    after = await MongoNotifications(database).pushes_after("anna", 37, 10)
+    after = await MongoNotifications(database, Restrictions()).pushes_after("anna", 37, 10)
     assert [push.number for push in after] == [38, 39, 40]
 
 
@@ -157,7 +159,7 @@ async def test_large_deletion_finishes_in_background(
 
 async def test_stored_work_wakes_its_job_and_has_due_time(database: Mongo) -> None:
     push = MongoRecipients(database, "push")
-    stores = mongo_stores(database, channels=[push])
+    stores = mongo_stores(database, Restrictions(), channels=[push])
     await stores.notifications.set_preferences("anna", Preferences(pushed=frozenset({"like"})))
     await database["recipients"].update_one({"_id": "anna"}, {"$set": {"hasDevices": True}})
     item = notification("like", "anna", {}, (), utc_now())
@@ -194,7 +196,7 @@ async def test_mark_read_covers_multiple_batches(
 async def test_cancellation_email_and_its_retry_precede_reminders(database: Mongo) -> None:
     await database.ensure_indexes(INDEXES)
     clock = Clock()
-    stored = MongoNotifications(database, clock=clock)
+    stored = MongoNotifications(database, Restrictions(), clock=clock)
     recipients = MongoRecipients(database, "mail", clock=clock)
     await stored.append([notification("reminder", str(n), {}, ["big"], clock()) for n in range(50)])
     clock.now += timedelta(minutes=1)
@@ -220,11 +222,13 @@ async def test_like_batch_is_deduplicated_and_numbered_consecutively(
     batch += [(unlike, 4), (like("anna"), 3)]
     batch += [(like("bruno", other), 1) for other in ("second", "third")]
     await database.transaction(lambda: wire(stores).likes.apply_batch(batch))
-    pushes = await MongoNotifications(database).pushes_after("club", 0, 9)
+    pushes = await MongoNotifications(database, Restrictions()).pushes_after("club", 0, 9)
     assert [push.number for push in pushes] == [1, 2, 3, 4]
-    assert await MongoNotifications(database).latest_sequence_numbers(["club"]) == {"club": 4}
+    assert await MongoNotifications(database, Restrictions()).latest_sequence_numbers(["club"]) == {
+        "club": 4
+    }
     assert await stores.interests.users("night", "", 9) == ["bruno"]
-    (suggested,) = await MongoNotifications(database).pushes_after("bruno", 0, 9)
+    (suggested,) = await MongoNotifications(database, Restrictions()).pushes_after("bruno", 0, 9)
     assert suggested.data["type"] == "follow-suggestion"
 
 
@@ -329,12 +333,12 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
     assert await use_cases.unread(ANNA) == 1
     await use_cases.read_all(ANNA)
     assert len((await use_cases.page(ANNA, Window(9, 0), unread_only=False)).page.items) == 2
-    await MongoNotifications(database).pushes_after("anna", 0, 9)
-    await MongoNotifications(database).latest_sequence_numbers(["anna"])
+    await MongoNotifications(database, Restrictions()).pushes_after("anna", 0, 9)
+    await MongoNotifications(database, Restrictions()).latest_sequence_numbers(["anna"])
     assert len([line async for line in data.export("anna")]) == 10
     assert len((await use_cases.page_v2(ANNA, 9, 1)).items) == 1
     await database.transaction(lambda: wire(stores).likes.apply_batch([(like("anna"), 1)]))
-    stored = MongoNotifications(database)
+    stored = MongoNotifications(database, Restrictions())
     assert await stored.unread_after("anna", 0, ["like"], 9) == []
     assert not await stored.are_partners("anna", "bruno")
     await stored.end_session("x")
@@ -358,7 +362,7 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
 
 async def test_bookmark_is_taken_once_and_only_by_its_session(database: Mongo) -> None:
     clock = Clock()
-    store = MongoNotifications(database, clock=clock)
+    store = MongoNotifications(database, Restrictions(), clock=clock)
     await store.save_bookmarks({"too old": Bookmark("s", 0)})
     clock.advance(seconds=31)
     lost = [Bookmark("s", 7), Bookmark("s", 8)]
@@ -373,7 +377,7 @@ async def test_ended_sessions_includes_logouts_from_long_polling_gap(
     database: Mongo,
 ) -> None:
     clock = Clock()
-    cut_off, other = (MongoNotifications(database, clock=clock) for _ in range(2))
+    cut_off, other = (MongoNotifications(database, Restrictions(), clock=clock) for _ in range(2))
     assert not await cut_off.ended_sessions()
     await other.end_session("stolen")
     clock.advance(minutes=5)
@@ -385,7 +389,7 @@ async def test_disabling_daily_digest_reschedules_pending_email(
     database: Mongo,
 ) -> None:
     clock = Clock()
-    stored = MongoNotifications(database, clock=clock)
+    stored = MongoNotifications(database, Restrictions(), clock=clock)
     due = MongoRecipients(database, "mail", clock=clock)
     await stored.set_preferences("anna", Preferences(daily=True))
     waiting = {"number": 1, "mail.at": clock() + timedelta(hours=12)}
@@ -423,7 +427,7 @@ async def test_blocked_follower_gets_no_attendance_notification(
 
 
 async def test_unknown_notification_kind_is_skipped(database: Mongo) -> None:
-    store = MongoNotifications(database)
+    store = MongoNotifications(database, Restrictions())
     now = datetime.now(UTC)
     await database["recipients"].insert_one(
         {"_id": "zoe", "preferences": {"muted": ["like", "new"]}}
@@ -440,7 +444,7 @@ async def test_block_suspends_partnership_in_both_directions(
     replicas: list[Stores],
     database: Mongo,
 ) -> None:
-    store = MongoNotifications(database)
+    store = MongoNotifications(database, Restrictions())
     await replicas[0].interests.delete("erased")
     await store.add_partners([("anna", "erased"), ("anna", "club")])
     for version, is_blocked in enumerate((True, False), start=1):

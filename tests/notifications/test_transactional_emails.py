@@ -18,6 +18,7 @@ from services.contracts.messages import (
     OrderTicketReissued,
     OrganizerMessageCreated,
 )
+from services.contracts.moderation import NoticeEmail
 from services.contracts.orders import GuestRecipient
 from services.contracts.teams import InvitationEmail
 from services.kit.runtime.clock import utc_now
@@ -60,6 +61,16 @@ class Mailroom(Context):
             token="secret",
         )
 
+    async def notice(self, notice_id: str) -> NoticeEmail:
+        return NoticeEmail(
+            email=f"recipient of {notice_id}",
+            language="it",
+            subject="Decisione",
+            paragraphs=["<b>Fatti</b>"],
+            link_path='/reports/r#"><b>',
+            link_label="<b>Apri</b>",
+        )
+
     async def pdf(self, order_id: str) -> bytes:
         return f"tickets of {order_id}".encode()
 
@@ -85,6 +96,8 @@ class Mailroom(Context):
             events=self.stores.events,
             contacts=self,
             invitations=self,
+            notices=self,
+            restrictions=self.stores.restrictions,
             tickets=self,
             mailer=self,
             app_url="http://app/",

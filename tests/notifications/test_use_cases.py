@@ -8,7 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from api_documents import check_socket_event
-from fakes import Blocks, Clock, Database, Intents, Outbox, Replica
+from fakes import Blocks, Clock, Database, Intents, Outbox, Replica, Restrictions
 from notifications.fakes import (
     Announcements,
     EmailQueue,
@@ -90,6 +90,7 @@ class Context:
             profiles=Replica(self.database),
             email_queue=EmailQueue(self.database),
             subscriptions=Subscriptions(self.database),
+            restrictions=Restrictions(),
             transaction=self.database.transaction,
         )
         use_cases = build_use_cases(self.stores, self.sockets, self.clock)

@@ -14,7 +14,7 @@ from joserfc import jwt
 from joserfc.jwk import ECKey
 
 from error_assertions import raised_error
-from fakes import Clock
+from fakes import Clock, Restrictions
 from notifications.fakes import Sockets
 from services.contracts.errors import UnauthenticatedError
 from services.kit.identity.verifier import Identity
@@ -112,11 +112,11 @@ class PushHarness:
         self.devices = FakePushService()
         self.sockets = Sockets()
         self.database = database
-        self.stored = MongoNotifications(database, clock=self.clock)
+        self.stored = MongoNotifications(database, Restrictions(), clock=self.clock)
         client = httpx.AsyncClient(transport=httpx.MockTransport(self.devices))
         service = WebPush(lambda: "key", "a@example.com", client)
         self.devices.key = service.public_key
-        repositories = replace(mongo_stores(database), notifications=self.stored)
+        repositories = replace(mongo_stores(database, Restrictions()), notifications=self.stored)
         self.use_cases = WebPushUseCases(
             pending=build_use_cases(repositories, self.sockets).pending,
             notifications=self.stored,
@@ -256,7 +256,7 @@ async def test_subscriptions_per_user_are_limited(harness: PushHarness) -> None:
 
 async def test_concurrent_preference_updates_are_all_saved(database: Mongo) -> None:
     await database.ensure_indexes(INDEXES)
-    use_cases = build_use_cases(mongo_stores(database), Sockets()).notifications
+    use_cases = build_use_cases(mongo_stores(database, Restrictions()), Sockets()).notifications
     changes: dict[str, Any] = {"daily": True, "mailed": frozenset(), "time_zone": "Europe/Rome"}
     await asyncio.gather(
         *(use_cases.set_preferences(ANNA, **{name: value}) for name, value in changes.items())

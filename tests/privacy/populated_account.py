@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from PIL import Image
+from stdnum import luhn
 
 from client import Client, Person, eventually, picture
 
@@ -81,14 +82,17 @@ async def create_populated_account(product: Client) -> PopulatedAccount:
 
 async def _add_sale(product: Client, person: Person, event_id: str) -> Sale:
     """Enter seller details, and sell a ticket to a new member. This opens a settlement."""
+    vat_digits = f"{str(uuid.uuid4().int)[:7]}001"
     details = {
         "legalName": f"Ditta {uuid.uuid4().hex}",
         "address": f"Via {uuid.uuid4().hex} 1",
         "country": "IT",
         "email": f"{uuid.uuid4().hex}@example.org",
-        "vatNumber": f"IT{uuid.uuid4().hex[:20]}",
+        "vatNumber": f"IT{vat_digits}{luhn.calc_check_digit(vat_digits)}",
     }
     (await product.set_seller(person, **details)).raise_for_status()
+    path = f"/organizations/{person.id}/seller/verification"
+    (await product.ticketing("POST", path, headers=person.auth)).raise_for_status()
     buyer = await product.register()
     order = await product.buy(buyer, await product.sell(person, event_id))
     (receipt,) = await product.receipts(buyer, order["id"])

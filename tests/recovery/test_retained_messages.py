@@ -20,7 +20,9 @@ from services.kit.storage.intents import Intents
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.tombstones import Tombstones
 
-IMPERSONAL = ("ticket-type.", "event.cancelled", "event.completed")
+IMPERSONAL = ("ticket-type.", "event.cancelled", "event.completed", "event.hidden-pictures.")
+# These contain only IDs and codes, and must take effect after a restore even for a deleted account.
+OUTLIVE_ACCOUNTS = ("moderation.", "audit.")
 
 
 async def append_unlike(database: Mongo, user_id: str, key: str) -> None:
@@ -38,7 +40,7 @@ async def publish(database: Mongo) -> dict[str, bytes]:
 def test_message_with_personal_data_declares_its_subjects(message_type: type[Message]) -> None:
     fields = {*message_type.subject_fields, message_type.deleted_field} - {""}
     assert fields <= set(message_type.__struct_fields__)
-    assert fields or message_type.routing_key.startswith(IMPERSONAL)
+    assert fields or message_type.routing_key.startswith(IMPERSONAL + OUTLIVE_ACCOUNTS)
     assert not (message_type.subject_fields and message_type.deleted_field)
 
 

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from fakes import Restrictions
 from services.contracts.roles import ORGANIZATION
 from services.events.application.search import SearchEvents, SearchResult
 from services.events.domain.event import Event, Location, Status, naive
@@ -40,7 +41,9 @@ async def publish(events: MongoEvents, title: str, **fields: Any) -> str:
 async def search(
     events: MongoEvents, query: Criteria, visitor: Identity | None = None, **options: Any
 ) -> SearchResult:
-    use_case = SearchEvents(events=events, cursors=Cursors(lambda: "s"))
+    use_case = SearchEvents(
+        events=events, cursors=Cursors(lambda: "s"), restrictions=Restrictions()
+    )
     return await use_case.search(visitor, query, Window(2, 0), **options)
 
 

@@ -20,6 +20,7 @@ from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria, texts
 from services.events.domain.search.facets import NAMES
 from services.events.domain.times import time_range
+from services.events.domain.visibility import UNRESTRICTED
 from services.events.storage.events import INDEXES, PROFILES, MongoEvents
 from services.events.storage.events_by_organizer import MongoUserEvents
 from services.events.storage.search import buckets, term_pairs
@@ -265,7 +266,7 @@ async def test_event_writes_cause_no_collection_scan(
         await repository.set_creator_name("organizer", "Old Name")
         await repository.set_creator_name("organizer", None)
         await repository.set_popularities(await repository.popularities([sample.event.id]))
-        await repository.list_published(10)
+        await repository.list_published(10, UNRESTRICTED)
         await repository.due_for_completion(NOW, 10)
         await repository.change_status(sample.event.id, PUBLISHED, COMPLETED)
         await user_events.open_ids("organizer", NOW)

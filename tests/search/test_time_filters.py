@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from client import Person, local_date
+from fakes import Restrictions
 from in_process.backend import Backend
 from services.events.application.search import SearchEvents
 from services.events.domain.event import Event, Location, Status
@@ -67,6 +68,7 @@ async def search_titles(events_api: Backend, **criteria: Any) -> set[str]:
     use_case = SearchEvents(
         events=events_api.dependency("events", "events").events,
         cursors=CURSORS,
+        restrictions=Restrictions(),
         clock=lambda: FRIDAY,
     )
     parameters = Criteria(**{"statuses": None, **criteria})

@@ -142,6 +142,14 @@ async def check_reviews(product: Client) -> None:
     )
 
 
+async def check_single_report(product: Client) -> None:
+    sign_in = {"username": "niamh", "password": demo_accounts.PASSWORD}
+    session = (await product.users("POST", "/login", json=sign_in)).json()
+    auth = {"Authorization": f"Bearer {session['accessToken']}"}
+    reports = (await product.users("GET", "/moderation/reports", headers=auth)).json()["items"]
+    assert [report["outcome"] for report in reports] == ["pending"]
+
+
 @pytest.mark.long
 async def test_second_seed_run_creates_only_missing_data(product: Client) -> None:
     gateway = f"http://{product.servers.setup.paths.host}"
@@ -157,6 +165,7 @@ async def test_second_seed_run_creates_only_missing_data(product: Client) -> Non
     assert " 0 new orders" in second
     assert "accounts, 0 of them new" in second
     await check_reviews(product)
+    await check_single_report(product)
     (member,) = (
         await product.gateway("GET", "/search", host="users", params={"prefix": "alice"})
     ).json()["data"][:1]

@@ -79,6 +79,16 @@ async def test_lead_device_is_revoked_when_its_member_loses_access(door: Door, a
     assert {device["addedBy"] for device in devices} == {member.id}
 
 
+async def test_lead_device_is_revoked_when_its_member_is_suspended(door: Door) -> None:
+    member = await join(door.backend, door.sale.club, "door-lead")
+    lead, scanner = [await add_phone(door, member, kind) for kind in ("lead", "scanner")]
+
+    await door.backend.restrict("profile", member.id, "suspend")
+
+    assert (await lead.post("sync")).json()["code"] == "device-revoked"
+    await scanner.sync()
+
+
 async def test_member_is_recorded_on_scans_until_erased(door: Door) -> None:
     member = await join(door.backend, door.sale.club, "door-lead")
     lead = await add_phone(door, member, "lead")

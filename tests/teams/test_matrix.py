@@ -14,9 +14,11 @@ from contracts.tables import Right, rights
 from in_process.backend import Backend
 from scene import RouteCase, Scene, build_request
 from services import catalogue
+from services.contracts.messages import ActionAudited
 from services.contracts.teams import ROLE_PERMISSIONS, Permission, TeamRole
 from services.kit.http.teams import OPTION, TeamAccess
 from services.kit.identity import memberships
+from services.kit.messaging import outbox
 from services.users.application.team_models import Access
 from services.users.storage.teams import MongoTeams
 from teams.steps import acting_for, verified
@@ -49,6 +51,13 @@ ACCOUNT_ONLY = {
     "ticketing GET /tickets/{ticket_id}/pdf",
     "ticketing GET /users/{user_id}/orders",
     "ticketing GET /users/{user_id}/tickets",
+}
+# The scan log records who made these changes, so the audit log does not.
+IN_SCAN_LOG = {
+    "ticketing POST /admission",
+    "ticketing PUT /tickets/{ticket_id}/verify",
+    "ticketing POST /tickets/{ticket_id}/admission",
+    "ticketing DELETE /tickets/{ticket_id}/admission",
 }
 CAUSE_REFUNDS = {
     "events PUT /{event_id}",
@@ -102,6 +111,11 @@ async def set_access(
         await teams.add_member(organization.id, member.id, access)
 
 
+async def count_audit_entries(backend: Backend, service: str) -> int:
+    messages = backend.databases[service][outbox.COLLECTION]
+    return await messages.count_documents({"routingKey": ActionAudited.routing_key})
+
+
 Send = Callable[[Access | None], Awaitable[httpx.Response]]
 
 
@@ -151,13 +165,15 @@ async def test_route_admits_exactly_the_roles_and_events_in_the_table(
         assert response.status_code == 403
 
     is_organization_wide = "{event_id}" not in row.path and not declared.checks_event
+    audited = await count_audit_entries(backend, row.service)
     response = await send(Access(weakest, None if is_organization_wide else event_ids))
     assert response.is_success or row.cells["owner"] == str(response.status_code) == "409"
+    if response.is_success and row.method != "GET" and row.route not in IN_SCAN_LOG:
+        assert await count_audit_entries(backend, row.service) > audited
     # The first request may have deleted the resource, so the others need only pass the guard.
     for role in allowed[:-1]:
-        assert "team" not in (response := await send(Access(role))).text or response.is_success, (
-            role
-        )
+        response = await send(Access(role))
+        assert "team" not in response.text or response.is_success, role
 
 
 async def test_routes_without_a_declaration_reject_even_an_owner(

@@ -38,6 +38,13 @@ class Events(Replica[Event]):
     async def lock(self, event_id: str) -> Event | None:
         return await self.get(event_id)
 
+    async def published_ids(self, creator_ids: Collection[str]) -> Collection[str]:
+        return [
+            key
+            for key, event in self.items()
+            if event.is_on_sale and event.creator_id in creator_ids
+        ]
+
     async def set_buyer_limit(self, event_id: str, limit: int) -> None:
         self.change(event_id, buyer_limit=limit)
 
@@ -47,11 +54,11 @@ class Events(Replica[Event]):
     async def set_moved_at(self, event_id: str, moved_at: datetime) -> None:
         self.change(event_id, moved_at=moved_at)
 
-    async def remove_organizer(self, user_id: str) -> Collection[str]:
+    async def remove_organizer(self, user_id: str, *, is_hidden: bool = False) -> Collection[str]:
         created_ids = [key for key, event in self.items() if event.creator_id == user_id]
         cancelled = [key for key, event in self.items() if event.status == "CANCELLED"]
         for key in created_ids:
-            self.change(key, creator_id=DELETED_USER_ID)
+            self.change(key, creator_id=DELETED_USER_ID, stays_hidden=is_hidden)
         return set(created_ids) & set(cancelled)
 
 
@@ -144,7 +151,7 @@ class TicketTypes:
         del self.to_refund[type_id]
 
     async def event_ids_by_price(
-        self, ranges: Sequence[PriceRange], window: Window
+        self, ranges: Sequence[PriceRange], window: Window, excluded_ids: Collection[str] = ()
     ) -> Sequence[str]:
         matches = {
             ticket_type.event_id
@@ -152,10 +159,12 @@ class TicketTypes:
             if ticket_type.is_open
             and (not ranges or any(_fits(ticket_type, price_range) for price_range in ranges))
         }
-        return sorted(matches)[window.offset : window.offset + window.limit]
+        return sorted(matches - set(excluded_ids))[window.offset : window.offset + window.limit]
 
-    async def count_events(self, ranges: Sequence[PriceRange]) -> int:
-        return len(await self.event_ids_by_price(ranges, Window(1_000, 0)))
+    async def count_events(
+        self, ranges: Sequence[PriceRange], excluded_ids: Collection[str] = ()
+    ) -> int:
+        return len(await self.event_ids_by_price(ranges, Window(1_000, 0), excluded_ids))
 
     async def stock_totals(self) -> Mapping[str, int]:
         on_sale = [
@@ -225,13 +234,10 @@ class Orders:
         self.rows[order_id] = replace(self.rows[order_id], held_until=until)
         return True
 
-    async def expire_holds(self, event_id: str) -> None:
+    async def expire_holds(self, *event_ids: str) -> None:
         for row in list(self.rows.values()):
-            if (row.event_id, row.status, row.payment.is_processing) == (
-                event_id,
-                "PENDING",
-                False,
-            ):
+            is_unpaid = row.status == "PENDING" and not row.payment.is_processing
+            if is_unpaid and row.event_id in event_ids:
                 await self.shorten_hold(row.id, row.created_at)
 
     async def currency(self, event_id: str) -> str | None:

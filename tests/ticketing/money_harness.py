@@ -24,12 +24,14 @@ from prometheus_client import REGISTRY
 from fakes import Clock
 from fault_injection import SimulatedCrashError
 from servers import free_port
+from services.contracts.messages import RestrictionUpdated
 from services.contracts.roles import ORGANIZATION
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.outbox import Outbox
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
+from services.kit.storage.restrictions import MongoRestrictions
 from services.ticketing.app import build_accounting
 from services.ticketing.application.payout_commands import PayoutCommands
 from services.ticketing.application.reconciliation import Adjustments
@@ -148,6 +150,8 @@ class CrashingMongo(Mongo):
 class Pod(UseCases):
     """The use cases and in-memory state of one ticketing process."""
 
+    restrictions: MongoRestrictions
+
     def __init__(
         self, database: Mongo, provider: StripePayments, settings: PaymentSettings, clock: Clock
     ) -> None:
@@ -159,6 +163,7 @@ class Pod(UseCases):
         self.ledger = MongoLedger(database)
         self.lost_orders = MongoLostOrders(database)
         self.webhook_events = MongoWebhookEvents(database, clock=clock)
+        self.restrictions = MongoRestrictions(database)
         self.outbox = Outbox(database)
         self.transaction = database.transaction
         self.sales_transaction = database.transaction
@@ -177,6 +182,7 @@ class Pod(UseCases):
             provider=provider,
             printer=Mock(),
             return_urls=fakes.ReturnUrls(),
+            restrictions=self.restrictions,
             outbox=self.outbox,
             clock=clock,
         )
@@ -184,6 +190,7 @@ class Pod(UseCases):
         self.accounting = accounting
         self.workers = accounting.workers
         self.payout_accounts = accounting.sellers
+        self.seller_approvals = accounting.verifications
         self.settlements = accounting.settlements
         self._wire_management(provider)
         self.matches = MongoMatches(database)
@@ -280,6 +287,19 @@ class Platform:
     async def _apply_change(self, event_id: str, event: Event) -> None:
         change = partial(self.pod.events.apply_change, event_id, event, self.next_number())
         await self.database.transaction(change)
+
+    async def restrict(
+        self, target_type: str, target_id: str, *measures: str, version: int | None = None
+    ) -> None:
+        """Replace a target's moderation measures."""
+        message = RestrictionUpdated(
+            target_type=target_type, target_id=target_id, measures=list(measures)
+        )
+        version = version or self.next_number()
+        await self.database.transaction(
+            partial(self.pod.accounting.measures.apply, message, version)
+        )
+        await self.pod.restrictions.refresh()
 
     async def add_ticket_type(
         self, event_id: str, price: float, user_id: str = CLUB, **terms: Any

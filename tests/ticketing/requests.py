@@ -113,6 +113,8 @@ async def _refund_all(scene: Scene, _: RouteCase) -> Call:
 @request("ticketing POST /orders/{order_id}/resend")
 @request("ticketing GET /internal/orders/{order_id}/pdf")
 @request("ticketing GET /internal/orders/{order_id}/recipient")
+@request("ticketing GET /admin/orders/{order_id}")
+@request("ticketing GET /admin/orders/{order_id}/timeline")
 async def _order_request(scene: Scene, route_case: RouteCase) -> Call:
     _, order_id = await _paid_order(scene, route_case)
     return Call(route_case.path.format(order_id=order_id))
@@ -234,6 +236,7 @@ async def _ticket_id(scene: Scene, route_case: RouteCase) -> str:
 @request("ticketing GET /organizations/{user_id}/events")
 @request("ticketing GET /organizations/{user_id}/orders")
 @request("ticketing GET /organizations/{user_id}/orders/csv")
+@request("ticketing GET /users/{user_id}/events/{event_id}")
 @request("ticketing GET /users/{user_id}/events/{event_id}/pdf")
 async def _event_request(scene: Scene, route_case: RouteCase) -> Call:
     event_id, _ = await _paid_order(scene, route_case)
@@ -363,6 +366,7 @@ async def _return_tickets(scene: Scene, route_case: RouteCase) -> Call:
 
 
 @request("ticketing GET /organizations/{user_id}/seller")
+@request("ticketing POST /organizations/{user_id}/seller/verification")
 @request("ticketing GET /internal/people/{user_id}")
 async def _seller(scene: Scene, route_case: RouteCase) -> Call:
     (await scene.client.set_seller(scene.owner)).raise_for_status()
@@ -379,3 +383,15 @@ async def _update_seller(scene: Scene, route_case: RouteCase) -> Call:
 json_request(
     "ticketing POST /organizations/{user_id}/seller/onboarding", returnUrl="http://localhost/x"
 )
+
+
+@request("ticketing POST /admin/events/{event_id}/refund")
+async def _refund_as_administrator(scene: Scene, route_case: RouteCase) -> Call:
+    call = await _refund_all(scene, route_case)
+    return Call(f"/admin{call.path}", {"json": {"reason": "fraud"}})
+
+
+@request("ticketing POST /admin/verifications/{organization_id}/decision")
+async def _decide_verification(scene: Scene, route_case: RouteCase) -> Call:
+    body = {"decision": "approve", "fingerprint": "0" * 64}
+    return Call(route_case.path.format(organization_id=scene.owner.id), {"json": body})

@@ -32,7 +32,7 @@ DETAILS = {
     "address": "Via Roma 1, Cesena",
     "country": "IT",
     "email": "office@example.org",
-    "vatNumber": "IT12345678903",
+    "vatNumber": "IT12345670017",
 }
 TERMS: dict[str, Any] = {
     "type": "STANDARD",

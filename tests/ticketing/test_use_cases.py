@@ -3,12 +3,13 @@
 import asyncio
 from datetime import timedelta
 from typing import Any
+from unittest.mock import AsyncMock
 
 import pytest
 from msgspec.structs import replace
 from prometheus_client import REGISTRY
 
-from fakes import Clock, Database, Intents, Outbox, Replica, each_crash, idle
+from fakes import Clock, Database, Intents, Outbox, Replica, Restrictions, each_crash, idle
 from services.contracts.errors import (
     ConflictError,
     ForbiddenError,
@@ -111,6 +112,7 @@ class Context(UseCases):
         self.database = Database()
         self.clock = Clock()
         self.outbox = Outbox(self.database)
+        self.restrictions = Restrictions()
         self.intents = Intents(self.database)
         self.types = TicketTypes(self.database)
         self.orders = Orders(self.database)
@@ -143,6 +145,7 @@ class Context(UseCases):
             sent_messages=SentMessages(self.database),
             seller_data=NoPersonalData(),
             door_data=NoPersonalData(),
+            restrictions=self.restrictions,
         )
         erasure = Erasure(
             "ticketing",
@@ -152,7 +155,9 @@ class Context(UseCases):
             intents=self.intents,
             transaction=self.database.transaction,
         )
-        self.consumer_use_cases = messaging.UseCases(self.events, self.users, erasure)
+        self.consumer_use_cases = messaging.UseCases(
+            self.events, self.users, erasure, measures=AsyncMock(), verifications=AsyncMock()
+        )
         self._version = 0
 
     async def consume(self, message: Any) -> None:

@@ -2,8 +2,9 @@
 
 from unittest.mock import AsyncMock, Mock
 
+from services.contracts.moderation import ActiveRestrictions
 from services.kit.runtime.clock import Clock
-from services.kit.storage.ports import Outbox, Replica, Transaction
+from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.application import ports
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.door.account_check_in import AccountCheckIn
@@ -43,6 +44,8 @@ class UseCases:
     cancel_links: ports.CancelLinks = fakes.CancelLinks()
     payment_settings = PaymentSettings()
     payout_accounts: ports.PayoutAccounts = Mock(may_charge=AsyncMock(return_value=True))
+    seller_approvals: ports.SellerApprovals = Mock(is_verified=AsyncMock(return_value=False))
+    restrictions: Restrictions = Mock(active=ActiveRestrictions())
     settlements: ports.SettlementSchedule = Mock(wake=AsyncMock())
 
     def wire(self, provider: ports.PaymentProvider | None) -> None:
@@ -76,6 +79,8 @@ class UseCases:
             order_writer=self.order_writer,
             provider=provider,
             cancel_links=self.cancel_links,
+            restrictions=self.restrictions,
+            outbox=self.outbox,
             transaction=self.sales_transaction,
             clock=self.clock,
         )
@@ -85,8 +90,11 @@ class UseCases:
             ticket_types=self.types,
             orders=self.orders,
             order_writer=self.order_writer,
+            restrictions=self.restrictions,
             transaction=self.sales_transaction,
             collects_payment=provider is not None,
+            seller_approvals=self.seller_approvals,
+            requires_seller_approval=self.payment_settings.requires_seller_approval,
             clock=self.clock,
         )
         payment_sessions = PaymentSessions(
@@ -132,6 +140,9 @@ class UseCases:
             provider=provider,
             payment_settings=self.payment_settings,
             payout_accounts=self.payout_accounts,
+            seller_approvals=self.seller_approvals,
+            restrictions=self.restrictions,
+            outbox=self.outbox,
             transaction=self.transaction,
             require_verified_email=False,
             clock=self.clock,
@@ -141,6 +152,7 @@ class UseCases:
             ticket_types=self.types,
             orders=self.orders,
             order_writer=self.order_writer,
+            outbox=self.outbox,
             transaction=self.transaction,
             clock=self.clock,
         )
@@ -151,6 +163,7 @@ class UseCases:
             ticket_type_writer=writer,
             orders=self.orders,
             settlements=self.settlements,
+            outbox=self.outbox,
             transaction=self.transaction,
             clock=self.clock,
         )

@@ -1,7 +1,7 @@
 """Fakes of the users service's ports: repositories, Keycloak, counters and other services."""
 
 import itertools
-from collections.abc import AsyncIterator, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Collection, Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
@@ -14,6 +14,7 @@ from services.contracts.errors import (
     InvalidError,
     UnauthenticatedError,
 )
+from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, File, Section
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
@@ -63,6 +64,22 @@ class NoTeams:
         lines: list[ExportLine] = []
         for line in lines:
             yield line
+
+
+class NoModeration:
+    """Stands in for the moderation data. tests/moderation covers it on MongoDB."""
+
+    async def link(self, user: User) -> None:
+        pass
+
+    async def erase(self, user: User) -> None:
+        pass
+
+    async def retained(self, _: str) -> list[RetainedData]:
+        return []
+
+    def export(self, user_id: str) -> AsyncIterator[ExportLine]:
+        return NoTeams().export(user_id)
 
 
 class Users:
@@ -126,11 +143,14 @@ class Users:
         self._password_changes.pop(user_id, None)
         return self._rows.pop(user_id, None) is not None
 
-    async def search(self, prefix: str, role: str | None, window: Window) -> Page[User]:
+    async def search(
+        self, prefix: str, role: str | None, window: Window, excluded_ids: Collection[str] = ()
+    ) -> Page[User]:
         matches = [
             user
             for user in sorted(self._rows.values(), key=lambda user: user.role)
             if role in {None, user.role}
+            and user.id not in excluded_ids
             and any(
                 texts.folded(name).startswith(prefix)
                 for name in (user.account.username, user.profile.name)

@@ -2,7 +2,7 @@
 
 import uuid
 
-from client import PASSWORD, picture
+from client import PASSWORD, picture, random_ip_header
 from scene import Call, RouteCase, Scene, json_request, request
 from teams.steps import invite, join, verified
 
@@ -88,14 +88,21 @@ async def _avatar(scene: Scene, _: RouteCase) -> Call:
     return Call(f"/{scene.owner.id}/avatar", {"files": {"avatar": ("a.jpg", picture())}})
 
 
+@request("users DELETE /{user_id}/avatar")
+async def _delete_avatar(scene: Scene, route_case: RouteCase) -> Call:
+    upload = await _avatar(scene, route_case)
+    if route_case.allowed:
+        await scene.client.users("POST", upload.path, headers=scene.owner.auth, **upload.options)
+    return Call(upload.path)
+
+
 @request("users GET /receipts/{receipt_id}")
 async def _receipt(_: Scene, __: RouteCase) -> Call:
     return Call(f"/receipts/{'x' * 32}")
 
 
 @request("users GET /organizations/{organization_id}/team")
-@request("users DELETE /organizations/{organization_id}/invitations/{invitation_id}")
-@request("users DELETE /organizations/{organization_id}/members/{user_id}")
+@request("users GET /organizations/{organization_id}/audit-log")
 @request("users DELETE /memberships/{organization_id}")
 @request("users GET /internal/organizations/{organization_id}/members/{user_id}")
 async def _idempotent_team_request(scene: Scene, route_case: RouteCase) -> Call:
@@ -126,6 +133,22 @@ async def _update_member(scene: Scene, route_case: RouteCase) -> Call:
     return Call(path, {"json": {"role": "finance"}}, caller=organization)
 
 
+@request("users DELETE /organizations/{organization_id}/members/{user_id}")
+async def _remove_member(scene: Scene, route_case: RouteCase) -> Call:
+    call = await _update_member(scene, route_case)
+    return Call(call.path, caller=call.caller)
+
+
+@request("users DELETE /organizations/{organization_id}/invitations/{invitation_id}")
+async def _revoke_invitation(scene: Scene, route_case: RouteCase) -> Call:
+    if not route_case.allowed:
+        return await _idempotent_team_request(scene, route_case)
+    organization = await verified(scene.client, "organization")
+    invitation_id, _ = await invite(scene.client, organization, "a@example.com")
+    path = route_case.path.format(organization_id=organization.id, invitation_id=invitation_id)
+    return Call(path, caller=organization)
+
+
 @request("users POST /invitations/preview")
 @request("users POST /internal/invitations/{invitation_id}/email")
 async def _read_invitation(scene: Scene, route_case: RouteCase) -> Call:
@@ -151,3 +174,51 @@ async def _accept_invitation(scene: Scene, route_case: RouteCase) -> Call:
         scene.client, await verified(scene.client, "organization"), invitee.email
     )
     return Call(route_case.path, {"json": {"token": token}}, caller=invitee)
+
+
+@request("users GET /admin/queues/{queue}/dead-letters")
+@request("users POST /admin/queues/{queue}/replay")
+async def _dead_letters(_: Scene, route_case: RouteCase) -> Call:
+    options = {"json": {"limit": 1}} if route_case.path.endswith("/replay") else {}
+    return Call(route_case.path.format(queue="media_queue"), options)
+
+
+@request("users POST /moderation/reports")
+async def _report(scene: Scene, route_case: RouteCase) -> Call:
+    body = {
+        "targetType": "profile",
+        "targetId": scene.owner.id,
+        "ground": "spam",
+        "explanation": "Advertising.",
+        "goodFaith": True,
+        "name": "Ada",
+        "email": "reporter@example.com",
+    }
+    return Call(route_case.path, {"json": body}, headers=random_ip_header())
+
+
+@request("users POST /moderation/reports/{report_id}/status")
+async def _report_status(_: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(report_id="x"), {"json": {"token": "x"}})
+
+
+@request("users POST /moderation/decisions/{decision_id}/appeal")
+async def _appeal(_: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(decision_id="x"), {"json": {"text": "A mistake."}})
+
+
+@request("users POST /admin/cases")
+async def _open_case(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path, {"json": {"targetType": "profile", "targetId": scene.owner.id}})
+
+
+@request("users POST /admin/cases/{case_id}/decisions")
+async def _decide(_: Scene, route_case: RouteCase) -> Call:
+    body = {"version": 1, "measures": [], "facts": "No violation."}
+    return Call(route_case.path.format(case_id="x"), {"json": body})
+
+
+@request("users POST /admin/cases/{case_id}/decisions/{decision_id}/resolution")
+async def _resolve(_: Scene, route_case: RouteCase) -> Call:
+    body = {"version": 1, "outcome": "reversed", "explanation": "A mistake."}
+    return Call(route_case.path.format(case_id="x", decision_id="x"), {"json": body})

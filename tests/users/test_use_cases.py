@@ -5,6 +5,7 @@ import time
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime
 from typing import Any
+from unittest.mock import Mock
 
 import msgspec
 import pytest
@@ -19,6 +20,7 @@ from fakes import (
     Intents,
     Outbox,
     Pictures,
+    Restrictions,
     each_crash,
     idle,
 )
@@ -40,6 +42,7 @@ from services.kit.runtime.cancellation import cancel_and_wait
 from services.users import domain, messaging
 from services.users.application import exports
 from services.users.application.account_deletion import AccountDeletion, ProfileDeletion
+from services.users.application.audit_log import AuditEntries, AuditLog
 from services.users.application.exports import MAX_CONCURRENT, Exports
 from services.users.application.mail_recipients import Contacts
 from services.users.application.models import AVATAR, AccountRecord, Device, Tokens
@@ -61,6 +64,7 @@ from users.fakes import (
     Archive,
     Counters,
     KeycloakAccount,
+    NoModeration,
     NoTeams,
     Peers,
     Receipts,
@@ -94,6 +98,7 @@ class Context:
             Receipts(self.database), ("users", "media"), clock=self.clock
         )
         self.exports = Exports(
+            moderation=NoModeration(),
             users=self.users,
             accounts=self.keycloak,
             teams=NoTeams(),
@@ -101,6 +106,7 @@ class Context:
             archive=self._archive,
         )
         self.profiles = ProfileUseCases(
+            restrictions=Restrictions(),
             users=self.users,
             pictures=self.pictures,
             outbox=self.outbox,
@@ -109,6 +115,7 @@ class Context:
             urls=urls,
         )
         self.sign_in = SignInUseCases(
+            moderation=NoModeration(),
             users=self.users,
             accounts=self.keycloak,
             verifier=self.keycloak,
@@ -127,6 +134,7 @@ class Context:
             verify_new_accounts=verify_new_accounts,
         )
         self.profile_deletion = ProfileDeletion(
+            moderation=NoModeration(),
             users=self.users,
             outbox=self.outbox,
             intents=self.intents,
@@ -136,6 +144,7 @@ class Context:
             teams=NoTeams(),
         )
         self.deletion = AccountDeletion(
+            moderation=NoModeration(),
             users=self.users,
             accounts=self.keycloak,
             intents=self.intents,
@@ -144,6 +153,7 @@ class Context:
             profile_deletion=self.profile_deletion,
         )
         self.use_cases = UseCases(
+            audit_log=AuditLog(Mock(AuditEntries)),
             profiles=self.profiles,
             sign_in=self.sign_in,
             passwords=self.passwords,

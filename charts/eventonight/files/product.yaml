@@ -116,6 +116,9 @@ messaging:
     queue: users_queue
     routingKey: user.erased
   - exchange: eventonight
+    queue: users_queue
+    routingKey: audit.action.recorded
+  - exchange: eventonight
     queue: events-service-queue
     routingKey: user.created
   - exchange: eventonight
@@ -158,6 +161,9 @@ messaging:
     queue: events-service-queue
     routingKey: event.deleted
   - exchange: eventonight
+    queue: events-service-queue
+    routingKey: moderation.restriction.updated
+  - exchange: eventonight
     queue: events_popularity_queue
     routingKey: interactions.like.created
   - exchange: eventonight
@@ -181,6 +187,9 @@ messaging:
   - exchange: eventonight
     queue: media_queue
     routingKey: event.published
+  - exchange: eventonight
+    queue: media_queue
+    routingKey: event.hidden-pictures.updated
   - exchange: eventonight
     queue: interactions_queue
     routingKey: user.created
@@ -214,6 +223,9 @@ messaging:
   - exchange: eventonight
     queue: interactions_queue
     routingKey: payments.order.refunded
+  - exchange: eventonight
+    queue: interactions_queue
+    routingKey: moderation.restriction.updated
   - exchange: eventonight
     queue: chat_queue
     routingKey: user.created
@@ -242,6 +254,9 @@ messaging:
     queue: chat_queue
     routingKey: payments.order.refunded
   - exchange: eventonight
+    queue: chat_queue
+    routingKey: moderation.restriction.updated
+  - exchange: eventonight
     queue: ticketing_queue
     routingKey: user.created
   - exchange: eventonight
@@ -268,6 +283,9 @@ messaging:
   - exchange: eventonight
     queue: ticketing_queue
     routingKey: event.deleted
+  - exchange: eventonight
+    queue: ticketing_queue
+    routingKey: moderation.restriction.updated
   - exchange: eventonight
     queue: notifications_queue
     routingKey: interactions.follow.created
@@ -359,6 +377,12 @@ messaging:
     queue: notifications_queue
     routingKey: user.deleted
   - exchange: eventonight
+    queue: notifications_queue
+    routingKey: moderation.restriction.updated
+  - exchange: eventonight
+    queue: notifications_queue
+    routingKey: moderation.notice.created
+  - exchange: eventonight
     queue: notifications_chat_queue
     routingKey: chat.message.created
   - exchange: eventonight
@@ -377,8 +401,8 @@ messaging:
   - name: users
     permissions:
       configure: ^$
-      write: ^(eventonight|(users_queue)\.dlq)$
-      read: ^(users_queue)(\.\d+)?$
+      write: ^(eventonight|amq\.default|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?)$
+      read: ^((users_queue)(\.\d+)?|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$
     secretRef:
       name: users-rabbitmq
   - name: events
@@ -429,6 +453,7 @@ identity:
   - organization
   - service
   - platform
+  - admin
   clients:
   - clientId: users-service
     secretRef:

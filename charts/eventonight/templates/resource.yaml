@@ -106,6 +106,9 @@ spec:
     {{- end }}
     {{- end }}
     {{- $identity | nindent 4 }}
+    {{- with $v.administrators }}
+    administrators: {{ toJson . }}
+    {{- end }}
   mongodb:
     replicaSets:
     - name: {{ $v.mongodb.external.replicaSet | default "rs0" }}
@@ -140,9 +143,14 @@ spec:
     {{- include "etn.caSecretRef" $v.s3.external | nindent 4 }}
     bucket: {{ $v.s3.bucket }}
     secretRef: {name: {{ include "etn.secretName" (list . "s3") }}}
-  {{- /* The demo accounts have no verified email addresses. */}}
+  {{- /* The demo accounts have no verified email addresses, and no administrator approves them. */}}
   abuseProtection:
-    {{- toYaml (mergeOverwrite (dict "requireVerifiedEmail" (not $v.seed.enabled)) (deepCopy $v.abuseProtection)) | nindent 4 }}
+    {{- toYaml (mergeOverwrite (dict "requireVerifiedEmail" (not $v.seed.enabled) "requireSellerApproval" (not $v.seed.enabled)) (deepCopy $v.abuseProtection)) | nindent 4 }}
+  legal:
+    configMapName: legal
+    {{- with ($v.legal).contactEmail }}
+    contactEmail: {{ quote . }}
+    {{- end }}
   payments:
     provider: {{ $v.payments.provider }}
     {{- if eq $v.payments.provider "simulated" }}

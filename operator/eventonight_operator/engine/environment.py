@@ -15,6 +15,7 @@ from eventonight_operator.spec import (
     Spec,
     Wallet,
 )
+from eventonight_operator.spec.identity import ADMIN_ROLE
 from eventonight_operator.spec.payments import Fee, Payments, Payouts
 from eventonight_operator.spec.value_types import SecretRef
 
@@ -93,6 +94,8 @@ def variables_for(
         *(object_store_variables(spec) if "objectStore" in service.needs else ()),
         *(_mail(spec) if "mail" in service.needs else ()),
         *(_payments(spec) if "payments" in service.needs else ()),
+        *(_seller_approval(spec) if "payments" in service.needs else ()),
+        *(_contact(spec) if name == "users" or "host" in service.needs else ()),
         *(_wallet(spec.wallet) if spec.wallet and "wallet" in service.needs else ()),
         *(_map(spec.map) if spec.map and "host" in service.needs else ()),
         *(_geocoder(spec.geocoder) if spec.geocoder and "geocoder" in service.needs else ()),
@@ -279,6 +282,19 @@ def _abuse_protection(spec: Spec) -> list[Variable]:
         Variable("CONVERSATIONS_PER_HOUR", str(limits.conversations_per_hour)),
         Variable("UNANSWERED_MESSAGES_PER_DAY", str(limits.unanswered_messages_per_day)),
     ]
+
+
+def _seller_approval(spec: Spec) -> list[Variable]:
+    is_required = spec.abuse_protection.require_seller_approval
+    if is_required is None and ADMIN_ROLE not in spec.identity.roles:
+        # The 0.1.0 chart has no administrators who could approve a seller.
+        return []
+    return [Variable("REQUIRE_SELLER_APPROVAL", "false" if is_required is False else "true")]
+
+
+def _contact(spec: Spec) -> list[Variable]:
+    email = spec.legal.contact_email if spec.legal else None
+    return [Variable("CONTACT_EMAIL", email)] if email else []
 
 
 def _payments(spec: Spec) -> list[Variable]:

@@ -21,6 +21,7 @@ from eventonight_operator.spec.value_types import (
     Camel,
     DeletionPolicy,
     DnsName,
+    EmailAddress,
     MapOrigin,
     Name,
     PageUrl,
@@ -152,6 +153,17 @@ class AbuseProtection(Camel, frozen=True, kw_only=True, rename="camel"):
             "address. Verification needs identity.realm.mail."
         ),
     ] = True
+    # The API server would add a schema default to every resource, which older operators reject.
+    require_seller_approval: (
+        Annotated[
+            bool,
+            Meta(
+                description="Whether an administrator must verify an organization before it can "
+                "sell paid tickets. Defaults to true if identity.roles contains admin."
+            ),
+        ]
+        | None
+    ) = None
     messages_per_10_seconds: Annotated[
         int,
         Meta(
@@ -172,6 +184,27 @@ class AbuseProtection(Camel, frozen=True, kw_only=True, rename="camel"):
             description="Maximum messages per day in a conversation without a reply.",
         ),
     ] = 30
+
+
+class Legal(Camel, frozen=True, kw_only=True, rename="camel"):
+    """The installation's legal texts and contact address."""
+
+    contact_email: (
+        Annotated[
+            EmailAddress, Meta(description="Public contact address for users and authorities.")
+        ]
+        | None
+    ) = None
+    config_map_name: (
+        Annotated[
+            DnsName,
+            Meta(
+                description="ConfigMap with the terms, privacy policy and imprint by language, "
+                "under keys such as terms.en.md, privacy.it.md and imprint.de.md."
+            ),
+        ]
+        | None
+    ) = None
 
 
 class Wallet(Camel, frozen=True, kw_only=True, rename="camel"):
@@ -320,6 +353,7 @@ class Spec(Camel, frozen=True, kw_only=True, rename="camel"):
     abuse_protection: Annotated[
         AbuseProtection, Meta(description="Limits on what one account can do.")
     ] = AbuseProtection()
+    legal: Annotated[Legal, Meta(description="Legal texts and contact address.")] | None = None
     wallet: (
         Annotated[Wallet, Meta(description="Apple Wallet settings. If unset, passes are disabled.")]
         | None

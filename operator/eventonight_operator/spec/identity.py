@@ -19,6 +19,9 @@ from eventonight_operator.spec.value_types import (
     Url,
 )
 
+ADMIN_ROLE = "admin"
+MAX_ADMINISTRATORS = 32
+MAX_SESSION_SECONDS = 31_536_000
 # The login API rejects passwords over 255 characters, so Keycloak must not accept them either.
 PASSWORD_POLICY = "length(12) and maxLength(255) and notUsername and notEmail"  # noqa: S105 - a rule
 # The built-in roles of Keycloak's realm-management client.
@@ -108,7 +111,10 @@ class Tokens(Camel, frozen=True, kw_only=True, rename="camel"):
         ),
     ] = 28_800
     session_max_lifespan: Annotated[
-        int, Meta(ge=600, le=31_536_000, description="Maximum lifetime of a session in seconds.")
+        int,
+        Meta(
+            ge=600, le=MAX_SESSION_SECONDS, description="Maximum lifetime of a session in seconds."
+        ),
     ] = 864_000
 
 
@@ -137,7 +143,7 @@ class Mail(Camel, frozen=True, kw_only=True, rename="camel"):
 
 
 class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Keycloak realm settings. The operator does not modify the realm's end users."""
+    """Keycloak realm settings. The operator changes only the admin role of end users."""
 
     name: Annotated[Name, Meta(description="Name of the realm. Immutable.")] = "eventonight"
     registration_allowed: Annotated[
@@ -247,3 +253,14 @@ class Identity(Camel, frozen=True, kw_only=True, rename="camel"):
     audience: Annotated[Name, Meta(description="Audience of every access token.")] = "eventonight"
     roles: Annotated[list[Name], Meta(max_length=32, description="Realm roles to create.")]
     clients: Annotated[list[Client], Meta(max_length=32, description="Keycloak clients to create.")]
+    administrators: (
+        Annotated[
+            list[EmailAddress],
+            Meta(
+                max_length=MAX_ADMINISTRATORS,
+                description="Email addresses of the platform's administrators. An account gets the "
+                "admin role once its address is verified and it has OTP. All others lose it.",
+            ),
+        ]
+        | None
+    ) = None

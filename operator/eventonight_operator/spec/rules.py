@@ -279,6 +279,12 @@ RULES: tuple[Rule, ...] = (
     ),
     Rule(
         path="spec.identity",
+        cel="!has(self.administrators) || 'admin' in self.roles",
+        message="administrators requires admin in roles",
+        check=lambda node: node.get("administrators") is None or "admin" in node["roles"],
+    ),
+    Rule(
+        path="spec.identity",
         cel="self.realm.name != 'master'",
         message="the master realm is reserved for Keycloak administration",
         check=lambda node: node.get("realm", {}).get("name") != "master",

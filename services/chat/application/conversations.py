@@ -13,7 +13,7 @@ from services.contracts import texts
 from services.contracts.errors import NotFoundError
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
-from services.kit.storage.ports import Blocks
+from services.kit.storage.ports import Blocks, Restrictions
 
 # A search covers only this many of the user's most recently active conversations.
 MAX_SEARCHED = Window(5_000, 0)
@@ -39,6 +39,7 @@ class ConversationUseCases:
     contacts: Contacts
     conversations: Conversations
     messages: Messages
+    restrictions: Restrictions
 
     async def page(self, caller: Identity, user_id: str, window: Window) -> Page[Summary]:
         """Return a page of a user's conversations, most recently active first.
@@ -88,7 +89,9 @@ class ConversationUseCases:
             ForbiddenError: the caller is not the given user.
         """
         caller.check_self(user_id)
-        return await self.messages.count_unread(user_id, await self.access.hidden_partners(user_id))
+        blocked_ids = await self.access.hidden_partners(user_id)
+        hidden_ids = self.restrictions.active.hidden_messages
+        return await self.messages.count_unread(user_id, blocked_ids, exclude=hidden_ids)
 
     async def search(
         self, caller: Identity, user_id: str, name: str, prefix: str, window: Window
@@ -129,7 +132,7 @@ class ConversationUseCases:
     async def _suggestions(
         self, user_id: str, name: str, prefix: str, partners: Collection[str], limit: int
     ) -> Sequence[Summary]:
-        """Suggest users to start a conversation with, excluding blocked users.
+        """Suggest users to start a conversation with, excluding blocked and hidden users.
 
         Members get organizations. An organization gets its followers and ticket buyers.
         """
@@ -139,6 +142,7 @@ class ConversationUseCases:
         user = (await self.access.load_parties(user_id))[0]
         blocks = await self.blocks.list_for_user(user_id)
         exclude = {user_id, *partners, *(block.other(user_id) for block in blocks)}
+        exclude |= self.restrictions.active.hidden_users
         role = MEMBER if user.user.role == ORGANIZATION else ORGANIZATION
         among = None
         if role == MEMBER:
@@ -176,8 +180,9 @@ class ConversationUseCases:
         self, user_id: str, conversations: Sequence[Conversation]
     ) -> Sequence[Summary]:
         ids = [conversation.id for conversation in conversations]
-        newest = await self.conversations.latest_messages(ids)
-        unread = await self.messages.count_unread_by_conversation(user_id, ids)
+        hidden_ids = self.restrictions.active.hidden_messages
+        newest = await self.conversations.latest_messages(ids, exclude=hidden_ids)
+        unread = await self.messages.count_unread_by_conversation(user_id, ids, exclude=hidden_ids)
         user_ids = {user_id for conversation in conversations for user_id in conversation.parties}
         parties = {party.id: party for party in await self.access.load_parties(*user_ids)}
         return [

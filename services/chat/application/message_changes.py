@@ -7,7 +7,7 @@ from services.chat.domain import Message
 from services.contracts.errors import NotFoundError
 from services.contracts.messages import MessageDeleted, MessageUpdated
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox
+from services.kit.storage.ports import Outbox, Restrictions
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -16,6 +16,7 @@ class MessageChanges:
 
     conversations: Conversations
     messages: Messages
+    restrictions: Restrictions
     outbox: Outbox
     clock: Clock = utc_now
 
@@ -24,11 +25,12 @@ class MessageChanges:
 
         Raises:
             ForbiddenError: another user sent the message.
-            NotFoundError: the conversation has no such message.
+            NotFoundError: the conversation has no such message, or the message is hidden.
             ConflictError: the message is older than 15 minutes.
         """
         message = await self.messages.get(message_id)
-        if message is None or message.conversation_id != conversation_id:
+        is_hidden = message_id in self.restrictions.active.hidden_messages
+        if message is None or is_hidden or message.conversation_id != conversation_id:
             raise NotFoundError("no such message")
         message.check_editable(user_id, self.clock())
         return message

@@ -12,12 +12,13 @@ from services.chat.application.message_changes import MessageChanges
 from services.chat.application.ports import Contacts, Conversations, Messages
 from services.chat.application.rate_limits import RateLimits
 from services.chat.domain import Message, Party
-from services.contracts.errors import ForbiddenError, InvalidError, KeyReusedError
+from services.contracts.errors import ForbiddenError, InvalidError, KeyReusedError, NotFoundError
 from services.contracts.messages import MessageCreated
+from services.contracts.moderation import Snapshot
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, instant_text, utc_now
-from services.kit.storage.ports import Outbox, Transaction
+from services.kit.storage.ports import Outbox, Restrictions, Transaction
 
 
 class _Draft(msgspec.Struct, frozen=True):
@@ -47,6 +48,7 @@ class MessageUseCases:
     contacts: Contacts
     conversations: Conversations
     messages: Messages
+    restrictions: Restrictions
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -63,7 +65,8 @@ class MessageUseCases:
     ) -> Message:
         """Send a first message to a user, creating the conversation.
 
-        Concurrent first messages from either user end up in the same conversation.
+        Concurrent first messages from either user end up in the same conversation. A hidden
+        recipient counts as unknown, and a hidden sender cannot start a conversation.
 
         Raises:
             ForbiddenError: the caller is not the given user or blocks the recipient, or the
@@ -78,7 +81,7 @@ class MessageUseCases:
         caller.check_self(user_id)
         draft = _draft(user_id, content, event_id, key)
         sender, recipient = await self.access.sender_and_recipient(user_id, recipient_id)
-        if not recipient.user.role:
+        if not recipient.user.role or recipient_id in self.restrictions.active.hidden_users:
             raise InvalidError("recipientId: no such user", field="recipientId")
         pair = domain.ordered_party_ids(sender, recipient)
         existing = await self.conversations.between(user_id, recipient_id)
@@ -96,6 +99,8 @@ class MessageUseCases:
         return await self.transaction(work)
 
     async def _check_may_write_first(self, user_id: str, recipient: Party) -> None:
+        if user_id in self.restrictions.active.hidden_users:
+            raise ForbiddenError("you cannot start a conversation while your profile is hidden")
         is_open_to_all = recipient.user.role == domain.ORGANIZATION
         if not is_open_to_all and not await self.contacts.list_for_organization(
             user_id, [recipient.id]
@@ -238,8 +243,9 @@ class MessageUseCases:
         caller.check_self(user_id)
         conversation = await self.access.conversation(conversation_id)
         conversation.partner(user_id)
+        hidden_ids = self.restrictions.active.hidden_messages
         page = page_from_lookahead(
-            await self.messages.page(conversation.id, window, before), window
+            await self.messages.page(conversation.id, window, before, exclude=hidden_ids), window
         )
         if page.items:
             await self.messages.mark_read(user_id, conversation.id, page.items[0].number)
@@ -247,6 +253,23 @@ class MessageUseCases:
             party.id: party for party in await self.access.load_parties(*conversation.parties)
         }
         return Thread(page, parties, user_id)
+
+    async def snapshot(self, message_id: str, reporter_id: str) -> Snapshot:
+        """Return a message for a moderation case, even if the message is hidden.
+
+        Raises:
+            NotFoundError: the message does not exist, or the reporter is not a participant.
+        """
+        message = await self.messages.get(message_id)
+        conversation = await self.conversations.get(message.conversation_id) if message else None
+        if message is None or conversation is None or not conversation.has_participant(reporter_id):
+            raise NotFoundError("no such message")
+        return Snapshot(
+            target_id=message.id,
+            owner_id=message.sender_id,
+            text=message.content,
+            picture_key=message.picture_key,
+        )
 
     async def read(self, caller: Identity, user_id: str, conversation_id: str) -> None:
         """Mark a conversation as read. Do nothing unless the user participates in it.

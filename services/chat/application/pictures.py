@@ -13,7 +13,7 @@ from services.chat.domain import Message
 from services.contracts.errors import NotFoundError
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Picture, Pictures
-from services.kit.storage.ports import Intents, Transaction
+from services.kit.storage.ports import Intents, Restrictions, Transaction
 
 PICTURE = "picture"
 
@@ -25,6 +25,7 @@ class PictureUseCases:
     access: ConversationAccess
     changes: MessageChanges
     messages: Messages
+    restrictions: Restrictions
     transaction: Transaction
     pictures: Pictures
     intents: Intents
@@ -71,14 +72,15 @@ class PictureUseCases:
 
         Raises:
             ForbiddenError: the caller is not a participant.
-            NotFoundError: no such message, or it has no picture.
+            NotFoundError: no such message, or it is hidden or has no picture.
             InvalidError: the conversation ID is not a UUID.
         """
         caller.check_self(user_id)
         conversation = await self.access.conversation(conversation_id)
         conversation.partner(user_id)
         message = await self.messages.get(message_id)
-        if message is not None and message.conversation_id == conversation.id:
+        is_hidden = message_id in self.restrictions.active.hidden_messages
+        if message is not None and not is_hidden and message.conversation_id == conversation.id:
             picture = await self.pictures.content(message_id) if message.has_picture else None
             if picture is not None:
                 return picture

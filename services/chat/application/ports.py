@@ -106,8 +106,10 @@ class Conversations(Protocol):
         """
         ...
 
-    async def latest_messages(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
-        """Return the newest message of each conversation that has one."""
+    async def latest_messages(
+        self, conversation_ids: Sequence[str], *, exclude: Collection[str] = ()
+    ) -> Mapping[str, Message]:
+        """Return the newest message of each conversation, ignoring message IDs in `exclude`."""
         ...
 
     async def erase_user(self, user_id: str) -> tuple[int, int]:
@@ -119,7 +121,7 @@ class Conversations(Protocol):
 
 
 class Messages(Protocol):
-    """Repository of chat messages."""
+    """Repository of chat messages. Queries omit the message IDs in their `exclude` argument."""
 
     async def get(self, message_id: str) -> Message | None: ...
     async def insert(self, message: Message) -> None: ...
@@ -134,7 +136,12 @@ class Messages(Protocol):
         ...
 
     async def page(
-        self, conversation_id: str, window: Window, before: int | None
+        self,
+        conversation_id: str,
+        window: Window,
+        before: int | None,
+        *,
+        exclude: Collection[str] = (),
     ) -> Sequence[Message]:
         """Return up to `limit + 1` messages of a conversation, newest first.
 
@@ -145,12 +152,14 @@ class Messages(Protocol):
         ...
 
     async def count_unread_by_conversation(
-        self, user_id: str, conversation_ids: Sequence[str]
+        self, user_id: str, conversation_ids: Sequence[str], *, exclude: Collection[str] = ()
     ) -> Mapping[str, int]:
         """Count a user's unread messages per conversation, omitting counts of zero."""
         ...
 
-    async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
+    async def count_unread(
+        self, user_id: str, hidden_senders: Collection[str] = (), *, exclude: Collection[str] = ()
+    ) -> int:
         """Count a user's unread messages in all conversations, except from `hidden_senders`."""
         ...
 

@@ -7,7 +7,6 @@ from services.chat.application.message_changes import MessageChanges
 from services.chat.application.ports import Contacts, Conversations, Messages, Users
 from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, File, Item, Section
-from services.contracts.pictures import NAMES
 from services.kit.erasure import Erased
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import instant_text
@@ -73,8 +72,7 @@ class UserData:
             ids = {"messageId": message.id, "conversationId": message.conversation_id}
             body = {"content": message.content, "eventId": message.event_id}
             yield Item({**ids, **body, **sent_at})
-            if message.has_picture:
-                key = f"messages/{message.id}/{NAMES['messages']}.jpg"
+            if key := message.picture_key:
                 yield File(key=key, about="a photo you sent")
         yield Section(name="blocks", about="Accounts you blocked.")
         for block in await self.blocks.list_for_user(user_id):

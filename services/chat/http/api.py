@@ -9,6 +9,7 @@ from services.chat.http.controllers import PairController, UserController
 from services.chat.http.parameters import CONVERSATION_PAGE, MAX_LIMIT, MESSAGE_PAGE
 from services.chat.http.pictures import PictureController
 from services.chat.http.schemas import EXAMPLE_ID
+from services.chat.http.snapshots import snapshot
 from services.kit.http.api_docs.openapi import (
     Parameters,
     described,
@@ -50,7 +51,7 @@ PARAMETERS: Parameters = {
 
 API = Api(
     summary="One-to-one conversations between an organization and another user.",
-    routes=[UserController, PairController, PictureController],
+    routes=[UserController, PairController, PictureController, snapshot],
     legacy_error_format=status_object,
     parameters=PARAMETERS,
     status="ok",

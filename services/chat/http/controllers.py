@@ -29,7 +29,13 @@ from services.chat.http.schemas import (
 )
 from services.contracts import texts
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown_parameters
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    Caller,
+    IdempotencyKey,
+    reject_unknown_parameters,
+)
 
 Conversations = NamedDependency[ConversationUseCases]
 Messages = NamedDependency[MessageUseCases]
@@ -224,6 +230,7 @@ class UserController(Controller):
         "/conversations/{conversation_id:str}/read",
         status_code=204,
         responses=documented(401, 403, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="markConversationRead",
         legacy=True,
         summary="Mark a conversation as read",

@@ -27,16 +27,21 @@ INDEXES: mongo.Indexes = {
 }
 
 
-# Pipeline stage that adds `newest`, a list holding the conversation's latest message, if any.
-NEWEST_MESSAGE: Document = {
-    "$lookup": {
-        "from": messages.COLLECTION,
-        "localField": "_id",
-        "foreignField": "conversationId",
-        "pipeline": [{"$sort": {"number": DESCENDING}}, {"$limit": 1}],
-        "as": "newest",
+def _newest_message(exclude: Collection[str] = ()) -> Document:
+    """Return the stage that adds `newest`, a list with a conversation's latest message, if any."""
+    return {
+        "$lookup": {
+            "from": messages.COLLECTION,
+            "localField": "_id",
+            "foreignField": "conversationId",
+            "pipeline": [
+                {"$match": messages.excluding(exclude)},
+                {"$sort": {"number": DESCENDING}},
+                {"$limit": 1},
+            ],
+            "as": "newest",
+        }
     }
-}
 
 
 class MongoConversations:
@@ -136,9 +141,11 @@ class MongoConversations:
         rows = self._rows.find(query).sort(NEWEST).skip(window.offset)
         return [from_document(row, Conversation) async for row in rows.limit(window.limit + 1)]
 
-    async def latest_messages(self, conversation_ids: Sequence[str]) -> Mapping[str, Message]:
-        """Return the newest message of each conversation that has one."""
-        stages = [{"$match": {"_id": {"$in": list(conversation_ids)}}}, NEWEST_MESSAGE]
+    async def latest_messages(
+        self, conversation_ids: Sequence[str], *, exclude: Collection[str] = ()
+    ) -> Mapping[str, Message]:
+        """Return the newest message of each conversation, ignoring message IDs in `exclude`."""
+        stages = [{"$match": {"_id": {"$in": list(conversation_ids)}}}, _newest_message(exclude)]
         return {
             row["_id"]: from_document(message, Message)
             async for row in await self._rows.aggregate(stages)
@@ -153,7 +160,7 @@ class MongoConversations:
         session = mongo.session()
         of_user = {"parties": user_id}
         batch = await mongo.within_budget(self._rows, of_user)
-        stages = [{"$match": batch}, NEWEST_MESSAGE, {"$match": {"newest": []}}]
+        stages = [{"$match": batch}, _newest_message(), {"$match": {"newest": []}}]
         ids = [row["_id"] async for row in await self._rows.aggregate(stages, session=session)]
         removed = await self._rows.delete_many({"_id": {"$in": ids}}, session=session)
         change = {"$set": {"parties.$": DELETED_USER_ID}, "$unset": {"pair": "", "unanswered": ""}}

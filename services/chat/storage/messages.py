@@ -40,8 +40,13 @@ INDEXES: mongo.Indexes = {
 MARK_READ: Document = {"$unset": {"unreadBy": ""}}
 
 
+def excluding(message_ids: Collection[str]) -> Document:
+    """Return the query condition that omits these messages."""
+    return {"_id": {"$nin": list(message_ids)}} if message_ids else {}
+
+
 class MongoMessages:
-    """Repository of chat messages."""
+    """Repository of chat messages. Queries omit the message IDs in their `exclude` argument."""
 
     def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
         self._rows = database[COLLECTION]
@@ -78,30 +83,39 @@ class MongoMessages:
         return None if row is None else from_document(row, Message)
 
     async def page(
-        self, conversation_id: str, window: Window, before: int | None
+        self,
+        conversation_id: str,
+        window: Window,
+        before: int | None,
+        *,
+        exclude: Collection[str] = (),
     ) -> Sequence[Message]:
         """Return up to `limit + 1` messages of a conversation, newest first.
 
         The extra item signals a next page.
         """
-        query: Document = {"conversationId": conversation_id}
+        query: Document = {"conversationId": conversation_id, **excluding(exclude)}
         if before is not None:
             query["number"] = {"$lt": before}
         rows = self._rows.find(query).sort("number", DESCENDING).skip(window.offset)
         return [from_document(row, Message) async for row in rows.limit(window.limit + 1)]
 
     async def count_unread_by_conversation(
-        self, user_id: str, conversation_ids: Sequence[str]
+        self, user_id: str, conversation_ids: Sequence[str], *, exclude: Collection[str] = ()
     ) -> Mapping[str, int]:
         """Count a user's unread messages per conversation, omitting counts of zero."""
         query = {"unreadBy": user_id, "conversationId": {"$in": list(conversation_ids)}}
         count = {"_id": "$conversationId", "unread": {"$sum": 1}}
-        rows = await self._rows.aggregate([{"$match": query}, {"$group": count}])
+        rows = await self._rows.aggregate(
+            [{"$match": query | excluding(exclude)}, {"$group": count}]
+        )
         return {row["_id"]: row["unread"] async for row in rows}
 
-    async def count_unread(self, user_id: str, hidden_senders: Collection[str] = ()) -> int:
+    async def count_unread(
+        self, user_id: str, hidden_senders: Collection[str] = (), *, exclude: Collection[str] = ()
+    ) -> int:
         """Count a user's unread messages in all conversations, except from `hidden_senders`."""
-        query: Document = {"unreadBy": user_id}
+        query: Document = {"unreadBy": user_id, **excluding(exclude)}
         if hidden_senders:
             query["senderId"] = {"$nin": list(hidden_senders)}
         return await self._rows.count_documents(query)

@@ -7,7 +7,7 @@ from services.chat.domain import User
 from services.chat.storage import contacts, conversations, messages, rate_counters, users
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Indexes, Mongo
-from services.kit.storage.ports import Blocks, GroupTransaction, Outbox
+from services.kit.storage.ports import Blocks, GroupTransaction, Outbox, Restrictions
 from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks
 
 INDEXES: Indexes = {
@@ -30,11 +30,14 @@ class Stores:
     conversations: ports.Conversations
     messages: ports.Messages
     rate_counters: ports.RateCounters
+    restrictions: Restrictions
     outbox: Outbox
     group_commit: GroupTransaction
 
 
-def mongo_stores(database: Mongo, outbox: Outbox, media_url: str) -> Stores:
+def mongo_stores(
+    database: Mongo, outbox: Outbox, restrictions: Restrictions, media_url: str
+) -> Stores:
     """Create the MongoDB repositories. `media_url` is the public base URL of avatars."""
     return Stores(
         users=users.MongoUsers(database, User, media_url),
@@ -43,6 +46,7 @@ def mongo_stores(database: Mongo, outbox: Outbox, media_url: str) -> Stores:
         conversations=conversations.MongoConversations(database),
         messages=messages.MongoMessages(database),
         rate_counters=rate_counters.MongoRateCounters(database),
+        restrictions=restrictions,
         outbox=outbox,
         group_commit=GroupCommit(database),
     )

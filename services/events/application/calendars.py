@@ -13,11 +13,12 @@ from services.events.application.models import Profile
 from services.events.application.ports import CalendarSecrets, EventRepository, UserRelations
 from services.events.domain.event import Event, Status, naive
 from services.events.domain.search.criteria import Criteria
+from services.events.domain.visibility import Visibility
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Replica
+from services.kit.storage.ports import Replica, Restrictions
 
 # Past events stay in a calendar this long, because calendar apps delete events that disappear.
 HISTORY = timedelta(days=30)
@@ -49,6 +50,7 @@ class CalendarUseCases:
     relations: UserRelations
     profiles: Replica[Profile]
     calendar_secrets: CalendarSecrets
+    restrictions: Restrictions
     clock: Clock = utc_now
     # Limit concurrency: calendars need no login, and a large one takes a second to render.
     public: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
@@ -60,10 +62,11 @@ class CalendarUseCases:
         It lists up to 500 events from 30 days ago onwards, including cancelled ones but no drafts.
 
         Raises:
-            NotFoundError: the organization does not exist.
+            NotFoundError: the organization does not exist or is hidden.
         """
         profile = await self.profiles.get(organization_id)
-        if profile is None or profile.role != ORGANIZATION:
+        is_hidden = organization_id in self.restrictions.active.hidden_users
+        if profile is None or profile.role != ORGANIZATION or is_hidden:
             raise NotFoundError("no such organization")
         now = self.clock()
         criteria = Criteria(
@@ -71,6 +74,7 @@ class CalendarUseCases:
             organization_id=organization_id,
             start=naive(now - HISTORY),
             sort_by="date",
+            visibility=Visibility(self.restrictions.active),
         )
         page = await self.events.search(criteria, MAX_EVENTS, now)
         return CalendarContent(profile.name, [CalendarEntry(event) for event in page.items])
@@ -113,7 +117,7 @@ class CalendarUseCases:
         """Return the personal calendar for a URL secret: the events its owner attends or likes.
 
         A refunded event is included if it was cancelled, so that the calendar shows the
-        cancellation.
+        cancellation. A hidden event is included only for its buyers.
 
         Raises:
             NotFoundError: the secret is unknown or revoked.
@@ -125,9 +129,15 @@ class CalendarUseCases:
         attends_by_event = await self.relations.attended_or_liked(user_id, since)
         refunded = await self.relations.refunded(user_id, since)
         events = await self.events.get_many(sorted({*attends_by_event, *refunded}))
+        visibility = Visibility(self.restrictions.active, user_id)
+        visible_events = [
+            event if visibility.allows(event) else visibility.redact_for_buyer(event)
+            for event in events.values()
+            if visibility.allows(event) or attends_by_event.get(event.id) or event.id in refunded
+        ]
         entries = [
             CalendarEntry(event, attends_by_event.get(event.id, False))
-            for event in events.values()
+            for event in visible_events
             if event.id in attends_by_event or event.status is Status.CANCELLED
             if event.status in VISIBLE_STATUSES
             and event.date is not None

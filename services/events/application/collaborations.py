@@ -6,10 +6,12 @@ from services.contracts.errors import NotFoundError
 from services.events.application import outgoing_messages
 from services.events.application.ports import EventRepository, UserEvents, UserRelations
 from services.events.domain.event import Event, Status
+from services.events.domain.visibility import Visibility
+from services.kit import audit
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox, Transaction
+from services.kit.storage.ports import Outbox, Restrictions, Transaction
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -21,13 +23,17 @@ class CollaborationUseCases:
     relations: UserRelations
     outbox: Outbox
     transaction: Transaction
+    restrictions: Restrictions
     clock: Clock = utc_now
 
     async def invitations(self, caller: Identity, window: Window) -> Page[Event]:
-        """Return the events that the caller is invited to, except those of blocked creators."""
+        """Return the events that the caller is invited to, unless they are blocked or hidden."""
         user_id = caller.as_user()
         return await self.user_events.invitations(
-            user_id, await self.relations.blocked_ids(user_id), window
+            user_id,
+            await self.relations.blocked_ids(user_id),
+            Visibility(self.restrictions.active),
+            window,
         )
 
     async def accept(self, caller: Identity, event_id: str) -> None:
@@ -35,14 +41,17 @@ class CollaborationUseCases:
 
         Raises:
             ForbiddenError: the caller is a service.
-            NotFoundError: there is no invitation, the event is over or cancelled, or the caller and
-                the creator have blocked each other in either direction.
+            NotFoundError: there is no invitation, the event is over, cancelled or hidden, or the
+                caller and the creator have blocked each other in either direction.
         """
         user_id = caller.as_user()
         blocked_ids = await self.relations.blocked_ids(user_id)
 
         async def work() -> None:
             event = await self._get(event_id, user_id)
+            if Visibility(self.restrictions.active).is_hidden(event):
+                raise NotFoundError("no such invitation")
+            await audit.record_team_action(self.outbox, caller, "event.accept-invitation", event.id)
             if user_id in event.collaborator_ids:
                 return
             is_open = event.status_at(self.clock()) in {Status.DRAFT, Status.PUBLISHED}
@@ -70,6 +79,7 @@ class CollaborationUseCases:
             event = await self._get(event_id, user_id)
             others = [key for key in event.collaborator_ids + event.invited_ids if key != user_id]
             await self._save(event.with_collaborators(others).next())
+            await audit.record_team_action(self.outbox, caller, "event.leave", event.id)
 
         await self.transaction(work)
 

@@ -1,5 +1,6 @@
 """Creating, reading, changing and deleting events, and their posters."""
 
+import dataclasses
 import hashlib
 import secrets
 import uuid
@@ -32,16 +33,32 @@ from services.events.application.models import KeyedRequest, Profile
 from services.events.application.ports import EventRepository, Orders, PosterAccess, UserRelations
 from services.events.domain import rescheduling, slugs, times
 from services.events.domain.event import Event, EventValues, Status, first_popularity
+from services.events.domain.visibility import Visibility
+from services.kit import audit
 from services.kit.http.paging import Page
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Pictures
 from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import GroupTransaction, Intents, Outbox, Replica, Transaction
+from services.kit.storage.ports import (
+    GroupTransaction,
+    Intents,
+    Outbox,
+    Replica,
+    Restrictions,
+    Transaction,
+)
 
 POSTER_INTENT = "poster"
 MAX_LISTED = 1_000
 ENDED = frozenset({Status.CANCELLED, Status.COMPLETED})
+# The audit log's actions, by the new status of an event and by the outcome of a deletion.
+STATUS_ACTIONS = {Status.PUBLISHED: "event.publish", Status.CANCELLED: "event.cancel"}
+DELETION_ACTIONS = {
+    "cancelled": "event.cancel",
+    "archived": "event.archive",
+    "deleted": "event.delete",
+}
 
 
 class Created(msgspec.Struct, frozen=True):
@@ -70,6 +87,7 @@ class EventUseCases:
     poster_access: PosterAccess
     relations: UserRelations
     canceller: EventCanceller
+    restrictions: Restrictions
     clock: Clock = utc_now
     # Limit concurrency: listing all events needs no login and takes up to 60 MB per request.
     listing: Bulkhead = field(default_factory=lambda: Bulkhead("lists", 2))
@@ -86,6 +104,9 @@ class EventUseCases:
             address_of=lambda event: event.poster,
             save=self._save_poster,
         )
+
+    def _visibility(self, viewer: Identity | None = None) -> Visibility:
+        return Visibility(self.restrictions.active, viewer.user_id if viewer else None)
 
     async def create(
         self,
@@ -122,7 +143,7 @@ class EventUseCases:
                 )
             except UnavailableError as error:
                 poster_error = error.message
-        stored = await self._insert(event, request)
+        stored = await self._insert(caller, event, request)
         return _created(stored, poster, poster_error)
 
     async def _find_by_request(self, request: KeyedRequest | None) -> Event | None:
@@ -174,7 +195,7 @@ class EventUseCases:
     async def _check_invitees(self, creator_id: str, invitee_ids: Sequence[str]) -> None:
         if not invitee_ids:
             return
-        profiles = await self.profiles.get_many(invitee_ids)
+        profiles = await self.profiles.get_many(self._visibility().visible_users(invitee_ids))
         allowed = {user_id for user_id, user in profiles.items() if user.role == ORGANIZATION}
         # A block causes the same error as an unknown ID, so that the error does not reveal it.
         allowed -= set(await self.relations.blocked_ids(creator_id))
@@ -185,6 +206,8 @@ class EventUseCases:
             raise InvalidError(message, field="collaboratorIds")
 
     async def _invitations(self, event: Event, invitee_ids: Sequence[str]) -> list[Message]:
+        if self._visibility().is_hidden(event):
+            return []
         creator = await self.profiles.get(event.creator_id) if invitee_ids else None
         return [
             CollaboratorInvited(
@@ -197,7 +220,7 @@ class EventUseCases:
             for invitee_id in invitee_ids
         ]
 
-    async def _insert(self, event: Event, request: KeyedRequest | None) -> Event:
+    async def _insert(self, caller: Identity, event: Event, request: KeyedRequest | None) -> Event:
         async def work() -> Event:
             # If two requests race with one idempotency key, the loser retries and returns here.
             if existing := await self._find_by_request(request):
@@ -214,6 +237,7 @@ class EventUseCases:
                 version=event.version,
                 subjects=outgoing_messages.subjects(event),
             )
+            await audit.record_team_action(self.outbox, caller, "event.create", event.id)
             if event.poster is not None:
                 await self.poster.finish(event.id)
             return event
@@ -233,19 +257,31 @@ class EventUseCases:
         )
 
     async def get(self, visitor: Identity | None, id_or_slug: str) -> Event:
-        """Return an event with its current status.
+        """Return an event with its current status. Buyers get a reduced copy of a hidden event.
 
         Raises:
-            NotFoundError: the event does not exist, or is a draft that the visitor cannot edit.
+            NotFoundError: the event does not exist, is hidden from the visitor, or is a draft that
+                the visitor cannot edit.
             ForbiddenError: the visitor is a team member who is limited to other events.
         """
         code = slugs.code_of(id_or_slug)
         event = await (self.events.by_slug_code(code) if code else self.events.get(id_or_slug))
+        event = event and await self._redacted(visitor, event)
         if event is None or not event.is_visible_to(visitor.user_id if visitor else None):
             raise NotFoundError("no such event")
         if visitor is not None:
             visitor.check_event(event.id)
         return event.with_current_status(self.clock())
+
+    async def _redacted(self, visitor: Identity | None, event: Event) -> Event | None:
+        visibility = self._visibility(visitor)
+        if visibility.allows(event):
+            return visibility.redact(event)
+        # A team member is never the buyer (ADR 74).
+        buyer_id = visitor.user_id if visitor and visitor.actor_id is None else None
+        if buyer_id and await self.relations.has_ordered(buyer_id, event.id):
+            return visibility.redact_for_buyer(event)
+        return None
 
     async def details(self, event_id: str) -> EventCreated:
         """Return an event for another service, in the format of the `event.created` message.
@@ -265,11 +301,11 @@ class EventUseCases:
             TooManyRequestsError: too many requests are listing events concurrently.
         """
         async with self.listing.slot():
-            page = await self.events.list_published(MAX_LISTED)
+            visibility = self._visibility()
+            page = await self.events.list_published(MAX_LISTED, visibility)
             now = self.clock()
-        return Page(
-            [event.with_current_status(now) for event in page.items], page.window, page.has_more
-        )
+        events = [visibility.redact(event).with_current_status(now) for event in page.items]
+        return Page(events, page.window, page.has_more)
 
     async def update(self, caller: Identity, event_id: str, values: EventValues) -> None:
         """Update an event and publish `event.updated`.
@@ -277,6 +313,7 @@ class EventUseCases:
         Raises:
             ForbiddenError: the event does not exist, or the caller may not make this change.
             InvalidError: the change violates a business rule.
+            ConflictError: the event is hidden, and its title or location would change.
             UnavailableError: the change depends on the event's orders, and ticketing is down.
         """
         current = await self._get_editable(caller, event_id)
@@ -287,6 +324,8 @@ class EventUseCases:
         async def work() -> None:
             old = await self._get_editable(caller, event_id)
             event = self._edited(caller, old, values)
+            action = "event.update" if event.status is old.status else STATUS_ACTIONS[event.status]
+            await audit.record_team_action(self.outbox, caller, action, event.id)
             if event == old.next():
                 return  # Nothing changed, so do not notify followers or bump the version.
             violation = rescheduling.find_violation(old, event, self.clock())
@@ -313,20 +352,29 @@ class EventUseCases:
             with suppress(UnavailableError):
                 await self.poster_access.make_public(event_id)
 
-    def _edited(self, caller: Identity, old: Event, values: EventValues) -> Event:
+    def _edited(self, caller: Identity, stored: Event, values: EventValues) -> Event:
+        visibility = self._visibility()
+        old = visibility.redact(stored)
         event = _with_slug(values.applied_to(old, self.clock()))
         if caller.user_id != old.creator_id and not event.invited_ids:
             # Collaborators cannot see pending invitations, so their requests leave them out.
             event = replace(event, invited_ids=old.invited_ids)
         old.check_permission(caller.user_id, event)
-        return rescheduling.track_corrections(old, event, self.clock())
+        if old.is_hidden and old.status is not Status.DRAFT:
+            # Buyers still see these fields, and are notified when they change.
+            for name in ("title", "location"):
+                if getattr(event, name) != getattr(old, name):
+                    message = f"{name}: cannot be changed while the event is hidden"
+                    raise ConflictError(message, code="event-hidden", field=name)
+        event = rescheduling.track_corrections(old, event, self.clock())
+        return visibility.unredact(stored, event)
 
     async def _has_orders(self, event: Event) -> bool:
         return event.has_orders or await self.orders.exist(event.id)
 
     async def _get_editable(self, caller: Identity, event_id: str) -> Event:
         event = await self.events.get(event_id)
-        if event is None or not event.may_edit(caller.user_id):
+        if event is None or not self._visibility(caller).allows_editing(event):
             raise ForbiddenError("you are not an organizer of this event")
         return event
 
@@ -367,7 +415,12 @@ class EventUseCases:
                 return "archived"
             return await self.canceller.cancel_or_delete(replace(event, status=status))
 
-        return await self.transaction(work)
+        async def audited_work() -> str:
+            outcome = await work()
+            await audit.record_team_action(self.outbox, caller, DELETION_ACTIONS[outcome], event_id)
+            return outcome
+
+        return await self.transaction(audited_work)
 
     async def set_poster(self, caller: Identity, event_id: str, poster: bytes | None) -> None:
         """Replace an event's poster, or restore the default poster if `poster` is None.
@@ -386,11 +439,21 @@ class EventUseCases:
                 "status: a completed or archived event keeps its poster", field="status"
             )
         editable = partial(self._get_editable, caller)
+        action = "event.set-poster" if poster else "event.delete-poster"
+        record_action = partial(audit.record_team_action, self.outbox, caller, action, event.id)
+
+        async def save(current: Event, url: str | None) -> None:
+            await self._save_poster(current, url)
+            await record_action()
+
+        audited_poster = dataclasses.replace(self.poster, save=save)
         if poster:
             await self._restrict_draft_poster(event)
-            await self.poster.replace(event.id, poster, editable)
+            await audited_poster.replace(event.id, poster, editable)
         else:
-            await self.poster.remove(event.id, editable)
+            await audited_poster.remove(event.id, editable)
+            if event.poster is None:
+                await self.transaction(record_action)  # Nothing was saved.
 
 
 def _with_slug(event: Event) -> Event:

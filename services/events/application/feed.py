@@ -30,11 +30,12 @@ from services.events.domain.feed import (
     ranked,
 )
 from services.events.domain.search.criteria import Criteria
+from services.events.domain.visibility import Visibility
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.models import Change
-from services.kit.storage.ports import Replica
+from services.kit.storage.ports import Replica, Restrictions
 
 MAX_ENTRIES: Final = 300
 MAX_MUTED: Final = 500
@@ -69,7 +70,12 @@ class FeedUseCases:
     profiles: Replica[Profile]
     privacy: Replica[Privacy]
     cursors: Cursors
+    restrictions: Restrictions
     clock: Clock = utc_now
+
+    @property
+    def _visibility(self) -> Visibility:
+        return Visibility(self.restrictions.active)
 
     async def page(
         self,
@@ -97,6 +103,8 @@ class FeedUseCases:
         else:
             # Read the version first, so that an invalidation during the build is not lost.
             version = await self.feeds.version(user_id)
+            # A feed is also rebuilt when a moderation measure starts or ends.
+            version += self._visibility.checksum
             fresh = await self.feeds.latest(
                 user_id, origin, self.clock() - FRESH_FOR, limit + 1, city=city, version=version
             )
@@ -139,9 +147,11 @@ class FeedUseCases:
                 event = events.get(entry.event_id)
                 if event is None or not is_published(event, self.clock()) or muted.hides(event):
                     continue
+                if self._visibility.is_hidden(event):
+                    continue
                 if len(items) == limit:
                     return items, offset
-                items.append(Item(event, entry.reasons))
+                items.append(Item(self._visibility.redact(event), entry.reasons))
             start += len(entries)
             has_more = len(entries) > limit
             entries = await self.feeds.entries(feed_id, start, limit + 1) or () if has_more else ()
@@ -162,7 +172,7 @@ class FeedUseCases:
             for user_id in reason.user_ids
         }
         profiles, hidden_ids = await asyncio.gather(
-            self.profiles.get_many(sorted(mentioned_ids)),
+            self.profiles.get_many(self._visibility.visible_users(sorted(mentioned_ids))),
             self._users_hiding_attendance(sorted(going)),
         )
         shown = [
@@ -203,7 +213,9 @@ class FeedUseCases:
         signals = await self._load_signals(user_id, origin, city, muted)
         events, popular = await self.feeds.candidates(signals, now)
         if origin is not None:
-            criteria = Criteria(near=origin, cities=(city,) if city else ())
+            criteria = Criteria(
+                near=origin, cities=(city,) if city else (), visibility=signals.visibility
+            )
             near = await self.events.search(criteria, MAX_NEAR, now)
             events = [*events, *near.items]
         entries = ranked(events, replace(signals, popular=popular), now)[:MAX_ENTRIES]
@@ -218,6 +230,7 @@ class FeedUseCases:
             self.relations.followed(user_id),
             self.relations.liked_tags(user_id),
         )
+        followed = self._visibility.visible_users(followed)
         interests = domain.tags(list(profile.interests)) if profile else ()
         tags = Counter(liked) + Counter(dict.fromkeys(interests, INTEREST_WEIGHT))
         going = await self.relations.attendees_by_event(followed, self.clock())
@@ -234,6 +247,7 @@ class FeedUseCases:
             origin=origin,
             city=city,
             muted=muted,
+            visibility=self._visibility,
         )
 
     async def _muted(self, user_id: str) -> Muted:
@@ -300,7 +314,8 @@ class FeedUseCases:
         Raises:
             ForbiddenError: the caller is a service.
         """
-        return await self.relations.muted(caller.as_user())
+        muted = await self.relations.muted(caller.as_user())
+        return replace(muted, organizations=self._visibility.visible_users(muted.organizations))
 
     async def mute(
         self, caller: Identity, organizations: Sequence[str], tags: Sequence[str]
@@ -317,7 +332,7 @@ class FeedUseCases:
         for field, values in (("organizations", organizations), ("tags", tags)):
             if len(values) > MAX_MUTED:
                 raise InvalidError(f"{field}: at most {MAX_MUTED}", field=field)
-        profiles = await self.profiles.get_many(organizations)
+        profiles = await self.profiles.get_many(self._visibility.visible_users(organizations))
         for muted_id in organizations:
             if muted_id not in profiles:
                 raise InvalidError(
@@ -327,7 +342,9 @@ class FeedUseCases:
             if tag.casefold() not in TAG_BY_NAME:
                 raise InvalidError(f"tags: there is no tag {tag[:100]}", field="tags")
         muted = Muted(tuple(profiles), domain.tags(list(tags)))
-        await self.relations.mute(user_id, muted)
+        stored = await self.relations.muted(user_id)
+        muted_ids = self._visibility.merge_hidden(stored.organizations, muted.organizations)
+        await self.relations.mute(user_id, replace(muted, organizations=muted_ids))
         await self.feeds.invalidate(user_id)
         return muted
 

@@ -11,6 +11,7 @@ from services.events.domain.feed import Entry, FeedSignals, Muted
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.venues import City, Venue
+from services.events.domain.visibility import Visibility
 from services.kit.http.paging import Page, Window
 from services.kit.runtime.poller import Poller
 from services.kit.storage.models import Change
@@ -37,7 +38,7 @@ class EventRepository(Protocol):
         """Store a creator's name on as many of their events as the write budget allows."""
         ...
 
-    async def list_published(self, limit: int) -> Page[Event]: ...
+    async def list_published(self, limit: int, visibility: Visibility) -> Page[Event]: ...
     async def search(
         self, criteria: Criteria, window: Window, now: datetime, position: bytes | None = None
     ) -> Page[Event]: ...
@@ -59,6 +60,25 @@ class EventRepository(Protocol):
     ) -> None:
         """Store popularity scores by event ID. `mark_ordered` also sets `Event.has_orders`."""
         ...
+
+
+class AdminSearch(Protocol):
+    """Searches all events except drafts."""
+
+    async def search(
+        self, words: Sequence[str], organizer_id: str | None, window: Window
+    ) -> Page[Event]: ...
+
+
+class HiddenContent(Protocol):
+    """The events of hidden users, and the versions of the lists of hidden pictures."""
+
+    async def event_ids(self, creator_id: str) -> list[str]: ...
+    async def hide_permanently(self, creator_id: str) -> list[str]:
+        """Hide as many of a user's events as the write budget allows, and return their IDs."""
+        ...
+
+    async def next_list_version(self, list_id: str) -> int: ...
 
 
 class Orders(Protocol):
@@ -91,7 +111,7 @@ class UserEvents(Protocol):
         self, user_id: str, since: datetime, until: datetime
     ) -> Sequence[Event]: ...
     async def invitations(
-        self, user_id: str, excluded_creators: Sequence[str], window: Window
+        self, user_id: str, excluded_creators: Sequence[str], visibility: Visibility, window: Window
     ) -> Page[Event]:
         """Return the draft and published events that a user is invited to, newest first."""
         ...
@@ -133,6 +153,10 @@ class UserRelations(Protocol):
 
     async def attended_or_liked(self, user_id: str, since: datetime) -> Mapping[str, bool]:
         """Map the IDs of events that a user attends to True, and of other liked events to False."""
+        ...
+
+    async def has_ordered(self, user_id: str, event_id: str) -> bool:
+        """Return whether a user has or had tickets for an event, until 30 days after its end."""
         ...
 
     async def refunded(self, user_id: str, since: datetime) -> Sequence[str]:

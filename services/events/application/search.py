@@ -15,10 +15,12 @@ from services.events.domain.search import list_parameters
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.search.relaxation import relaxations
+from services.events.domain.visibility import Visibility
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.time_zones import zone_at
+from services.kit.storage.ports import Restrictions
 
 MAX_RELAXATIONS: Final = 8
 PUBLISHED_OR_COMPLETED: Final = frozenset({Status.PUBLISHED, Status.COMPLETED})
@@ -52,6 +54,7 @@ class SearchEvents:
 
     events: EventRepository
     cursors: Cursors
+    restrictions: Restrictions
     clock: Clock = utc_now
 
     async def search(
@@ -71,6 +74,9 @@ class SearchEvents:
             InvalidError: the cursor belongs to a different search, or can no longer be continued.
         """
         effective = _authorize(visitor, criteria)
+        owner_id = effective.organization_id if effective.includes_unlisted else None
+        visibility = Visibility(self.restrictions.active, owner_id)
+        effective = replace(effective, visibility=visibility)
         scope = effective.scope()
         position = self.cursors.decode(scope, cursor) if cursor else None
         now = self.clock()
@@ -83,7 +89,7 @@ class SearchEvents:
             page = await self.events.search(effective, window, now, position)
         # Convert to naive UTC once, instead of three times per event.
         now = naive(now)
-        events = [event.with_current_status(now) for event in page.items]
+        events = [visibility.redact(event).with_current_status(now) for event in page.items]
         is_first_page = position is None and window.offset == 0
         return SearchResult(
             Page(events, window, page.has_more),

@@ -12,6 +12,7 @@ from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.cancellation import EventCanceller
+from services.events.application.enforcement import Enforcement
 from services.events.application.models import Privacy, Profile
 from services.events.application.ports import (
     CalendarSecrets,
@@ -43,6 +44,7 @@ class UserData:
     user_events: UserEvents
     canceller: EventCanceller
     background: BackgroundChanges
+    enforcement: Enforcement
     feeds: Feeds
     relations: UserRelations
     profiles: Replica[Profile]
@@ -62,6 +64,7 @@ class UserData:
         Ongoing events are cancelled too, because no organizer is left to honor the tickets. Past
         events are only anonymized. One call does only as much as the write budget allows.
         """
+        await self.enforcement.prepare_erasure(user_id)
         now = self.clock()
         drafts = 0
         open_ids = await self.user_events.open_ids(user_id, now)

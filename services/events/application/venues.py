@@ -25,9 +25,11 @@ from services.events.application.ports import (
 )
 from services.events.domain.distance import metres
 from services.events.domain.event import Location
-from services.events.domain.venues import MAX_QUERY, MAX_VENUES, City, Venue, new_venue
+from services.events.domain.venues import MAX_QUERY, MAX_VENUES, VENUE_ID, City, Venue, new_venue
+from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Transaction
 
 MAX_SUGGESTIONS = 5
 SEARCHES_PER_MINUTE = 10
@@ -59,6 +61,8 @@ class VenueUseCases:
     """Manages the caller's saved venues. Raises `ForbiddenError` for members."""
 
     venues: SavedVenues
+    outbox: Outbox
+    transaction: Transaction
 
     async def saved(self, caller: Identity) -> list[Venue]:
         """Return the caller's venues, sorted by name."""
@@ -76,14 +80,27 @@ class VenueUseCases:
         """
         user_id = _require_organization(caller)
         venue = new_venue(venue_id, location, time_zone)
-        if not await self.venues.put(user_id, venue):
-            raise ConflictError(f"at most {MAX_VENUES} venues can be saved", code="venue-limit")
+
+        async def work() -> None:
+            if not await self.venues.put(user_id, venue):
+                raise ConflictError(f"at most {MAX_VENUES} venues can be saved", code="venue-limit")
+            await audit.record_team_action(self.outbox, caller, "venue.save", venue.id)
+
+        await self.transaction(work)
         VENUES_SAVED.inc()
         return venue
 
     async def delete(self, caller: Identity, venue_id: str) -> None:
         """Delete one of the caller's venues, if it exists."""
-        await self.venues.delete(_require_organization(caller), venue_id)
+        user_id = _require_organization(caller)
+        if not VENUE_ID.fullmatch(venue_id):
+            return  # No such venue can exist, and arbitrary text must not reach the audit log.
+
+        async def work() -> None:
+            await self.venues.delete(user_id, venue_id)
+            await audit.record_team_action(self.outbox, caller, "venue.delete", venue_id)
+
+        await self.transaction(work)
 
 
 @dataclass(frozen=True, kw_only=True)

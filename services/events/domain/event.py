@@ -149,6 +149,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         slug_code: the permanent part of the slug, assigned when the event is first listed.
         creator_name: a copy of the creator's display name.
         offers: the prices of the ticket types. Saving the event does not change them.
+        is_hidden: a moderation measure hides the event. Computed on read and never stored.
+        is_hidden_permanently: the creator's account was deleted while it was hidden.
     """
 
     id: str
@@ -184,6 +186,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     slug_code: str | None = None
     creator_name: str | None = None
     offers: tuple[Offer, ...] = ()
+    is_hidden: bool = False
+    is_hidden_permanently: bool = False
 
     @property
     def ends_at(self) -> datetime | None:

@@ -10,6 +10,7 @@ import msgspec
 
 from services.events.domain.distance import Position, metres
 from services.events.domain.event import Event, Location, Status, naive
+from services.events.domain.visibility import UNRESTRICTED, Visibility
 
 MAX_REASONS: Final = 3
 MAX_NAMED: Final = 3
@@ -72,6 +73,7 @@ class FeedSignals(msgspec.Struct, frozen=True, kw_only=True):
         origin: the user's position, if provided.
         city: the case- and accent-folded name of the only city to include, if any.
         muted: the organizations and tags to exclude.
+        visibility: the moderation measures that exclude events.
     """
 
     followed: frozenset[str] = frozenset()
@@ -81,6 +83,7 @@ class FeedSignals(msgspec.Struct, frozen=True, kw_only=True):
     origin: Position | None = None
     city: str | None = None
     muted: Muted = Muted()
+    visibility: Visibility = UNRESTRICTED
 
 
 def ranked(events: Iterable[Event], signals: FeedSignals, now: datetime) -> list[Entry]:

@@ -2,6 +2,7 @@
 
 from typing import TypedDict
 
+from services.events.application.administration import Administration
 from services.events.application.calendars import CalendarUseCases
 from services.events.application.collaborations import CollaborationUseCases
 from services.events.application.events import EventUseCases
@@ -12,11 +13,12 @@ from services.events.domain.event import Status
 from services.events.domain.search.criteria import MAX_CITIES, MAX_TEXT, SORTS
 from services.events.domain.times import WHEN_VALUES
 from services.events.domain.venues import MAX_QUERY
+from services.events.http.admin import AdminEventController
 from services.events.http.calendars import CalendarController
 from services.events.http.collaborations import CollaborationController
 from services.events.http.controllers import EventController, MediaUrl
 from services.events.http.feed import FeedController
-from services.events.http.internal import get_event_details
+from services.events.http.internal import get_event_details, get_snapshot
 from services.events.http.search import SearchController
 from services.events.http.venues import VenueController
 from services.kit.http.api_docs.openapi import (
@@ -113,6 +115,18 @@ PARAMETERS: Parameters = {
         "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10",
         format="id",
     ),
+    "organizerId": described(
+        "Only return events that this organization created or collaborates on.",
+        "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10",
+        format="id",
+    ),
+    "q": described(
+        "An event's ID or slug, or prefixes of words in its title, venue name, city, organizer "
+        "name or line-up.",
+        "mezzanotte",
+        format="words",
+        maxLength=MAX_TEXT,
+    ),
     "city": described(
         "In a search, text to find in the city name. In the feed, the full name of a city.",
         "Cesena",
@@ -189,7 +203,9 @@ API = Api(
         CalendarController,
         CollaborationController,
         VenueController,
+        AdminEventController,
         get_event_details,
+        get_snapshot,
     ],
     legacy_error_format=error_object,
     parameters=PARAMETERS,
@@ -200,6 +216,7 @@ class RouteDependencies(TypedDict):
     """The objects that Litestar injects into route handlers, by argument name."""
 
     events: EventUseCases
+    administration: Administration
     collaborations: CollaborationUseCases
     search: SearchEvents
     feed: FeedUseCases

@@ -12,7 +12,7 @@ from services.events.application.calendars import CalendarContent, CalendarEntry
 from services.events.application.events import EventUseCases
 from services.events.http.schemas import CalendarView
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, REVEALS_CREDENTIAL, Caller, Visitor
+from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, REVEALS_CREDENTIAL, Caller, Visitor
 from services.kit.http.teams import team_permission
 
 MEDIA_TYPE = "text/calendar"
@@ -91,6 +91,7 @@ class CalendarController(Controller):
         security=BEARER,
         responses=documented(401, 403, 404, 503),
         summary="Generate a calendar URL",
+        opt=ALLOWS_SUSPENDED,
         operation_id="createCalendarUrl",
     )
     async def renew(
@@ -104,6 +105,7 @@ class CalendarController(Controller):
         security=BEARER,
         responses=documented(401, 403, 503),
         summary="Revoke your calendar URL",
+        opt=ALLOWS_SUSPENDED,
         operation_id="revokeCalendarUrl",
     )
     async def revoke(self, caller: Caller, calendars: NamedDependency[CalendarUseCases]) -> None:

@@ -162,7 +162,9 @@ class EventController(Controller):
     @put(
         "/{event_id:str}",
         security=BEARER,
-        responses=documented(401, 403, 503, codes={400: ["event-has-orders"]}),
+        responses=documented(
+            401, 403, 503, codes={400: ["event-has-orders"], 409: ["event-hidden"]}
+        ),
         summary="Update an event",
         opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND),
         operation_id="updateEvent",

@@ -19,7 +19,7 @@ from services.events.http.schemas import (
 )
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller
+from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller
 
 MAX_PAGE_SIZE = 20
 
@@ -84,6 +84,7 @@ class FeedController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
         summary="Mute organizations and tags",
+        opt=ALLOWS_SUSPENDED,
         operation_id="setFeedMutes",
     )
     async def mute(

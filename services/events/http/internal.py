@@ -1,4 +1,4 @@
-"""Internal route through which other services read an event."""
+"""Internal routes through which other services read an event."""
 
 from typing import Any
 
@@ -8,6 +8,8 @@ from litestar.params import FromPath
 
 from services.contracts import event_lookup
 from services.contracts.messages import EventCreated
+from services.contracts.moderation import SNAPSHOT_PATH, Snapshot
+from services.events.application.administration import Administration
 from services.events.application.events import EventUseCases
 from services.kit.http.app import BEARER, Caller
 from services.kit.http.personal_data import check_service
@@ -29,3 +31,21 @@ async def get_event_details(
     """Return any event, including a draft. Only other services may call this route."""
     check_service(request, caller)
     return await events.details(event_id)
+
+
+@get(
+    SNAPSHOT_PATH.replace("}", ":str}"),
+    include_in_schema=False,
+    security=BEARER,
+    summary="Get an event snapshot",
+    operation_id="getEventSnapshot",
+)
+async def get_snapshot(
+    request: Request[Any, Any, Any],
+    target_id: FromPath[str],
+    caller: Caller,
+    administration: NamedDependency[Administration],
+) -> Snapshot:
+    """Return the content of a reported event. Only other services may call this route."""
+    check_service(request, caller)
+    return await administration.snapshot(target_id)

@@ -221,6 +221,13 @@ class EventView(View, frozen=True, kw_only=True):
     unlisted: Annotated[
         bool | None, about("True if the event can be reached only by its link, else absent.")
     ] = None
+    is_hidden: Annotated[
+        bool | None,
+        about(
+            "True if an administrator has hidden the event or its creator, else absent. Only the "
+            "creator and buyers can read such an event. Buyers get its title, times and venue."
+        ),
+    ] = None
     lineup: Annotated[list[Act] | None, about("The acts, in display order.")] = None
     minimum_age: Annotated[int | None, about("Minimum age for entry, in years.")] = None
     last_entry: Annotated[
@@ -415,6 +422,7 @@ def view(event: Event, media: str) -> EventView:
         sold_out=(event.status is not Status.CANCELLED and offers.is_sold_out(event.offers))
         or None,
         unlisted=event.is_unlisted or None,
+        is_hidden=event.is_hidden or None,
         lineup=list(event.lineup) or None,
         minimum_age=event.minimum_age,
         last_entry=event.last_entry,

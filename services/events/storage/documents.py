@@ -9,8 +9,8 @@ from services.events.storage.search import places, price_bins, term_pairs
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document
 
-# Event fields that are computed on every read, from the prices and the current time.
-COMPUTED = {"isFree", "ongoing", "offers"}
+# Event fields that are computed on every read, from prices, measures and the current time.
+COMPUTED = {"isFree", "isHidden", "ongoing", "offers"}
 NAIVE_DATES = ("date", "endDate", "announcedDate", "soldDate", "soldEndDate")
 # Limit the title sort key so that it fits in a pagination cursor. Unicode normalization can expand
 # one character into as many as 18.

@@ -14,6 +14,7 @@ from services.events.domain.event import Event, Status
 from services.events.domain.offers import Availability
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
+from services.events.domain.visibility import Visibility
 from services.events.storage import documents
 from services.events.storage.search import filters, places, price_bins, term_index, term_pairs
 from services.events.storage.search.buckets import PAIRS_INDEX, TERMS_INDEX
@@ -169,9 +170,9 @@ class MongoEvents:
         for old_name in {event.creator_name for event in events}:
             await self._term_index.remove_unused_names(documents.name_words(old_name))
 
-    async def list_published(self, limit: int) -> Page[Event]:
+    async def list_published(self, limit: int, visibility: Visibility) -> Page[Event]:
         """Return published events that are listed, newest first."""
-        query = {"status": "PUBLISHED", **filters.LISTED}
+        query = {"status": "PUBLISHED", **filters.LISTED, **filters.not_hidden(visibility)}
         rows = self._rows.find(query, EVENT_PROJECTION).sort("createdAt", DESCENDING)
         fetched = await rows.limit(limit + 1).to_list()
         return page_from_lookahead([documents.event(row) for row in fetched], Window(limit, 0))

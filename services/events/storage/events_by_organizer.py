@@ -5,8 +5,10 @@ from datetime import datetime
 
 from services.contracts.messages import DELETED_USER_ID
 from services.events.domain.event import Event
+from services.events.domain.visibility import Visibility
 from services.events.storage import documents
 from services.events.storage.events import COLLECTION
+from services.events.storage.search import filters
 from services.events.storage.search.index_scan import EVENT_PROJECTION
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime import write_budget
@@ -40,13 +42,14 @@ class MongoUserEvents:
         return [documents.event(row) async for row in rows]
 
     async def invitations(
-        self, user_id: str, excluded_creators: Sequence[str], window: Window
+        self, user_id: str, excluded_creators: Sequence[str], visibility: Visibility, window: Window
     ) -> Page[Event]:
         """Return the draft and published events that a user is invited to, newest first."""
         query = {
             "invitedIds": user_id,
             "creatorId": {"$nin": list(excluded_creators)},
             "status": {"$in": ["DRAFT", "PUBLISHED"]},
+            **filters.not_hidden(visibility),
         }
         rows = self._rows.find(query, EVENT_PROJECTION).sort("createdAt", -1)
         rows = rows.skip(window.offset).limit(window.limit + 1)

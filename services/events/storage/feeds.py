@@ -114,6 +114,7 @@ class MongoFeeds:
                 {"organizations": {"$in": muted.organizations}},
                 {"tags": {"$in": muted.tags}},
             ]
+        query = filters.all_of([query, filters.not_hidden(signals.visibility)])
         rows = (
             self._events.find(query, RANKING_PROJECTION).sort(order).limit(MAX_CANDIDATES_PER_QUERY)
         )

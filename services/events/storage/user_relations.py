@@ -114,6 +114,11 @@ class MongoUserRelations:
         liked = await self._active(RelationKind.LIKE, user_id, MAX_LIKED)
         return {row["target"]: False for row in liked} | going
 
+    async def has_ordered(self, user_id: str, event_id: str) -> bool:
+        """Return whether a user has or had tickets for an event, until 30 days after its end."""
+        key = _key(Relation(RelationKind.ATTENDANCE, user_id, event_id))
+        return await self._relations.find_one({"_id": key}, {"_id": 1}) is not None
+
     async def refunded(self, user_id: str, since: datetime) -> Sequence[str]:
         """Return the IDs of events ending after `since` for which the user was refunded."""
         query: Document = {"userId": user_id, **GOING, "isRefunded": True, "until": {"$gt": since}}

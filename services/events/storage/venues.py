@@ -24,22 +24,29 @@ class MongoSavedVenues:
     async def put(self, user_id: str, venue: Venue) -> bool:
         """Add or replace a venue. Return False if a new venue would exceed `MAX_VENUES`."""
         owner = {"_id": user_id}
+        session = mongo.session()
         document = msgspec.to_builtins(venue)
-        await self._rows.update_one(owner, {"$setOnInsert": {"venues": []}}, upsert=True)
+        await self._rows.update_one(
+            owner, {"$setOnInsert": {"venues": []}}, upsert=True, session=session
+        )
         may_add = {"venues.id": {"$ne": venue.id}, f"venues.{MAX_VENUES - 1}": {"$exists": False}}
-        result = await self._rows.update_one({**owner, **may_add}, {"$push": {"venues": document}})
+        result = await self._rows.update_one(
+            {**owner, **may_add}, {"$push": {"venues": document}}, session=session
+        )
         if not result.matched_count:
             is_edited = {"$eq": ["$$venue.id", {"$literal": venue.id}]}
             item = {"$cond": [is_edited, merge_expression(venue, document, "$$venue"), "$$venue"]}
             venues = {"$map": {"input": "$venues", "as": "venue", "in": item}}
             result = await self._rows.update_one(
-                {**owner, "venues.id": venue.id}, [{"$set": {"venues": venues}}]
+                {**owner, "venues.id": venue.id}, [{"$set": {"venues": venues}}], session=session
             )
         return result.matched_count == 1
 
     async def delete(self, user_id: str, venue_id: str) -> None:
         """Delete a venue, if the organization has it."""
-        await self._rows.update_one({"_id": user_id}, {"$pull": {"venues": {"id": venue_id}}})
+        await self._rows.update_one(
+            {"_id": user_id}, {"$pull": {"venues": {"id": venue_id}}}, session=mongo.session()
+        )
 
     async def erase(self, user_id: str) -> int:
         """Delete all of an organization's venues and return their number."""

@@ -17,7 +17,8 @@ from services.kit.runtime import logs
 # Page data is cached so that a popular page does not cause one API call per visitor. The app
 # displays this data, so it must be less than a second old (docs/adr/0036-response-cache.md).
 CACHE_SECONDS = 0.5
-SITEMAP_SECONDS = 30.0
+# A hidden event must leave the sitemap within 5 seconds, and the events service needs about one.
+SITEMAP_SECONDS = 3.0
 MAX_CACHED_PAGES = 2_000
 # Not-found results are cached by path too, so limit the path length. No valid ID is this long.
 MAX_PATH = 200
@@ -122,9 +123,11 @@ class Pages:
             UnavailableError: the upcoming events could not be loaded.
         """
         cache = self._sitemap_cache
+        requested_at = time.monotonic()
         async with cache.lock:
-            if cache.expires_at <= time.monotonic():
-                # Set the expiry first, so that after a failure queued requests use the old paths.
+            if cache.expires_at <= requested_at:
+                # After a failure, queued requests fail too. The old paths may be hidden by now.
+                cache.paths = None
                 cache.expires_at = time.monotonic() + SITEMAP_SECONDS
                 cache.paths = await self.page_data.sitemap_paths()
         if cache.paths is None:

@@ -37,7 +37,11 @@ PAGES: Final = frozenset(
         *("welcome", "sign-in", "sign-up", "forgotten-password"),
         *("organizer/orders", "organizer/orders/:id", "organizer/attendees", "organizer/messages"),
         *("organizer/payouts", "organizer/payouts/:id", "organizer/door"),
-        *("organizer/team", "teams", "invitations/accept"),
+        *("organizer/team", "organizer/audit-log", "teams", "invitations/accept"),
+        *("moderation", "moderation/decisions/:id", "reports/:id", "imprint"),
+        *("admin", "admin/cases/:id", "admin/search", "admin/orders/:id", "admin/verifications"),
+        *("admin/payouts", "admin/health", "admin/dead-letters/:id", "admin/audit-log"),
+        "admin/second-factor",
         *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
     }
 )

@@ -1,5 +1,6 @@
 """Loads page metadata from the events and users services."""
 
+import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
@@ -19,6 +20,8 @@ T = TypeVar("T")
 PAGE_SIZE = 20
 MAX_SITEMAP_EVENTS = 1_000
 MAX_SITEMAP_ORGANIZERS = 100
+# This cache does not delay moderation, because only organizers with a visible event are listed.
+ORGANIZER_PATH_SECONDS = 30.0
 # A summary needs only the start of a description, and parsing blocks the event loop.
 MAX_PARSED_DESCRIPTION = 1_000
 MARKDOWN = MarkdownIt("commonmark", {"html": False})
@@ -127,6 +130,8 @@ class HttpPageData:
         self._users_url = users_url
         self._client = client
         self._origin = origin
+        self._organizer_paths: dict[str, str] = {}
+        self._organizer_paths_expire_at = 0.0
 
     async def event(self, event_id: str) -> Head:
         """Return the metadata of an event's page."""
@@ -181,9 +186,17 @@ class HttpPageData:
         )
         for user_id in list(organizer_ids)[:MAX_SITEMAP_ORGANIZERS]:
             with suppress(NotFoundError):
-                profile = await self.user(user_id)
-                paths.append(f"/users/{profile.slug or user_id}")
+                paths.append(await self._organizer_path(user_id))
         return paths
+
+    async def _organizer_path(self, user_id: str) -> str:
+        if self._organizer_paths_expire_at <= time.monotonic():
+            self._organizer_paths.clear()
+            self._organizer_paths_expire_at = time.monotonic() + ORGANIZER_PATH_SECONDS
+        if user_id not in self._organizer_paths:
+            profile = await self.user(user_id)
+            self._organizer_paths[user_id] = f"/users/{profile.slug or user_id}"
+        return self._organizer_paths[user_id]
 
     async def _upcoming_events(self) -> Sequence[Event]:
         """Return the next upcoming events, up to `MAX_SITEMAP_EVENTS`."""

@@ -1,8 +1,9 @@
-"""The ``/tonight.json`` route, which requires the ``platform`` role."""
+"""The ``/tonight.json`` route, for administrators and the ``platform`` role."""
 
 from litestar import Router, get
 from litestar.di import NamedDependency
 
+from services.contracts.roles import PLATFORM
 from services.frontend.application.sale_health import SaleHealthCheck
 from services.frontend.domain.sale_health import SaleHealth
 from services.kit.http import app
@@ -13,7 +14,8 @@ from services.kit.http.error_responses import exception_handler, problem
 @get("/tonight.json", security=app.BEARER)
 async def tonight(caller: Caller, sale_health: NamedDependency[SaleHealthCheck]) -> SaleHealth:
     """Return the health report of ticket sales."""
-    caller.check_platform()
+    if PLATFORM not in caller.roles:
+        caller.check_administrator()
     return await sale_health.report()
 
 

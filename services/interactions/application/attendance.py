@@ -16,7 +16,8 @@ from services.interactions.application.ports import (
     Reviews,
 )
 from services.interactions.application.transactions import Transactions
-from services.interactions.application.user_lists import UserPage, is_self, load_users, require_user
+from services.interactions.application.user_lists import UserPage, is_self, load_users
+from services.interactions.application.visibility import MAX_CHECKED, Visibility
 from services.interactions.domain import Event, NewEntry, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
@@ -25,8 +26,6 @@ from services.kit.storage.ports import Outbox, Replica
 
 # How many of the visitor's follows are read, to list followed participants first.
 MAX_FOLLOWED = Window(1_000, 0)
-# How many of a user's attended events a filtered list examines.
-MAX_FILTERED = Window(5_000, 0)
 
 
 class Participation(msgspec.Struct, frozen=True):
@@ -63,6 +62,7 @@ class AttendanceUseCases:
 
     events: Replica[Event]
     users: Replica[User]
+    visibility: Visibility
     attendance: Attendance
     follows: Follows
     reviews: Reviews
@@ -142,19 +142,23 @@ class AttendanceUseCases:
         Participants hidden by their privacy settings are counted but not listed.
 
         Raises:
-            NotFoundError: the event is unknown or a draft.
+            NotFoundError: the event is unknown, a draft or hidden.
         """
-        event = domain.check_visible(await self.events.get(event_id))
+        event = await self.visibility.require_event(visitor, event_id)
         friends: set[str] = set()
         if visitor is not None and visitor.user_id is not None:
             entries = await self.follows.list_entries(visitor.user_id, MAX_FOLLOWED)
             friends = {entry.target for entry in entries}
         needs_opt_in = event.status != domain.COMPLETED
+        excluded = self.visibility.hidden_from(visitor).user_ids
         ids = await self.attendance.users(
-            event_id, window, first=friends, needs_opt_in=needs_opt_in
+            event_id, window, first=friends, needs_opt_in=needs_opt_in, exclude=excluded
         )
-        hidden = await self.attendance.count_hidden(event_id, needs_opt_in=needs_opt_in)
-        page = UserPage(await load_users(self.users, ids, friends), event.participants, hidden)
+        hidden = await self.attendance.count_hidden(
+            event_id, needs_opt_in=needs_opt_in, exclude=excluded
+        )
+        total = max(event.participants - await self.attendance.count_among(event_id, excluded), 0)
+        page = UserPage(await load_users(self.users, ids, friends), total, hidden)
         return page.without(lambda user: not user.shows_attendance_at(event))
 
     async def list_for_user(
@@ -174,23 +178,29 @@ class AttendanceUseCases:
         Raises:
             NotFoundError: the user is unknown.
         """
-        user = await require_user(self.users, user_id)
+        user = await self.visibility.require_user(visitor, user_id)
+        if filters.organization_id in self.visibility.hidden_from(visitor).user_ids:
+            return [], 0, 0
+        excluded = await self.visibility.hidden_event_ids(
+            visitor, self.attendance, user_id, oldest=oldest
+        )
         if user.hides_attendance and not is_self(visitor, user_id):
-            total = await self.attendance.count(user_id)
+            total = await self.attendance.count(user_id, exclude=excluded)
             return [], total, total
         sees_all = is_self(visitor, user_id)
         if filters == NO_FILTER and sees_all:
-            entries = await self.attendance.list_entries(user_id, window, oldest=oldest)
-            total = await self.attendance.count(user_id)
+            entries = await self.attendance.list_entries(
+                user_id, window, oldest=oldest, exclude=excluded
+            )
+            total = await self.attendance.count(user_id, exclude=excluded)
             participations = await self._participations(
-                user_id, [entry.target for entry in entries]
+                visitor, user_id, [entry.target for entry in entries]
             )
             return participations, total, 0
-        entries = await self.attendance.list_entries(user_id, MAX_FILTERED, oldest=oldest)
-        participations = await self._participations(user_id, [entry.target for entry in entries])
-        events = await self.events.get_many(
-            [participation.event_id for participation in participations]
-        )
+        entries = await self.attendance.list_entries(user_id, MAX_CHECKED, oldest=oldest)
+        event_ids = [entry.target for entry in entries if entry.target not in excluded]
+        participations = await self._participations(visitor, user_id, event_ids)
+        events = await self.events.get_many(event_ids)
         matching = [
             item
             for item in participations
@@ -205,8 +215,12 @@ class AttendanceUseCases:
         hidden = len(participations) - len(visible) if filters == NO_FILTER else 0
         return visible[window.offset : window.offset + window.limit], len(visible) + hidden, hidden
 
-    async def _participations(self, user_id: str, event_ids: Sequence[str]) -> list[Participation]:
+    async def _participations(
+        self, visitor: Identity | None, user_id: str, event_ids: Sequence[str]
+    ) -> list[Participation]:
         reviewed = await self.reviews.reviewed_event_ids(event_ids, user_id)
+        hidden = self.visibility.hidden_from(visitor)
+        reviewed = {event_id for event_id in reviewed if not hidden.hides_review(event_id, user_id)}
         return [Participation(event_id, event_id in reviewed) for event_id in event_ids]
 
     async def participation_status(
@@ -219,9 +233,10 @@ class AttendanceUseCases:
         Raises:
             NotFoundError: the user or event is unknown.
         """
-        user = await require_user(self.users, user_id)
-        event = domain.check_visible(await self.events.get(event_id))
+        user = await self.visibility.require_user(visitor, user_id)
+        event = await self.visibility.require_event(visitor, event_id)
         if not user.shows_attendance_at(event) and not is_self(visitor, user_id):
             return False, False
         has_ticket = await self.attendance.exists(event_id, user_id)
-        return has_ticket, bool(await self.reviews.reviewed_event_ids([event_id], user_id))
+        (participation,) = await self._participations(visitor, user_id, [event_id])
+        return has_ticket, participation.reviewed

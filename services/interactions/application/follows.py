@@ -13,6 +13,7 @@ from services.interactions.application.ports import (
 )
 from services.interactions.application.transactions import Transactions
 from services.interactions.application.user_lists import UserPage, load_users, require_user
+from services.interactions.application.visibility import Visibility
 from services.interactions.domain import User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
@@ -27,6 +28,7 @@ class FollowUseCases:
     """Creates, deletes and lists follows and blocks."""
 
     users: Replica[User]
+    visibility: Visibility
     follows: Follows
     blocks: Blocks
     outbox: Outbox
@@ -38,12 +40,14 @@ class FollowUseCases:
 
         Raises:
             ForbiddenError: the caller is not the given user.
-            NotFoundError: either user is unknown, or the other user blocks the caller.
+            NotFoundError: either user is unknown, or the other user is hidden or blocks the caller.
             ConflictError: the other user is the caller, is already followed, or is blocked.
         """
         caller.check_self(user_id)
         if user_id == followed_id:
             raise ConflictError("you cannot follow yourself")
+        if followed_id in self.visibility.hidden_from(caller).user_ids:
+            raise NotFoundError("no such user")
         user = await require_user(self.users, user_id)
         followed = FollowCreated(
             followed_id=followed_id,
@@ -103,35 +107,44 @@ class FollowUseCases:
         while await self.transactions.single(remove_batch):
             pass
 
-    async def followers(self, user_id: str, window: Window) -> UserPage:
+    async def followers(
+        self, user_id: str, window: Window, visitor: Identity | None = None
+    ) -> UserPage:
         """Return a page of a user's followers.
 
         Raises:
             NotFoundError: the user is unknown.
         """
-        user = await require_user(self.users, user_id)
-        return UserPage(
-            await load_users(self.users, await self.follows.users(user_id, window)), user.followers
-        )
+        user = await self.visibility.require_user(visitor, user_id)
+        excluded = self.visibility.hidden_from(visitor).user_ids
+        ids = await self.follows.users(user_id, window, exclude=excluded)
+        total = max(user.followers - await self.follows.count_among(user_id, excluded), 0)
+        return UserPage(await load_users(self.users, ids), total)
 
-    async def following(self, user_id: str, window: Window) -> UserPage:
+    async def following(
+        self, user_id: str, window: Window, visitor: Identity | None = None
+    ) -> UserPage:
         """Return a page of the accounts that a user follows.
 
         Raises:
             NotFoundError: the user is unknown.
         """
-        await require_user(self.users, user_id)
-        ids = [entry.target for entry in await self.follows.list_entries(user_id, window)]
-        return UserPage(await load_users(self.users, ids), await self.follows.count(user_id))
+        await self.visibility.require_user(visitor, user_id)
+        excluded = self.visibility.hidden_from(visitor).user_ids
+        entries = await self.follows.list_entries(user_id, window, exclude=excluded)
+        users = await load_users(self.users, [entry.target for entry in entries])
+        return UserPage(users, await self.follows.count(user_id, exclude=excluded))
 
-    async def is_following(self, user_id: str, followed_id: str) -> bool:
+    async def is_following(
+        self, user_id: str, followed_id: str, visitor: Identity | None = None
+    ) -> bool:
         """Return whether one user follows another.
 
         Raises:
             NotFoundError: either user is unknown.
         """
         for other_id in (user_id, followed_id):
-            await require_user(self.users, other_id)
+            await self.visibility.require_user(visitor, other_id)
         return await self.follows.exists(followed_id, user_id)
 
     async def block(self, caller: Identity, user_id: str, blocked_id: str) -> None:
@@ -202,10 +215,13 @@ class FollowUseCases:
         caller.check_self(user_id)
         return await self.blocks.exists(blocked_id, user_id)
 
-    async def overview(self, user_id: str) -> tuple[UserPage, UserPage]:
+    async def overview(
+        self, user_id: str, visitor: Identity | None = None
+    ) -> tuple[UserPage, UserPage]:
         """Return a user's 100 newest followers and 100 newest followed accounts.
 
         Raises:
             NotFoundError: the user is unknown.
         """
-        return await self.followers(user_id, BATCH), await self.following(user_id, BATCH)
+        followers = await self.followers(user_id, BATCH, visitor)
+        return followers, await self.following(user_id, BATCH, visitor)

@@ -1,23 +1,28 @@
 """Insights: an organization's private statistics per day and per event."""
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
+from typing import TypeVar
 
 from msgspec.structs import replace
 
 from services.contracts.messages import DELETED_USER_ID
 from services.interactions.application.ports import (
     Insights,
+    Reviews,
 )
 from services.interactions.application.transactions import Transactions
 from services.interactions.application.user_lists import require_user
-from services.interactions.domain import DRAFT, Day, Event, User
+from services.interactions.application.visibility import Visibility
+from services.interactions.domain import DRAFT, Day, Event, Review, ReviewFilter, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Replica
 
 EMPTY_DAY = Day()
+Counts = TypeVar("Counts", Day, Event)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -26,7 +31,9 @@ class InsightUseCases:
 
     events: Replica[Event]
     users: Replica[User]
+    visibility: Visibility
     insights: Insights
+    reviews: Reviews
     transactions: Transactions
 
     async def event_changed(self, event_id: str, event: Event, version: int) -> None:
@@ -62,12 +69,27 @@ class InsightUseCases:
     ) -> tuple[Sequence[tuple[date, Day]], Sequence[tuple[str, Event]], int]:
         """Return an organization's daily activity, a page of its events, and its event count.
 
+        The ratings exclude hidden reviews.
+
         Raises:
             ForbiddenError: the caller is not the given user.
             NotFoundError: the user is unknown.
         """
         caller.check_self(organization_id)
         await require_user(self.users, organization_id)
-        counts = await self.insights.days(organization_id, days[0], days[-1])
+        counts = dict(await self.insights.days(organization_id, days[0], days[-1]))
         events, total = await self.insights.events(organization_id, window)
-        return [(day, counts.get(day, EMPTY_DAY)) for day in days], events, total
+        events_by_id = dict(events)
+        hidden = self.visibility.hidden_from(caller)
+        review_filter = ReviewFilter("creatorId", organization_id, hidden=hidden)
+        for review in await self.reviews.list_hidden(review_filter):
+            day = review.created_at.date()
+            counts[day] = _without_rating(counts.get(day, EMPTY_DAY), review)
+            if event := events_by_id.get(review.event_id):
+                events_by_id[review.event_id] = _without_rating(event, review)
+        daily_counts = [(day, counts.get(day, EMPTY_DAY)) for day in days]
+        return daily_counts, list(events_by_id.items()), total
+
+
+def _without_rating(counts: Counts, review: Review) -> Counts:
+    return replace(counts, ratings=Counter(counts.ratings) - Counter([str(review.rating)]))

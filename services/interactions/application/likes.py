@@ -6,13 +6,13 @@ from dataclasses import dataclass
 
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import LikeCreated, LikeDeleted
-from services.interactions import domain
 from services.interactions.application.ports import (
     Blocks,
     Likes,
 )
 from services.interactions.application.transactions import Transactions
 from services.interactions.application.user_lists import UserPage, is_self, load_users, require_user
+from services.interactions.application.visibility import Visibility
 from services.interactions.domain import Event, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
@@ -29,6 +29,7 @@ class LikeUseCases:
 
     events: Replica[Event]
     users: Replica[User]
+    visibility: Visibility
     likes: Likes
     blocks: Blocks
     outbox: Outbox
@@ -39,12 +40,12 @@ class LikeUseCases:
         """Like an event and publish `LikeCreated`.
 
         Raises:
-            NotFoundError: the event or caller is unknown, the event is a draft, or the creator
-                blocks the caller.
+            NotFoundError: the event or caller is unknown, the event is a draft or hidden, or the
+                creator blocks the caller.
             ConflictError: the caller already likes the event.
             ForbiddenError: the caller is a service account.
         """
-        event = domain.check_visible(await self.events.get(event_id))
+        event = await self.visibility.require_event(None, event_id)
         user_id = caller.as_user()
         user = await require_user(self.users, user_id)
         creator_id = event.creator_id or ""
@@ -92,17 +93,24 @@ class LikeUseCases:
         if not await self.transactions.grouped(work):
             raise NotFoundError("you have not liked this event", code="no-change")
 
-    async def list_for_event(self, event_id: str, window: Window) -> UserPage:
+    async def list_for_event(
+        self, event_id: str, window: Window, visitor: Identity | None = None
+    ) -> UserPage:
         """Return a page of the users who like an event.
 
         Users who hide their likes are counted but not listed.
 
         Raises:
-            NotFoundError: the event is unknown or a draft.
+            NotFoundError: the event is unknown, a draft or hidden.
         """
-        event = domain.check_visible(await self.events.get(event_id))
-        items = await load_users(self.users, await self.likes.users(event_id, window))
-        page = UserPage(items, event.likes, await self.likes.count_hidden(event_id))
+        event = await self.visibility.require_event(visitor, event_id)
+        excluded = self.visibility.hidden_from(visitor).user_ids
+        user_ids = await self.likes.users(event_id, window, exclude=excluded)
+        page = UserPage(
+            await load_users(self.users, user_ids),
+            max(event.likes - await self.likes.count_among(event_id, excluded), 0),
+            await self.likes.count_hidden(event_id, exclude=excluded),
+        )
         return page.without(lambda user: user.hides_likes)
 
     async def list_for_user(
@@ -116,14 +124,16 @@ class LikeUseCases:
         Raises:
             NotFoundError: the user does not exist.
         """
-        user = await require_user(self.users, user_id)
-        total = await self.likes.count(user_id)
+        user = await self.visibility.require_user(visitor, user_id)
+        excluded = await self.visibility.hidden_event_ids(visitor, self.likes, user_id)
+        total = await self.likes.count(user_id, exclude=excluded)
         if is_self(visitor, user_id):
-            entries = await self.likes.list_entries(user_id, window)
+            entries = await self.likes.list_entries(user_id, window, exclude=excluded)
             return [entry.target for entry in entries], total, 0
         if user.hides_likes:
             return [], total, total
-        event_ids = [entry.target for entry in await self.likes.list_entries(user_id, MAX_LISTED)]
+        entries = await self.likes.list_entries(user_id, MAX_LISTED)
+        event_ids = [entry.target for entry in entries if entry.target not in excluded]
         events = await self.events.get_many(event_ids)
         listed = [key for key in event_ids if key in events and events[key].is_listed]
         hidden = max(total - len(listed), 0)
@@ -134,7 +144,10 @@ class LikeUseCases:
         user = await self.users.get(user_id)
         if user is None or (user.hides_likes and not is_self(visitor, user_id)):
             return False
-        return await self.likes.exists(event_id, user_id)
+        if user_id in self.visibility.hidden_from(visitor).user_ids:
+            return False
+        is_liked = await self.likes.exists(event_id, user_id)
+        return is_liked and not await self.visibility.hides_event(visitor, event_id)
 
 
 def _ordering_key(event_id: str, user_id: str) -> str:

@@ -9,10 +9,9 @@ from datetime import date
 from prometheus_client import Counter
 
 from services.interactions.application.ports import PageViews
-from services.interactions.domain import Event, check_visible
+from services.interactions.application.visibility import Visibility
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Replica
 
 # The User-Agent header distinguishes visitors who share an IP address. The header is easy to forge,
 # so it only selects one of a fixed number of buckets.
@@ -29,7 +28,7 @@ PAGE_VIEWS = Counter(
 class PageViewUseCases:
     """Records page views, and reports them to the creator of the event."""
 
-    events: Replica[Event]
+    visibility: Visibility
     page_views: PageViews
     clock: Clock = utc_now
 
@@ -39,9 +38,9 @@ class PageViewUseCases:
         """Count a view, at most once per visitor and UTC day. Organizers' views are ignored.
 
         Raises:
-            NotFoundError: the event is unknown or a draft.
+            NotFoundError: the event is unknown, a draft or hidden.
         """
-        event = check_visible(await self.events.get(event_id))
+        event = await self.visibility.require_event(visitor, event_id)
         if visitor is not None and visitor.user_id in event.organizations:
             PAGE_VIEWS.labels("organizer").inc()
             return

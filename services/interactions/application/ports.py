@@ -75,35 +75,45 @@ class Relation(Protocol[Name_co]):
         *,
         first: Collection[str] = (),
         needs_opt_in: bool = False,
+        exclude: Collection[str] = (),
     ) -> Sequence[str]:
         """Return a page of the IDs of users who like, attend, follow or block `target`.
 
         The newest entry comes first, and hidden entries are omitted. With `needs_opt_in`, only
         users who agreed to show their future attendance are listed.
 
-        Users in `first` are listed before all others.
+        Users in `first` are listed before all others. Users in `exclude` are omitted.
         """
         ...
 
-    async def count_hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
+    async def count_hidden(
+        self, target: str, *, needs_opt_in: bool = False, exclude: Collection[str] = ()
+    ) -> int:
         """Count an event's likes or participants that are hidden by privacy settings.
 
         With `needs_opt_in`, users who have not agreed to show future attendance also count as
-        hidden.
+        hidden. Users in `exclude` are not counted.
         """
+        ...
+
+    async def count_among(self, target: str, user_ids: Collection[str]) -> int:
+        """Count the given users who like, attend, follow or block `target`."""
         ...
 
     async def list_entries(
-        self, user_id: str, window: Window, *, oldest: bool = False
+        self, user_id: str, window: Window, *, oldest: bool = False, exclude: Collection[str] = ()
     ) -> Sequence[RelationEntry]:
         """Return a page of a user's likes, attendance, follows or blocks.
 
-        The newest entry comes first, unless `oldest` is set.
+        The newest entry comes first, unless `oldest` is set. Targets in `exclude` are omitted.
         """
         ...
 
-    async def count(self, user_id: str) -> int:
-        """Count a user's likes, attended events, follows or blocks, including hidden ones."""
+    async def count(self, user_id: str, *, exclude: Collection[str] = ()) -> int:
+        """Count a user's likes, attended events, follows or blocks, including hidden ones.
+
+        Targets in `exclude` are not counted.
+        """
         ...
 
     async def set_visibility(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
@@ -148,6 +158,10 @@ class Reviews(Protocol):
 
     async def page(self, review_filter: ReviewFilter, window: Window) -> Sequence[Review]: ...
     async def ratings(self, review_filter: ReviewFilter) -> Ratings: ...
+    async def list_hidden(self, review_filter: ReviewFilter) -> Sequence[Review]:
+        """Return up to 5,000 reviews that the filter excludes only because they are hidden."""
+        ...
+
     async def reviewed_event_ids(
         self, event_ids: Sequence[str], user_id: str
     ) -> Collection[str]: ...
@@ -208,6 +222,10 @@ class Insights(Protocol):
 
         Call this before deleting the event.
         """
+        ...
+
+    async def detach_events(self, creator_id: str) -> Sequence[str]:
+        """Remove a creator from a small batch of events, and return the IDs of the events."""
         ...
 
     async def delete_daily_counts(self, organization_id: str) -> int:

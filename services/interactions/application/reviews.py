@@ -1,7 +1,8 @@
 """Use cases for attendees' reviews of past events and for organizers' replies."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from textwrap import indent
 
 import msgspec
 
@@ -12,6 +13,7 @@ from services.contracts.messages import (
     ReviewReplied,
     ReviewReplyDeleted,
 )
+from services.contracts.moderation import Snapshot, review_target_id
 from services.interactions import domain
 from services.interactions.application.ports import (
     Attendance,
@@ -20,7 +22,9 @@ from services.interactions.application.ports import (
 )
 from services.interactions.application.transactions import Transactions
 from services.interactions.application.user_lists import require_user
+from services.interactions.application.visibility import Visibility
 from services.interactions.domain import Event, Ratings, Review, ReviewFilter, User
+from services.kit import audit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
@@ -51,6 +55,7 @@ class ReviewUseCases:
 
     events: Replica[Event]
     users: Replica[User]
+    visibility: Visibility
     attendance: Attendance
     blocks: Blocks
     reviews: Reviews
@@ -71,7 +76,9 @@ class ReviewUseCases:
             ConflictError: the user has already reviewed the event.
         """
         caller.check_self(user_id)
-        event = domain.check_reviewable(await self.events.get(event_id), user_id)
+        event = domain.check_reviewable(
+            await self.visibility.require_event(None, event_id), user_id
+        )
         user = await require_user(self.users, user_id)
         creator_id = event.organizations[0]
         if not await self.attendance.exists(event_id, user_id):
@@ -100,7 +107,7 @@ class ReviewUseCases:
     def _new(self, event: Event, event_id: str, user_id: str, content: ReviewContent) -> Review:
         now = self.clock()
         return Review(
-            id=f"{event_id}:{user_id}",
+            id=review_target_id(event_id, user_id),
             event_id=event_id,
             user_id=user_id,
             creator_id=event.organizations[0],
@@ -112,12 +119,37 @@ class ReviewUseCases:
             updated_at=now,
         )
 
-    async def get(self, event_id: str, user_id: str) -> Review:
+    async def get(self, event_id: str, user_id: str, visitor: Identity | None = None) -> Review:
         """Return a user's review of an event.
+
+        Raises:
+            NotFoundError: the review does not exist or is hidden.
+        """
+        review = await self._load_visible(visitor, event_id, user_id)
+        return review.without_organizers(self.visibility.hidden_from(visitor).user_ids)
+
+    async def snapshot(self, target_id: str) -> Snapshot:
+        """Return a review and its reply for a moderation case, even if the review is hidden.
 
         Raises:
             NotFoundError: the review does not exist.
         """
+        event_id, _, user_id = target_id.partition(":")
+        review = await self._load(event_id, user_id)
+        # The comment is quoted, so that its author cannot forge a reply by the organizer.
+        paragraphs = [f"{review.rating}/5", indent(review.comment or "", "> ")]
+        if review.reply is not None:
+            paragraphs.append(f"Organizer's reply:\n{indent(review.reply.text, '> ')}")
+        text = "\n\n".join(filter(None, paragraphs))
+        return Snapshot(target_id=review.id, owner_id=review.user_id, title=review.title, text=text)
+
+    async def _load_visible(self, visitor: Identity | None, event_id: str, user_id: str) -> Review:
+        review = await self._load(event_id, user_id)
+        if review.is_hidden_by(self.visibility.hidden_from(visitor)):
+            raise NotFoundError("no such review")
+        return review
+
+    async def _load(self, event_id: str, user_id: str) -> Review:
         review = await self.reviews.get(event_id, user_id)
         if review is None:
             raise NotFoundError("no such review")
@@ -138,14 +170,10 @@ class ReviewUseCases:
         comment = domain.comment(content.comment)
         title = None if content.title is None else domain.title(content.title)
         now = self.clock()
-        await self._change(event_id, user_id, lambda old: old.edited(rating, title, comment, now))
 
-    async def _change(
-        self, event_id: str, user_id: str, change: Callable[[Review], Review]
-    ) -> None:
         async def work() -> None:
-            old = await self.get(event_id, user_id)
-            await self.reviews.replace(old, change(old))
+            old = await self._load_visible(caller, event_id, user_id)
+            await self.reviews.replace(old, old.edited(rating, title, comment, now))
 
         await self.transactions.grouped(work)
 
@@ -159,7 +187,7 @@ class ReviewUseCases:
         caller.check_self(user_id)
 
         async def work() -> None:
-            review = await self.get(event_id, user_id)
+            review = await self._load(event_id, user_id)
             revision = await self.reviews.remove(review)
             deleted = ReviewDeleted(
                 creator_id=review.creator_id, event_id=event_id, user_id=user_id
@@ -183,7 +211,7 @@ class ReviewUseCases:
         organization = await require_user(self.users, organization_id)
 
         async def work() -> None:
-            old = await self.get(event_id, user_id)
+            old = await self._load_visible(caller, event_id, user_id)
             old.check_may_reply(organization_id, await self.events.get(event_id))
             revision = await self.reviews.replace(
                 old, old.with_reply(organization_id, reply, self.clock())
@@ -197,6 +225,7 @@ class ReviewUseCases:
                     organization_avatar=organization.avatar,
                 )
                 await self.outbox.append(replied, key=event_id, version=revision)
+            await audit.record_team_action(self.outbox, caller, "review.reply", old.id)
 
         await self.transactions.grouped(work)
 
@@ -209,7 +238,7 @@ class ReviewUseCases:
         """
 
         async def work() -> None:
-            old = await self.get(event_id, user_id)
+            old = await self._load_visible(caller, event_id, user_id)
             old.check_may_reply(caller.as_user(), await self.events.get(event_id))
             if old.reply is None:
                 raise NotFoundError("no such reply")
@@ -217,17 +246,21 @@ class ReviewUseCases:
             revision = await self.reviews.replace(old, new)
             deleted = ReviewReplyDeleted(event_id=event_id, user_id=user_id)
             await self.outbox.append(deleted, key=event_id, version=revision)
+            await audit.record_team_action(self.outbox, caller, "review.delete-reply", old.id)
 
         await self.transactions.grouped(work)
 
-    async def list_for_event(self, event_id: str, rating: int | None, window: Window) -> ReviewPage:
+    async def list_for_event(
+        self, event_id: str, rating: int | None, window: Window, visitor: Identity | None = None
+    ) -> ReviewPage:
         """Return a page of an event's reviews, newest first, optionally for one rating.
 
         Raises:
-            NotFoundError: the event is unknown or a draft.
+            NotFoundError: the event is unknown, a draft or hidden.
         """
-        domain.check_visible(await self.events.get(event_id))
-        return await self._page(ReviewFilter("eventId", event_id, rating), window)
+        await self.visibility.require_event(visitor, event_id)
+        hidden = self.visibility.hidden_from(visitor)
+        return await self._page(ReviewFilter("eventId", event_id, rating, hidden), window)
 
     async def list_for_organization(
         self,
@@ -245,18 +278,20 @@ class ReviewUseCases:
         Raises:
             NotFoundError: the user is unknown.
         """
-        await require_user(self.users, user_id)
-        review_filter = ReviewFilter(ROLES[role or "all"], user_id, rating)
+        await self.visibility.require_user(visitor, user_id)
+        hidden = self.visibility.hidden_from(visitor)
+        review_filter = ReviewFilter(ROLES[role or "all"], user_id, rating, hidden)
         return await self._public_page(visitor, review_filter, window)
 
-    async def statistics(self, user_id: str) -> Ratings:
+    async def statistics(self, user_id: str, visitor: Identity | None = None) -> Ratings:
         """Return the rating distribution over all events of an organization.
 
         Raises:
             NotFoundError: the user is unknown.
         """
-        await require_user(self.users, user_id)
-        return await self.reviews.ratings(ReviewFilter(ROLES["all"], user_id))
+        await self.visibility.require_user(visitor, user_id)
+        hidden = self.visibility.hidden_from(visitor)
+        return await self.reviews.ratings(ReviewFilter(ROLES["all"], user_id, hidden=hidden))
 
     async def list_for_user(
         self,
@@ -271,11 +306,12 @@ class ReviewUseCases:
         Raises:
             NotFoundError: the user is unknown.
         """
-        await require_user(self.users, user_id)
-        review_filter = ReviewFilter("userId", user_id, rating)
+        await self.visibility.require_user(visitor, user_id)
+        hidden = self.visibility.hidden_from(visitor)
+        review_filter = ReviewFilter("userId", user_id, rating, hidden)
         if not search.strip():
             return await self._public_page(visitor, review_filter, window)
-        reviews = await self.reviews.page(review_filter, MAX_REVIEWS)
+        reviews = await self._list(review_filter, MAX_REVIEWS)
         events = await self.events.get_many([item.event_id for item in reviews])
         # Hide unlisted events before matching, so that a search cannot reveal their names.
         reviews = _as_listed(visitor, reviews, events)
@@ -310,8 +346,13 @@ class ReviewUseCases:
         return ReviewPage(_as_listed(visitor, page.items, events), window, page.ratings)
 
     async def _page(self, review_filter: ReviewFilter, window: Window) -> ReviewPage:
-        items = await self.reviews.page(review_filter, window)
+        items = await self._list(review_filter, window)
         return ReviewPage(items, window, await self.reviews.ratings(review_filter))
+
+    async def _list(self, review_filter: ReviewFilter, window: Window) -> list[Review]:
+        reviews = await self.reviews.page(review_filter, window)
+        hidden_ids = review_filter.hidden.user_ids
+        return [review.without_organizers(hidden_ids) for review in reviews]
 
 
 def _as_listed(

@@ -21,9 +21,10 @@ from services.interactions.application.ports import (
 )
 from services.interactions.domain import Event, Review, ReviewFilter, User
 from services.kit.erasure import Erased
+from services.kit.hidden_creators import keep_events_hidden
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import instant_text
-from services.kit.storage.ports import Replica
+from services.kit.storage.ports import Replica, Restrictions
 
 PAGE = 500
 RETENTION_REASON = "other users wrote these reviews, which no longer identify you as the organizer"
@@ -50,6 +51,7 @@ class UserData:
     insights: Insights
     page_views: PageViews
     purchase_times: PurchaseTimes
+    restrictions: Restrictions
 
     async def erase(self, user_id: str) -> Erased:
         """Delete a user's activity, and remove the user's ID from reviews of their events.
@@ -68,6 +70,7 @@ class UserData:
             "days": await self.insights.delete_daily_counts(user_id),
         }
         await self.purchase_times.erase_user(user_id)
+        await keep_events_hidden(self.restrictions, user_id, self.insights.detach_events)
         retained = await self.reviews.anonymize_organizer(user_id)
         removed["profile copies"] = await self.users.delete(user_id)
         return Erased(

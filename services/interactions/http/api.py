@@ -13,6 +13,7 @@ from services.interactions.domain import RATINGS
 from services.interactions.http.controllers import EventController, OrganizationController
 from services.interactions.http.page_views import PageViewController
 from services.interactions.http.parameters import MAX_LIMIT, STATUSES
+from services.interactions.http.snapshots import snapshot
 from services.interactions.http.users import UserController
 from services.kit.http.api_docs.openapi import Parameters, described, integer_parameter
 from services.kit.http.app import Api
@@ -65,7 +66,7 @@ PARAMETERS: Parameters = {
 
 API = Api(
     summary="Likes, follows, reviews with replies, attendance, blocks and page views.",
-    routes=[EventController, OrganizationController, UserController, PageViewController],
+    routes=[EventController, OrganizationController, UserController, PageViewController, snapshot],
     legacy_error_format=status_object,
     parameters=PARAMETERS,
     status="ok",

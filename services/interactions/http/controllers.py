@@ -83,13 +83,14 @@ class EventController(Controller):
     async def likers(
         self,
         event_id: FromPath[str],
+        visitor: Visitor,
         likes: NamedDependency[LikeUseCases],
         limit: Limit = None,
         offset: Limit = None,
     ) -> PersonList:
         """Return the users who like the event, newest like first."""
         window = parse_window(limit, offset)
-        page = await likes.list_for_event(event_id, window)
+        page = await likes.list_for_event(event_id, window, visitor)
         cache_likes_response(event_id)
         return schemas.user_list(page, window, limit)
 
@@ -225,6 +226,7 @@ class EventController(Controller):
     async def reviews(
         self,
         event_id: FromPath[str],
+        visitor: Visitor,
         reviews: NamedDependency[ReviewUseCases],
         rating: Limit = None,
         limit: Limit = None,
@@ -232,7 +234,7 @@ class EventController(Controller):
     ) -> ReviewList:
         """Return the event's reviews, newest first, with rating statistics."""
         page = await reviews.list_for_event(
-            event_id, parse_rating(rating), parse_window(limit, offset)
+            event_id, parse_rating(rating), parse_window(limit, offset), visitor
         )
         return schemas.reviews(page, limit)
 
@@ -280,10 +282,13 @@ class OrganizationController(Controller):
         summary="Get an organization's rating statistics",
     )
     async def statistics(
-        self, organization_id: FromPath[str], reviews: NamedDependency[ReviewUseCases]
+        self,
+        organization_id: FromPath[str],
+        visitor: Visitor,
+        reviews: NamedDependency[ReviewUseCases],
     ) -> Statistics:
         """Return the average rating and the number of reviews per rating."""
-        ratings = await reviews.statistics(organization_id)
+        ratings = await reviews.statistics(organization_id, visitor)
         # Signed-in users bypass the cache, because they may have just written a review.
         mark_public(Public(source_ids=(organization_id,), is_writer=lambda _: True))
         return Statistics(**schemas.statistics(ratings))

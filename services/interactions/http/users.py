@@ -37,7 +37,7 @@ from services.interactions.http.schemas import (
     ReviewView,
 )
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, Visitor
+from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, Visitor
 from services.kit.http.paging import cursor_window, page_from_total
 
 
@@ -55,10 +55,10 @@ class UserController(Controller):
         summary="Get a user's follow overview",
     )
     async def overview(
-        self, user_id: FromPath[str], follows: NamedDependency[FollowUseCases]
+        self, user_id: FromPath[str], visitor: Visitor, follows: NamedDependency[FollowUseCases]
     ) -> FollowOverview:
         """Return the 100 newest followers and followed accounts, with both totals."""
-        followers, following = await follows.overview(user_id)
+        followers, following = await follows.overview(user_id, visitor)
         return FollowOverview(
             followers=[schemas.person(user) for user in followers.items],
             total_followers=followers.total,
@@ -111,13 +111,14 @@ class UserController(Controller):
     async def following(
         self,
         user_id: FromPath[str],
+        visitor: Visitor,
         follows: NamedDependency[FollowUseCases],
         limit: Limit = None,
         offset: Limit = None,
     ) -> PersonList:
         """Return the accounts that the user follows, newest follow first."""
         window = parse_window(limit, offset)
-        return schemas.user_list(await follows.following(user_id, window), window, limit)
+        return schemas.user_list(await follows.following(user_id, window, visitor), window, limit)
 
     @get(
         "/followers",
@@ -129,13 +130,14 @@ class UserController(Controller):
     async def followers(
         self,
         user_id: FromPath[str],
+        visitor: Visitor,
         follows: NamedDependency[FollowUseCases],
         limit: Limit = None,
         offset: Limit = None,
     ) -> PersonList:
         """Return the user's followers, newest first."""
         window = parse_window(limit, offset)
-        return schemas.user_list(await follows.followers(user_id, window), window, limit)
+        return schemas.user_list(await follows.followers(user_id, window, visitor), window, limit)
 
     @get(
         "/following/{other_id:str}",
@@ -148,10 +150,11 @@ class UserController(Controller):
         self,
         user_id: FromPath[str],
         other_id: FromPath[str],
+        visitor: Visitor,
         follows: NamedDependency[FollowUseCases],
     ) -> IsFollowing:
         """Return whether the user follows the other user."""
-        return IsFollowing(await follows.is_following(user_id, other_id))
+        return IsFollowing(await follows.is_following(user_id, other_id, visitor))
 
     @delete(
         "/following/{other_id:str}",
@@ -215,6 +218,7 @@ class UserController(Controller):
         "/blocks/{other_id:str}",
         security=BEARER,
         responses=documented(401, 403, 404, 503, codes={409: ["no-change"]}),
+        opt=ALLOWS_SUSPENDED,
         operation_id="blockUser",
         summary="Block a user",
     )
@@ -234,6 +238,7 @@ class UserController(Controller):
         status_code=200,
         security=BEARER,
         responses=documented(401, 403, 503, codes={404: ["no-change"]}),
+        opt=ALLOWS_SUSPENDED,
         operation_id="unblockUser",
         summary="Unblock a user",
     )
@@ -265,6 +270,7 @@ class UserController(Controller):
         "/privacy",
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="updatePrivacySettings",
         summary="Update privacy settings",
     )
@@ -355,10 +361,11 @@ class UserController(Controller):
         self,
         user_id: FromPath[str],
         event_id: FromPath[str],
+        visitor: Visitor,
         reviews: NamedDependency[ReviewUseCases],
     ) -> ReviewView:
         """Return the user's review of an event."""
-        return schemas.review(await reviews.get(event_id, user_id))
+        return schemas.review(await reviews.get(event_id, user_id, visitor))
 
     @get(
         "/participations",

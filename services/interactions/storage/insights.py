@@ -6,11 +6,13 @@ from datetime import date
 import msgspec
 from pymongo import DESCENDING
 
+from services.contracts.messages import DELETED_USER_ID
 from services.interactions.domain import DRAFT, Day, Event
 from services.interactions.storage import daily_counts
 from services.interactions.storage.daily_counts import DAILY_COUNTS, Change, day_id
 from services.interactions.storage.relations import EVENTS
 from services.kit.http.paging import Window
+from services.kit.runtime import write_budget
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
 
@@ -89,6 +91,15 @@ class MongoInsights:
                 Change(creator_id, row["_id"], counter, by * row["number"]) async for row in rows
             ]
             await daily_counts.count(self._days, changes)
+
+    async def detach_events(self, creator_id: str) -> Sequence[str]:
+        """Remove a creator from a small batch of events, and return the IDs of the events."""
+        query = {"creatorId": creator_id}
+        batch = await mongo.within_budget(self._events, query, write_budget.ROUND_TRIPS)
+        event_ids = await self._events.distinct("_id", batch, session=mongo.session())
+        change = {"$set": {"creatorId": DELETED_USER_ID}}
+        await self._events.update_many(batch, change, session=mongo.session())
+        return event_ids
 
     async def delete_daily_counts(self, organization_id: str) -> int:
         """Delete an organization's daily counts, and return the number of days."""

@@ -142,25 +142,26 @@ class MongoRelation(Generic[Name]):
         *,
         first: Collection[str] = (),
         needs_opt_in: bool = False,
+        exclude: Collection[str] = (),
     ) -> Sequence[str]:
         """Return a page of the IDs of users who like, attend, follow or block `target`.
 
         The newest entry comes first, and hidden entries are omitted. With `needs_opt_in`, only
         users who agreed to show their future attendance are listed.
 
-        Users in `first` are listed before all others.
+        Users in `first` are listed before all others. Users in `exclude` are omitted.
         """
         shown: Document = {"target": target, "hidden": False}
         if needs_opt_in:
             shown["optedIn"] = True
-        ids = [_id(target, user_id) for user_id in first]
+        ids = [_id(target, user_id) for user_id in first if user_id not in exclude]
         prioritized = (
             await self._find({**shown, "_id": {"$in": ids}}, Window(len(ids), 0)) if ids else []
         )
         user_ids = prioritized[window.offset : window.offset + window.limit]
         remaining = Window(window.limit - len(user_ids), max(window.offset - len(prioritized), 0))
         if remaining.limit:
-            others = {**shown, "userId": {"$nin": prioritized}} if prioritized else shown
+            others = shown | _excluding("userId", [*prioritized, *exclude])
             user_ids += await self._find(others, remaining)
         return user_ids
 
@@ -168,32 +169,47 @@ class MongoRelation(Generic[Name]):
         rows = self._rows.find(query, {"userId": 1}, session=mongo.session()).sort(NEWEST)
         return [row["userId"] async for row in rows.skip(window.offset).limit(window.limit)]
 
-    async def count_hidden(self, target: str, *, needs_opt_in: bool = False) -> int:
+    async def count_hidden(
+        self, target: str, *, needs_opt_in: bool = False, exclude: Collection[str] = ()
+    ) -> int:
         """Count an event's likes or participants that are hidden by privacy settings.
 
         With `needs_opt_in`, users who have not agreed to show future attendance also count as
-        hidden.
+        hidden. Users in `exclude` are not counted.
         """
         query: Document = {"hidden": True}
         if needs_opt_in:
             query = {"$or": [query, {"optedIn": {"$ne": True}}]}
+        query |= _excluding("userId", exclude)
         return await self._rows.count_documents({"target": target, **query})
 
+    async def count_among(self, target: str, user_ids: Collection[str]) -> int:
+        """Count the given users who like, attend, follow or block `target`."""
+        if not user_ids:
+            return 0
+        ids = [_id(target, user_id) for user_id in user_ids]
+        return await self._rows.count_documents({"_id": {"$in": ids}})
+
     async def list_entries(
-        self, user_id: str, window: Window, *, oldest: bool = False
+        self, user_id: str, window: Window, *, oldest: bool = False, exclude: Collection[str] = ()
     ) -> Sequence[RelationEntry]:
         """Return a page of a user's likes, attendance, follows or blocks.
 
-        The newest entry comes first, unless `oldest` is set.
+        The newest entry comes first, unless `oldest` is set. Targets in `exclude` are omitted.
         """
         order = [(field, ASCENDING if oldest else DESCENDING) for field, _ in NEWEST]
-        rows = self._rows.find({"userId": user_id}, session=mongo.session()).sort(order)
+        query = {"userId": user_id, **_excluding("target", exclude)}
+        rows = self._rows.find(query, session=mongo.session()).sort(order)
         rows = rows.skip(window.offset).limit(window.limit)
         return [RelationEntry(row["target"], row["createdAt"]) async for row in rows]
 
-    async def count(self, user_id: str) -> int:
-        """Count a user's likes, attended events, follows or blocks, including hidden ones."""
-        return await self._rows.count_documents({"userId": user_id}, session=mongo.session())
+    async def count(self, user_id: str, *, exclude: Collection[str] = ()) -> int:
+        """Count a user's likes, attended events, follows or blocks, including hidden ones.
+
+        Targets in `exclude` are not counted.
+        """
+        query = {"userId": user_id, **_excluding("target", exclude)}
+        return await self._rows.count_documents(query, session=mongo.session())
 
     async def set_visibility(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
         """Apply a user's privacy settings to all of their stored likes or attendance."""
@@ -230,6 +246,10 @@ class MongoRelation(Generic[Name]):
         allows.
         """
         return await mongo.delete_within_budget(self._rows, {"target": target})
+
+
+def _excluding(field: str, ids: Collection[str]) -> Document:
+    return {field: {"$nin": list(ids)}} if ids else {}
 
 
 def _id(target: str, user_id: str) -> str:

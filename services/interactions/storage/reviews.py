@@ -8,7 +8,14 @@ from pymongo import ASCENDING, DESCENDING, IndexModel
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts.messages import DELETED_USER_ID
-from services.interactions.domain import RATINGS, Ratings, Review, ReviewFilter, count_ratings
+from services.interactions.domain import (
+    RATINGS,
+    HiddenContent,
+    Ratings,
+    Review,
+    ReviewFilter,
+    count_ratings,
+)
 from services.interactions.storage import daily_counts, target_counters
 from services.interactions.storage.daily_counts import DAILY_COUNTS, Change
 from services.interactions.storage.relations import EVENTS, NEWEST, USERS
@@ -20,6 +27,7 @@ from services.kit.storage.mongo import Document, Mongo
 
 COLLECTION = "reviews"
 REPLY_AUTHOR = "reply.userId"
+MAX_HIDDEN = 5_000
 # Maps a review filter field to the collection and fields that store its rating counts. Counts by
 # author are not stored, but computed on demand.
 RATING_COUNTERS = {
@@ -99,24 +107,45 @@ class MongoReviews:
 
     async def page(self, review_filter: ReviewFilter, window: Window) -> Sequence[Review]:
         """Return a page of the reviews that match a filter, newest first."""
-        rows = self._rows.find(_query(review_filter), session=mongo.session()).sort(NEWEST)
+        rows = self._rows.find(_visible_query(review_filter), session=mongo.session()).sort(NEWEST)
         documents = await rows.skip(window.offset).limit(window.limit).to_list()
         return [from_document(row, Review) for row in documents]
 
     async def ratings(self, review_filter: ReviewFilter) -> Ratings:
         """Return how many reviews gave each rating."""
         if review_filter.field not in RATING_COUNTERS:
-            rows = self._rows.find(_query(review_filter), {"rating": 1})
+            rows = self._rows.find(_visible_query(review_filter), {"rating": 1})
             return count_ratings([row["rating"] async for row in rows])
         collection, fields = RATING_COUNTERS[review_filter.field]
         row: Document = (
             await self._database[collection].find_one({"_id": review_filter.value}) or {}
         )
         selected = RATINGS if review_filter.rating is None else [str(review_filter.rating)]
-        return {
+        totals = {
             rating: sum(row.get(field, {}).get(rating, 0) for field in fields)
             for rating in selected
         }
+        # The counters include hidden reviews, so that reversing a measure needs no write.
+        hidden = await self._hidden_ratings(review_filter)
+        return {rating: max(total - hidden.get(rating, 0), 0) for rating, total in totals.items()}
+
+    async def _hidden_ratings(self, review_filter: ReviewFilter) -> Ratings:
+        conditions = _hidden_conditions(review_filter.hidden)
+        if not conditions:
+            return {}
+        stages: list[Document] = [
+            {"$match": {**_query(review_filter), "$or": conditions}},
+            {"$sortByCount": "$rating"},
+        ]
+        return {str(row["_id"]): row["count"] async for row in await self._rows.aggregate(stages)}
+
+    async def list_hidden(self, review_filter: ReviewFilter) -> Sequence[Review]:
+        """Return up to 5,000 reviews that the filter excludes only because they are hidden."""
+        conditions = _hidden_conditions(review_filter.hidden)
+        if not conditions:
+            return []
+        rows = self._rows.find({**_query(review_filter), "$or": conditions}).limit(MAX_HIDDEN)
+        return [from_document(row, Review) async for row in rows]
 
     async def reviewed_event_ids(self, event_ids: Sequence[str], user_id: str) -> Collection[str]:
         """Return the given event IDs that the user has reviewed."""
@@ -196,3 +225,21 @@ def _query(review_filter: ReviewFilter) -> dict[str, Any]:
         else review_filter.rating
     )
     return {review_filter.field: review_filter.value, "rating": rating}
+
+
+def _visible_query(review_filter: ReviewFilter) -> Document:
+    conditions = _hidden_conditions(review_filter.hidden)
+    return _query(review_filter) | ({"$nor": conditions} if conditions else {})
+
+
+def _hidden_conditions(hidden: HiddenContent) -> list[Document]:
+    """Return the query conditions, any of which hides a review. See `Review.is_hidden_by`."""
+    not_viewer = {"$ne": hidden.viewer_id}
+    conditions: list[Document] = []
+    if user_ids := list(hidden.user_ids):
+        conditions += [{"userId": {"$in": user_ids}}, {"creatorId": {"$in": user_ids}}]
+    if event_ids := list(hidden.restrictions.hidden_events):
+        conditions.append({"eventId": {"$in": event_ids}, "creatorId": not_viewer})
+    if review_ids := list(hidden.restrictions.hidden_reviews):
+        conditions.append({"_id": {"$in": review_ids}, "userId": not_viewer})
+    return conditions

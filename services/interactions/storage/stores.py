@@ -11,7 +11,7 @@ from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS, USERS, MongoRelation
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Indexes, Mongo
-from services.kit.storage.ports import Outbox, Replica
+from services.kit.storage.ports import Outbox, Replica, Restrictions
 from services.kit.storage.replica import MongoReplica, MongoUserReplica
 
 INDEXES: Indexes = {
@@ -37,11 +37,14 @@ class Stores:
     purchase_times: ports.PurchaseTimes
     follows: ports.Follows
     blocks: ports.Blocks
+    restrictions: Restrictions
     outbox: Outbox
     transactions: Transactions
 
 
-def mongo_stores(database: Mongo, outbox: Outbox, media_url: str) -> Stores:
+def mongo_stores(
+    database: Mongo, outbox: Outbox, restrictions: Restrictions, media_url: str
+) -> Stores:
     """Create the MongoDB repositories. `media_url` is the public base URL of avatars."""
     return Stores(
         events=MongoReplica(database, EVENTS, Event),
@@ -55,6 +58,7 @@ def mongo_stores(database: Mongo, outbox: Outbox, media_url: str) -> Stores:
         purchase_times=purchase_times.MongoPurchaseTimes(database),
         follows=MongoRelation(database, "follows", of=USERS, counter="followers"),
         blocks=MongoRelation(database, "blocks", of=USERS, counter="blockers"),
+        restrictions=restrictions,
         outbox=outbox,
         transactions=Transactions(single=database.transaction, grouped=GroupCommit(database)),
     )

@@ -45,6 +45,7 @@ from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
 from services.kit.runtime import metrics
 from services.kit.runtime.clock import instant_text, utc_now
 from services.kit.runtime.health import Health
+from services.kit.storage.ports import Restrictions
 
 API_VERSION = metadata.version("eventonight")
 JSON_BYTES = 1_000_000
@@ -57,6 +58,8 @@ BEARER: list[dict[str, list[str]]] = [{"bearer": []}]
 REVEALS_CREDENTIAL = MappingProxyType({"reveals_credential": True})
 # Route option: the handler calls `check_session` itself, just before its first side effect.
 DEFERS_SESSION_CHECK = MappingProxyType({"defers_session_check": True})
+# Route option: a suspended account may call this route although it modifies data.
+ALLOWS_SUSPENDED = MappingProxyType({"allows_suspended": True})
 
 AnyRequest = Request[Any, Any, Any]
 AnyConnection = ASGIConnection[Any, Any, Any, Any]
@@ -73,7 +76,8 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
 
     Raises:
         UnauthenticatedError: The token is missing or invalid, or the session has ended.
-        ForbiddenError: The caller may not call this route for the requested organization.
+        ForbiddenError: The caller may not call this route for the requested organization, or is
+            suspended.
         UnavailableError: The token signing keys or the membership cannot be fetched.
     """
     if isinstance(handler, HTTPRouteHandler) and (
@@ -82,11 +86,38 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
     ):
         caller = await _identity(connection)
         connection.scope["auth"] = await teams.authorize_member(connection, caller)
+        _check_suspension(connection, handler)
         needs_session = not handler.http_methods <= SAFE_METHODS or handler.opt.get(
             "reveals_credential"
         )
         if needs_session and not handler.opt.get("defers_session_check"):
             await check_session(connection)
+
+
+def _check_suspension(connection: AnyConnection, handler: HTTPRouteHandler) -> None:
+    """Deny a suspended account's writes, and everything that it would do for a team."""
+    # The media service has no copy of the restrictions, and accepts writes only from services.
+    restrictions: Restrictions | None = connection.app.state.get("restrictions")
+    if restrictions is None:
+        return
+    caller: Identity = connection.scope["auth"]
+    restrictions.active.check_not_suspended(caller.actor_id)
+    if not (handler.http_methods <= SAFE_METHODS or handler.opt.get("allows_suspended")):
+        restrictions.active.check_not_suspended(caller.user_id)
+
+
+async def administrators_only(connection: AnyConnection, _: BaseRouteHandler) -> None:
+    """Admit only administrators (a Litestar guard). The route must declare ``security=BEARER``.
+
+    Raises:
+        ForbiddenError: The caller is no administrator, has no second factor, or is suspended.
+        UnauthenticatedError: The session has ended. Reads check it too, as they show private data.
+    """
+    caller: Identity = connection.scope["auth"]
+    caller.check_administrator()
+    if restrictions := connection.app.state.get("restrictions"):
+        restrictions.active.check_not_suspended(caller.user_id)
+    await check_session(connection)
 
 
 async def check_session(connection: AnyConnection) -> None:

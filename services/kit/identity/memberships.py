@@ -48,9 +48,7 @@ async def act_for(caller: Identity, organization_id: str, memberships: Membershi
         UnavailableError: The membership cannot be looked up.
     """
     user_id = caller.as_user()
-    grant = None
-    if _USER_ID.fullmatch(organization_id):
-        grant = await memberships.grant(organization_id, user_id)
+    grant = await _find_grant(organization_id, user_id, memberships)
     if grant is None:
         message = f"{teams.HEADER}: you are not a member of this organization's team"
         raise ForbiddenError(message, code="not-a-member")
@@ -63,6 +61,25 @@ async def act_for(caller: Identity, organization_id: str, memberships: Membershi
         permissions=grant.permissions,
         event_ids=grant.event_ids,
     )
+
+
+async def check_impartial(caller: Identity, organization_id: str, memberships: Memberships) -> None:
+    """Check that an administrator may decide about an organization.
+
+    Raises:
+        ForbiddenError: The caller is the organization or a member of its team.
+        UnavailableError: The membership cannot be looked up.
+    """
+    user_id = caller.as_user()
+    if user_id == organization_id or await _find_grant(organization_id, user_id, memberships):
+        message = "another administrator must decide about you or your organization"
+        raise ForbiddenError(message, code="own-case")
+
+
+async def _find_grant(organization_id: str, user_id: str, memberships: Memberships) -> Grant | None:
+    if not _USER_ID.fullmatch(organization_id):
+        return None
+    return await memberships.grant(organization_id, user_id)
 
 
 class HttpMemberships:

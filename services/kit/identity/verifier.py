@@ -12,7 +12,7 @@ from joserfc import jws
 from joserfc.errors import JoseError
 
 from services.contracts.errors import ForbiddenError, InvalidError, UnauthenticatedError
-from services.contracts.roles import PLATFORM, SERVICE
+from services.contracts.roles import ADMIN, SERVICE
 from services.contracts.teams import Permission
 from services.kit.identity.signing_keys import SigningKeys
 
@@ -43,6 +43,7 @@ class Identity(msgspec.Struct, frozen=True):
         actor_id: User ID of the team member, or ``None`` if the account acts as itself.
         permissions: The team member's permissions. Use `can` to test them.
         event_ids: The events that the team member is limited to, or ``None`` for all events.
+        has_second_factor: The user entered a one-time code to sign in (``amr``, RFC 8176).
     """
 
     subject: str
@@ -56,6 +57,7 @@ class Identity(msgspec.Struct, frozen=True):
     actor_id: str | None = None
     permissions: frozenset[Permission] = frozenset()
     event_ids: frozenset[str] | None = None
+    has_second_factor: bool = False
 
     def can(self, permission: Permission) -> bool:
         """Return whether the caller has a permission. An account acting as itself has them all."""
@@ -118,10 +120,13 @@ class Identity(msgspec.Struct, frozen=True):
         if SERVICE not in self.roles:
             raise ForbiddenError("services only")
 
-    def check_platform(self) -> None:
-        """Raise `ForbiddenError` unless the caller is a platform administrator."""
-        if PLATFORM not in self.roles:
-            raise ForbiddenError("platform administrators only")
+    def check_administrator(self) -> None:
+        """Raise `ForbiddenError` unless the caller is an administrator with a second factor."""
+        if ADMIN not in self.roles or self.user_id is None:
+            raise ForbiddenError("administrators only")
+        if not self.has_second_factor:
+            message = "set up two-factor authentication, then sign in again with a one-time code"
+            raise ForbiddenError(message, code="second-factor-required")
 
     def as_user(self) -> str:
         """Return the caller's user ID.
@@ -156,6 +161,7 @@ class _Claims(msgspec.Struct, frozen=True):
     typ: str = ""
     user_id: str | None = None
     email_verified: bool = False
+    amr: tuple[str, ...] = ()
     realm_access: _Access = _Access()
 
 
@@ -274,6 +280,7 @@ class TokenVerifier:
             claims.sid,
             claims.iat,
             claims.email_verified,
+            has_second_factor="otp" in claims.amr,
         )
 
     def _cache_identity(self, digest: bytes, identity: Identity) -> None:

@@ -13,14 +13,17 @@ from aio_pika.abc import (
     AbstractQueue,
 )
 from aio_pika.exceptions import (
-    AMQPConnectionError,
+    AMQPError,
+    ChannelInvalidStateError,
     ChannelNotFoundEntity,
     DeliveryError,
     PublishError,
 )
 
 from services.contracts.errors import NotFoundError, UnavailableError
+from services.contracts.messages import decode
 from services.kit.messaging.broker import Broker
+from services.kit.runtime.clock import instant_text, parse_instant
 
 SUFFIX = ".dlq"
 ORIGIN_HEADER = "x-first-death-queue"
@@ -36,6 +39,8 @@ class DeadLetter(msgspec.Struct, frozen=True):
     routing_key: str
     reason: str
     body: str
+    key: str
+    occurred_at: str | None
 
 
 def queue_of(partition: str) -> str:
@@ -120,7 +125,7 @@ async def _channel(broker: Broker) -> AsyncIterator[AbstractChannel]:
     try:
         async with await broker.connect() as connection, asyncio.timeout(60):
             yield await connection.channel(publisher_confirms=True, on_return_raises=True)
-    except (AMQPConnectionError, TimeoutError) as error:
+    except (AMQPError, ChannelInvalidStateError, OSError) as error:
         raise UnavailableError(f"the broker is unreachable: {error!r}") from error
 
 
@@ -167,4 +172,13 @@ def _describe(message: AbstractIncomingMessage) -> DeadLetter:
         str(message.headers.get("event-type", message.routing_key or "")),
         str(message.headers.get("x-first-death-reason", "unknown")),
         message.body[:PREVIEW_CHARACTERS].decode(errors="replace"),
+        str(message.headers.get("key", "")),
+        _occurred_at(message.body),
     )
+
+
+def _occurred_at(body: bytes) -> str | None:
+    try:
+        return instant_text(parse_instant(decode(body).occurred_at))
+    except (msgspec.DecodeError, ValueError):
+        return None

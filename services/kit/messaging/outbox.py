@@ -26,6 +26,7 @@ from pymongo import ASCENDING, IndexModel
 from pymongo.errors import PyMongoError
 
 from services.contracts.messages import Message, encode
+from services.contracts.service_status import OutboxBacklog
 from services.kit import tracing
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.cancellation import cancel_and_wait
@@ -134,6 +135,17 @@ class Outbox:
     async def erase_bodies(self, subject: str) -> None:
         """Erase the retained messages about a deleted record. Call this outside a transaction."""
         await _erase_bodies(self._rows, [subject])
+
+    async def backlog(self) -> OutboxBacklog:
+        """Return the number and age of the unpublished messages."""
+        return await _backlog(self._rows)
+
+
+async def _backlog(rows: mongo.Collection) -> OutboxBacklog:
+    oldest = await rows.find_one({"pending": True}, {"createdAt": 1}, sort=[("_id", 1)])
+    depth = await rows.count_documents({"pending": True}, limit=100_000) if oldest else 0
+    age = (utc_now() - oldest["createdAt"]).total_seconds() if oldest else 0.0
+    return OutboxBacklog(pending=depth, oldest_seconds=max(age, 0.0))
 
 
 async def _erase_bodies(rows: mongo.Collection, subjects: Sequence[str]) -> None:
@@ -322,10 +334,8 @@ class Relay:
         if now < self._next_metrics_at:
             return
         self._next_metrics_at = now + METRICS_INTERVAL_SECONDS
-        oldest = await self._rows.find_one({"pending": True}, {"createdAt": 1}, sort=[("_id", 1)])
-        depth = await self._rows.count_documents({"pending": True}, limit=100_000) if oldest else 0
-        age = (utc_now() - oldest["createdAt"]).total_seconds() if oldest else 0.0
-        self._report_backlog(depth=depth, age=max(age, 0.0))
+        backlog = await _backlog(self._rows)
+        self._report_backlog(depth=backlog.pending, age=backlog.oldest_seconds)
 
     def _report_backlog(self, *, depth: int, age: float) -> None:
         metrics.OUTBOX_DEPTH.labels(self._service).set(depth)

@@ -17,7 +17,7 @@ LABELS = {
     "certificate": "wallet",
     "channel": "mail, push",
     "dependency": "dependency name: at most 6",
-    "kind": "places, money, event, sale, guest-list, complimentary",
+    "kind": "places, money, event, sale, guest-list, complimentary, profile, review, message",
     "method": "GET, POST, PUT, DELETE, PATCH, HEAD, other",
     "mode": "online, offline",
     "outcome": "listed in the metric's description: at most 5",
@@ -27,7 +27,7 @@ LABELS = {
     "routing_key": "message type: at most 40",
     "service": "service name: 8",
     "currency": "ISO 4217 currency code",
-    "state": "tickets: free, held, sold; payouts: failed, unknown",
+    "state": "tickets: free, held, sold; payouts: failed, unknown; cases: open, appealed",
     "status": "HTTP status code: at most 20",
     "version": "EvenToNight version: 1",
 }

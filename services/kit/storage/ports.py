@@ -7,7 +7,8 @@ from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
 from typing import Protocol, TypeVar
 
-from services.contracts.messages import Message
+from services.contracts.messages import Message, RestrictionUpdated
+from services.contracts.moderation import ActiveRestrictions, TargetType
 from services.kit.storage.models import Block, Change
 
 T = TypeVar("T")
@@ -128,6 +129,23 @@ class Replica(Protocol[T]):
 
     async def is_deleted(self, key: str) -> bool:
         """Return whether the ID has a deletion tombstone."""
+        ...
+
+
+class Restrictions(Protocol):
+    """A local copy of the moderation measures that the users service owns."""
+
+    @property
+    def active(self) -> ActiveRestrictions:
+        """The restrictions in force, as stored about a second ago."""
+        ...
+
+    async def apply(self, message: RestrictionUpdated, version: int) -> None:
+        """Store a target's measures, unless a newer version is stored."""
+        ...
+
+    async def measures(self, target_type: TargetType, target_id: str) -> frozenset[str]:
+        """Read a target's measures from the database, in the current transaction."""
         ...
 
 

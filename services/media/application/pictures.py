@@ -67,6 +67,10 @@ class PictureUseCases:
             raise NotFoundError("no such picture")
         return picture
 
+    async def metadata(self, owner: Owner, file_name: str) -> ObjectMetadata | None:
+        """Return a stored picture's metadata, without falling back to the default picture."""
+        return await self.store.head(domain.object_key(owner, file_name))
+
     async def write(self, owner: Owner, file_name: str, content: BinaryIO, *, replace: bool) -> str:
         """Remove an upload's metadata, store the picture and return its object key.
 

@@ -4,7 +4,6 @@ import hashlib
 import hmac
 from dataclasses import dataclass
 
-from services.contracts.errors import InvalidError, NotFoundError
 from services.media import domain
 from services.media.application.ports import Store
 
@@ -31,14 +30,10 @@ class PosterAccess:
         await self.store.put(f"{prefix}public", b"public", "text/plain")
         await self.store.delete(f"{prefix}token")
 
-    async def allows(self, path: str, preview_token: str) -> bool:
+    async def allows(self, owner: domain.Owner, preview_token: str) -> bool:
         """Return whether a picture may be read. Only a draft's poster needs `preview_token`."""
-        try:
-            kind, _, rest = domain.readable_key(path).partition("/")
-            prefix = domain.parse_owner(kind, rest.partition("/")[0]).access_prefix
-        except (InvalidError, NotFoundError):
-            return True  # No poster can be stored under such a path.
-        rule = await self.store.get(f"{prefix}token") if kind == "events" else None
+        prefix = owner.access_prefix
+        rule = await self.store.get(f"{prefix}token") if owner.kind == "events" else None
         if rule is None:
             return True
         expected = b"".join([chunk async for chunk in rule.content])

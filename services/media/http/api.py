@@ -6,6 +6,7 @@ from services.contracts.pictures import EXTENSIONS
 from services.kit.http.api_docs.openapi import Parameters, described
 from services.kit.http.app import Api
 from services.kit.http.error_responses import plain_text
+from services.media.application.hidden_pictures import HiddenPictures
 from services.media.application.pictures import PictureUseCases
 from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
@@ -57,3 +58,4 @@ class RouteDependencies(TypedDict):
     pictures: PictureUseCases
     variants: Variants
     poster_access: PosterAccess
+    hidden_pictures: HiddenPictures

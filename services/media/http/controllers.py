@@ -21,6 +21,7 @@ from services.kit.http.schemas import Confirmation
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import utc_now
 from services.media import domain
+from services.media.application.hidden_pictures import HiddenPictures
 from services.media.application.pictures import PictureUseCases
 from services.media.application.poster_access import PosterAccess
 from services.media.application.variants import Variants
@@ -82,11 +83,13 @@ class MediaController(Controller):
         pictures: NamedDependency[PictureUseCases],
         variants: NamedDependency[Variants],
         poster_access: NamedDependency[PosterAccess],
+        hidden_pictures: NamedDependency[HiddenPictures],
+        *,
         width: Width = None,
         preview: FromQuery[str | None] = None,
     ) -> Response[Any]:
         """Return a picture, or the default picture if it does not exist."""
-        path = await _readable_path(request, poster_access, preview)
+        path = await _readable_path(request, poster_access, hidden_pictures, preview)
         return await _read(request, path, pictures, variants, domain.parse_width(width))
 
     @route(NESTED_PATHS, http_method=READ_METHODS, include_in_schema=False, legacy=True)
@@ -96,11 +99,13 @@ class MediaController(Controller):
         pictures: NamedDependency[PictureUseCases],
         variants: NamedDependency[Variants],
         poster_access: NamedDependency[PosterAccess],
+        hidden_pictures: NamedDependency[HiddenPictures],
+        *,
         width: Width = None,
         preview: FromQuery[str | None] = None,
     ) -> Response[Any]:
         """Return a picture whose path has several segments."""
-        path = await _readable_path(request, poster_access, preview)
+        path = await _readable_path(request, poster_access, hidden_pictures, preview)
         return await _read(request, path, pictures, variants, domain.parse_width(width))
 
     @get(
@@ -110,16 +115,26 @@ class MediaController(Controller):
     )
     async def get_internal(
         self,
+        *,
         request: AnyRequest,
         kind: FromPath[str],
         entity_id: FromPath[str],
         file_name: FromPath[str],
         caller: Caller,
         pictures: NamedDependency[PictureUseCases],
+        variants: NamedDependency[Variants],
+        width: Width = None,
     ) -> Stream:
         """Return a picture to another service. A missing picture returns 404, not the default."""
         check_service(request, caller)
-        picture = await pictures.get(domain.parse_owner(kind, entity_id), file_name)
+        owner = domain.parse_owner(kind, entity_id)
+        resized = None
+        pixels = domain.parse_width(width)
+        if pixels and (original := await pictures.metadata(owner, file_name)):
+            encoding = conditional.negotiate_encoding(request.headers.get("accept", ""))
+            variant = await variants.get_or_create(original, pixels, encoding)
+            resized = await pictures.open(variant) if variant else None
+        picture = resized or await pictures.get(owner, file_name)
         metadata = picture.metadata
         headers = {"Content-Length": str(metadata.size), "ETag": f'"{metadata.etag}"'}
         return Stream(picture.content, headers=headers, media_type=metadata.media_type)
@@ -191,13 +206,20 @@ class MediaController(Controller):
         return Confirmation("deleted")
 
 
-async def _readable_path(request: AnyRequest, access: PosterAccess, preview: str | None) -> str:
+async def _readable_path(
+    request: AnyRequest, access: PosterAccess, hidden_pictures: HiddenPictures, preview: str | None
+) -> str:
     """Return the requested picture path, or a nonexistent path if access is denied.
 
-    Without the right preview token, a draft's poster thus looks exactly like a missing poster.
+    A hidden picture, or a draft's poster without its token, thus looks exactly like a missing one.
     """
     path = request.scope["path"]
-    return path if await access.allows(path, preview or "") else domain.MISSING_POSTER
+    owner = domain.owner_at(path)
+    if owner is None:
+        return path
+    if await hidden_pictures.hides(owner) or not await access.allows(owner, preview or ""):
+        return domain.missing_path(owner)
+    return path
 
 
 async def _read(

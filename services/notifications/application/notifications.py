@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from services.contracts.errors import NotFoundError
 from services.kit.http.paging import Page, Window, page_from_total
 from services.kit.identity.verifier import Identity
-from services.kit.storage.ports import Transaction
+from services.kit.storage.ports import Restrictions, Transaction
 from services.notifications.application.ports import Interests, Notifications, Realtime
 from services.notifications.domain import Notification, Preferences
 
@@ -49,6 +49,7 @@ class NotificationUseCases:
     notifications: Notifications
     interests: Interests
     realtime: Realtime
+    restrictions: Restrictions
     transaction: Transaction
 
     async def page(self, caller: Identity, window: Window, *, unread_only: bool) -> ListPageV1:
@@ -153,9 +154,11 @@ class NotificationUseCases:
         """Return whether a user is online, as visible to the caller.
 
         Other users appear offline unless they have a conversation with the caller and no block
-        applies.
+        applies. A suspended user always appears offline.
         """
         caller_id = caller.as_user()
+        if user_id in self.restrictions.active.suspended_users:
+            return False
         if caller_id != user_id and not await self.notifications.are_partners(caller_id, user_id):
             return False
         return await self.realtime.is_online(user_id)

@@ -5,6 +5,7 @@ from datetime import datetime
 from typing import Protocol
 
 from services.contracts.contact import Contact
+from services.contracts.moderation import NoticeEmail
 from services.contracts.orders import GuestRecipient
 from services.contracts.teams import InvitationEmail
 from services.kit.http.paging import Window
@@ -16,6 +17,7 @@ from services.notifications.domain import (
     BookmarkChanges,
     Channel,
     EmailContent,
+    EmailRecord,
     Event,
     Interest,
     Kind,
@@ -53,8 +55,8 @@ class Notifications(Protocol):
     ) -> Sequence[Notification]:
         """Return a user's v2 notifications below a sequence number, newest first.
 
-        If `number` is None, start at the newest. Notifications about blocked accounts are omitted
-        unless `with_blocked` is set.
+        If `number` is None, start at the newest. Notifications about blocked accounts and hidden
+        content are omitted unless `with_blocked` is set.
         """
         ...
 
@@ -111,6 +113,10 @@ class Notifications(Protocol):
         self, user_id: str, number: int, kinds: Collection[PushedKind], limit: int
     ) -> Sequence[Notification]:
         """Return unread notifications of the given kinds after a sequence number, newest first."""
+        ...
+
+    async def list_for_message(self, message_id: str) -> Sequence[Notification]:
+        """Return the two participants' notifications that a chat message was sent."""
         ...
 
     async def update_metadata(self, about: str, metadata: Mapping[str, str]) -> None:
@@ -197,6 +203,14 @@ class Events(Replica[Event], Protocol):
 
     async def starting_between(self, first: str, last: str) -> Mapping[str, Event]:
         """Return the published events that start between two UTC times, keyed by event ID."""
+        ...
+
+    async def detach_events(self, creator_id: str) -> Sequence[str]:
+        """Remove a creator from a small batch of events, and return the IDs of the events."""
+        ...
+
+    async def erase_creator(self, user_id: str) -> None:
+        """Remove a creator's ID from their events, up to the transaction's write budget."""
         ...
 
 
@@ -359,6 +373,19 @@ class TeamInvitations(Protocol):
         ...
 
 
+class ModerationNotices(Protocol):
+    """Looks up the emails about moderation cases."""
+
+    async def notice(self, notice_id: str) -> NoticeEmail:
+        """Return the recipient and the text of a moderation notice.
+
+        Raises:
+            NotFoundError: the notice or its recipient no longer exists.
+            UnavailableError: the users service is unavailable.
+        """
+        ...
+
+
 class EmailQueue(Protocol):
     """The transactional emails, each stored as a copy of its notification."""
 
@@ -383,9 +410,15 @@ class EmailQueue(Protocol):
         """Return the next due email, and hide it from other workers for a while."""
         ...
 
-    async def postpone(self, notification_id: str, until: datetime) -> None: ...
+    async def postpone(
+        self, notification_id: str, until: datetime, *, failed_at: datetime | None = None
+    ) -> None: ...
 
-    async def finish(self, notification_id: str) -> None: ...
+    async def finish(self, notification_id: str, outcome: str, at: datetime) -> None: ...
+
+    async def list_for_order(self, order_id: str) -> Sequence[EmailRecord]:
+        """Return the emails about an order, and those to its buyer about its event."""
+        ...
 
     async def erase_user(self, user_id: str) -> None: ...
 
@@ -503,6 +536,14 @@ class RealtimeStore(BookmarkStore, Protocol):
 
         A push is a notification in the form of a Socket.IO event.
         """
+        ...
+
+    async def may_be_hidden(self, push: Push) -> bool:
+        """Return whether a push refers to hidden content, so that `pushes_after` may omit it."""
+        ...
+
+    def suspended_users(self) -> frozenset[str]:
+        """Return the IDs of the suspended accounts, without a database query."""
         ...
 
     async def is_signed_out(self, user_id: str, session: str) -> bool:

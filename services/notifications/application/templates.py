@@ -10,6 +10,7 @@ import msgspec
 from babel.dates import format_date
 from babel.numbers import format_currency
 
+from services.contracts.moderation import NoticeEmail
 from services.contracts.orders import GuestRecipient
 from services.contracts.teams import InvitationEmail
 from services.kit.runtime.clock import local_text
@@ -475,6 +476,14 @@ def team_invitation_email(invitation: InvitationEmail, app_url: str) -> EmailCon
     return _email(subject, blocks, locale)
 
 
+def moderation_email(notice: NoticeEmail, app_url: str) -> EmailContent:
+    """Return an email about a moderation case. `app_url` ends in a slash."""
+    locale = _supported_language(notice.language)
+    blocks = [_paragraph(line) for text in notice.paragraphs for line in text.splitlines() if line]
+    blocks.append(_link(notice.link_label, f"{app_url}{locale}/{notice.link_path.lstrip('/')}"))
+    return _email(notice.subject, blocks, locale)
+
+
 def complimentary_email(item: Item, recipient: GuestRecipient, app_url: str) -> EmailContent:
     """Return an email about complimentary tickets. `app_url` ends in a slash."""
     locale = _supported_language(recipient.language)
@@ -525,7 +534,9 @@ def _paragraph(text: str) -> _Block:
 
 
 def _link(label: str, url: str) -> _Block:
-    return _Block(f"{label}: {url}", f'<p><a href="{escape(url)}">{label}</a></p>')
+    return _Block(
+        f"{label}: {url}", f'<p><a href="{escape(url)}">{escape(label, quote=False)}</a></p>'
+    )
 
 
 def _quote(text: str) -> _Block:

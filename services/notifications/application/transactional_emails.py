@@ -1,4 +1,4 @@
-"""Sends the emails about orders, booked events, payouts and team invitations.
+"""Sends the emails about orders, booked events, payouts, team invitations and moderation cases.
 
 Preferences, digests, quiet hours and email verification do not apply to them. Delivery is at least
 once: a crash after the SMTP server has accepted an email repeats that email.
@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Restrictions
 from services.notifications.application import templates
 from services.notifications.application.deliveries import DELIVERIES
 from services.notifications.application.ports import (
@@ -17,11 +18,13 @@ from services.notifications.application.ports import (
     EmailQueue,
     Events,
     Mailer,
+    ModerationNotices,
     TeamInvitations,
     TicketDocuments,
 )
 from services.notifications.domain import (
     COMPLIMENTARY,
+    MODERATION_NOTICE,
     PAYOUT,
     TEAM_INVITATION,
     Event,
@@ -45,6 +48,8 @@ class TransactionalEmails:
     events: Events
     contacts: Contacts
     invitations: TeamInvitations
+    notices: ModerationNotices
+    restrictions: Restrictions
     tickets: TicketDocuments
     mailer: Mailer | None
     app_url: str
@@ -67,9 +72,12 @@ class TransactionalEmails:
             if due_at is not None and due_at > self.clock():
                 await self.queue.postpone(notification.id, due_at)
                 return True
-            is_sent = due_at is not None and await self._send(notification, event)
-            outcome = "sent" if is_sent else "skipped"
-        except NotFoundError:  # The account, order or invitation is no longer valid.
+            if due_at is None or self.mailer is None or self._is_hidden(notification):
+                outcome = "skipped"
+            else:
+                is_sent = await self._send(self.mailer, notification, event)
+                outcome = "sent" if is_sent else "rejected"
+        except NotFoundError:  # The account, order, invitation or notice is no longer valid.
             outcome = "skipped"
         except UnavailableError as error:
             log.warning("email not sent", id=notification.id, outcome=outcome, error=error.message)
@@ -77,22 +85,38 @@ class TransactionalEmails:
             log.exception("email not sent", id=notification.id, outcome=outcome)
         if outcome == "postponed":
             backoff = min(max(age, MIN_BACKOFF), MAX_BACKOFF)
-            await self.queue.postpone(notification.id, self.clock() + backoff)
+            await self.queue.postpone(
+                notification.id, self.clock() + backoff, failed_at=self.clock()
+            )
         else:
-            await self.queue.finish(notification.id)
-        DELIVERIES.labels("mail", outcome).inc()
+            await self.queue.finish(notification.id, outcome, self.clock())
+        # A rejected address is not an outage, so the metric does not count it as a failure.
+        DELIVERIES.labels("mail", "skipped" if outcome == "rejected" else outcome).inc()
         return True
 
-    async def _send(self, notification: Notification, event: Event | None) -> bool:
-        if self.mailer is None:
-            return False
+    def _is_hidden(self, notification: Notification) -> bool:
+        """Return whether an email is from a hidden organization or about its hidden event.
+
+        Emails about orders, tickets and payouts are never hidden.
+        """
+        active = self.restrictions.active
+        if notification.type == "organizer-message":
+            metadata = notification.metadata
+            return active.hides_event(metadata["eventId"], metadata["creatorId"])
+        return notification.type == TEAM_INVITATION and notification.user_id in active.hidden_users
+
+    async def _send(self, mailer: Mailer, notification: Notification, event: Event | None) -> bool:
         metadata = notification.metadata
         if notification.type == COMPLIMENTARY:
-            return await self._send_to_guest(self.mailer, notification, event)
+            return await self._send_to_guest(mailer, notification, event)
         if notification.type == TEAM_INVITATION:
             invitation = await self.invitations.invitation(metadata["invitationId"])
             content = templates.team_invitation_email(invitation, self.app_url)
-            return await self.mailer.send(invitation.email, content, unsubscribe_url=None)
+            return await mailer.send(invitation.email, content, unsubscribe_url=None)
+        if notification.type == MODERATION_NOTICE:
+            notice = await self.notices.notice(metadata["noticeId"])
+            content = templates.moderation_email(notice, self.app_url)
+            return await mailer.send(notice.email, content, unsubscribe_url=None)
         contact = await self.contacts.get(notification.user_id)
         tickets = None
         if notification.type in {"order-confirmed", "ticket-reissued"}:
@@ -100,7 +124,7 @@ class TransactionalEmails:
         deadline = event.withdrawal_deadline(self.clock()) if event else None
         item = templates.Item(notification.id, notification.type, metadata, event, deadline)
         content = templates.transactional_email(item, contact.language, self.app_url)
-        return await self.mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
+        return await mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
 
     async def _send_to_guest(
         self, mailer: Mailer, notification: Notification, event: Event | None

@@ -7,11 +7,13 @@ import msgspec
 
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased
+from services.kit.hidden_creators import keep_events_hidden
 from services.kit.runtime.clock import instant_text
-from services.kit.storage.ports import Blocks, Replica
+from services.kit.storage.ports import Blocks, Replica, Restrictions
 from services.notifications.application.ports import (
     Announcements,
     EmailQueue,
+    Events,
     Interests,
     Notifications,
     Realtime,
@@ -29,12 +31,14 @@ class UserData:
     notifications: Notifications
     announcements: Announcements
     interests: Interests
+    events: Events
     blocks: Blocks
     privacy: Replica[Privacy]
     profiles: Replica[Profile]
     subscriptions: Subscriptions
     email_queue: EmailQueue
     realtime: Realtime
+    restrictions: Restrictions
 
     async def erase(self, user_id: str) -> Erased:
         """Delete a user's data, including other users' notifications that mention the user.
@@ -46,6 +50,8 @@ class UserData:
         await self.notifications.lock("like")
         await self.announcements.remove(user_id)
         await self.email_queue.erase_user(user_id)
+        await keep_events_hidden(self.restrictions, user_id, self.events.detach_events)
+        await self.events.erase_creator(user_id)
         return Erased(
             removed={
                 "interests": await self.interests.delete_all_for(user_id),

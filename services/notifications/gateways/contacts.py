@@ -9,6 +9,7 @@ import msgspec
 from services.contracts import contact, teams
 from services.contracts.contact import Contact
 from services.contracts.errors import NotFoundError, UnavailableError
+from services.contracts.moderation import NOTICE_EMAIL_PATH, NoticeEmail
 from services.kit.identity.service_tokens import ServiceTokens
 
 T = TypeVar("T")
@@ -50,6 +51,16 @@ class HttpContacts:
         """
         path = teams.INVITATION_EMAIL_PATH.format(invitation_id=quote(invitation_id, safe=""))
         return await self._request("POST", path, teams.InvitationEmail, "invitation-not-found")
+
+    async def notice(self, notice_id: str) -> NoticeEmail:
+        """Return the recipient and the text of a moderation notice.
+
+        Raises:
+            NotFoundError: the notice or its recipient no longer exists.
+            UnavailableError: the users service is unavailable.
+        """
+        path = NOTICE_EMAIL_PATH.format(notice_id=quote(notice_id, safe=""))
+        return await self._request("POST", path, NoticeEmail, "notice-not-found")
 
     async def _request(
         self, method: str, path: str, body_type: type[T], missing_code: str = ""

@@ -8,9 +8,11 @@ from services.kit.http.app import Api
 from services.kit.http.error_responses import error_object
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.notifications import NotificationUseCases
+from services.notifications.application.order_emails import OrderEmails
 from services.notifications.application.payloads import variants
 from services.notifications.application.web_push import WebPushUseCases
 from services.notifications.domain import ListedKind, V1Kind
+from services.notifications.http.admin import OrderEmailController
 from services.notifications.http.controllers import (
     DEFAULT_LIMIT,
     MAX_LIMIT,
@@ -26,6 +28,7 @@ EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 PARAMETERS: Parameters = {
     "user_id": described("The user's ID.", EXAMPLE_ID, format="id"),
     "notification_id": described("The notification's ID.", EXAMPLE_ID, format="id"),
+    "order_id": described("The order's ID.", EXAMPLE_ID, format="id"),
     "endpoint": described(
         "Endpoint URL of the push subscription.", "https://fcm.googleapis.com/x", format="uri"
     ),
@@ -52,6 +55,7 @@ API = Api(
         NotificationControllerV2,
         MailController,
         WebPushController,
+        OrderEmailController,
         backchannel_logout,
     ],
     legacy_error_format=error_object,
@@ -73,3 +77,4 @@ class RouteDependencies(TypedDict):
     notifications: NotificationUseCases
     mails: MailUseCases
     web_push: WebPushUseCases
+    order_emails: OrderEmails

@@ -9,7 +9,7 @@ from litestar.params import FromPath, FromQuery, JSONBody, QueryParameter, URLEn
 from services.contracts.errors import InvalidError
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, AnyRequest, Caller
+from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, AnyRequest, Caller
 from services.kit.identity.verifier import TokenVerifier
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.http import schemas
@@ -87,6 +87,7 @@ class NotificationController(Controller):
         "/read-all",
         status_code=200,
         responses=documented(401, 403, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="markAllNotificationsRead",
         legacy=True,
         summary="Mark all notifications as read",
@@ -100,6 +101,7 @@ class NotificationController(Controller):
         "/{notification_id:str}",
         status_code=200,
         responses=documented(401, 403, 404, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="markNotificationRead",
         legacy=True,
         summary="Mark a notification as read",
@@ -176,6 +178,7 @@ class NotificationControllerV2(Controller):
         "/read",
         status_code=204,
         responses=documented(400, 401, 403, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="markNotificationsRead",
         summary="Mark notifications as read",
     )
@@ -198,6 +201,7 @@ class NotificationControllerV2(Controller):
     @put(
         "/preferences",
         responses=documented(400, 401, 403, 404, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="updateNotificationPreferences",
         summary="Update notification preferences",
     )

@@ -5,7 +5,7 @@ from litestar.di import NamedDependency
 from litestar.params import FromQuery, JSONBody
 
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller
+from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller
 from services.notifications.application.web_push import WebPushUseCases
 from services.notifications.http.schemas import DeviceInput, PushKey
 
@@ -34,6 +34,7 @@ class WebPushController(Controller):
         status_code=204,
         security=BEARER,
         responses=documented(400, 401, 403, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="createPushSubscription",
         summary="Create a push subscription",
     )
@@ -47,6 +48,7 @@ class WebPushController(Controller):
         "/",
         security=BEARER,
         responses=documented(400, 401, 403, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="deletePushSubscription",
         summary="Delete a push subscription",
     )

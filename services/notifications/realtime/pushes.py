@@ -1,7 +1,7 @@
 """Delivers each user's Socket.IO notifications (pushes) once and in sequence number order.
 
 MongoDB is the source of truth. A broadcast push is forwarded directly only if it has the next
-sequence number. Otherwise the missing pushes are read from the database.
+sequence number and refers to no hidden content. Otherwise the pushes are read from the database.
 """
 
 import asyncio
@@ -130,7 +130,8 @@ class PushDispatcher:
         async with state.lock:
             if state.number == UNKNOWN or number <= state.number:
                 return
-            if push is not None and number == state.number + 1:
+            is_next = number == state.number + 1
+            if push is not None and is_next and not await self._store.may_be_hidden(push):
                 await self._push(push, user_id)
             else:
                 await self._send_missing(user_id, state)

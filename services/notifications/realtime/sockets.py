@@ -162,6 +162,7 @@ class Sockets:
         self._saved_bookmarks: dict[str, Bookmark] = {}
         self._handshake_locks = WeakValueDictionary[str, asyncio.Lock]()
         self._sweeps = 0
+        self._known_suspensions: frozenset[str] = frozenset()
         self._is_draining = False
         self._server = Engine(PING_SECONDS, PONG_SECONDS, MAX_BYTES)
         self._affinity = SessionAffinity(key, self._server.eio.generate_id)
@@ -472,6 +473,8 @@ class Sockets:
 
     async def _send_typing(self, connection: _Connection, recipient_id: str) -> object:
         """Send a typing indicator, if the recipient is a conversation partner of the user."""
+        if connection.user_id in self._store.suspended_users():
+            raise ForbiddenError("this account is suspended", code="account-suspended")
         if recipient_id not in connection.verified_partners:
             if not await self._store.are_partners(connection.user_id, recipient_id):
                 raise ForbiddenError("recipientId: you have no conversation with this user")
@@ -508,8 +511,18 @@ class Sockets:
                 if connection.identity.session in ended:
                     self._schedule_close(socket)
             await self._dispatcher.catch_up()
+            await self._report_suspensions()
             await self._save_bookmarks()
             await asyncio.sleep(SWEEP_SECONDS)
+
+    async def _report_suspensions(self) -> None:
+        """Report connected users as offline when suspended, and as online after a reversal."""
+        suspended = self._store.suspended_users()
+        for user_id in suspended ^ self._known_suspensions:
+            if self._dispatcher.sockets(user_id):
+                event = "user-offline" if user_id in suspended else "user-online"
+                await self._broadcast_presence(event, user_id)
+        self._known_suspensions = suspended
 
     async def _save_bookmarks(self) -> None:
         """Save legacy clients' changed resume positions, so that they survive a crash.
@@ -560,6 +573,10 @@ class Sockets:
 
     async def _broadcast_presence(self, event: str, user_id: str) -> None:
         """Broadcast a presence change to a user's partners. A database failure drops the change."""
+        # A suspended user is reported offline once, and causes no presence events after that.
+        is_last_report = event == "user-offline" and user_id not in self._known_suspensions
+        if user_id in self._store.suspended_users() and not is_last_report:
+            return
         with suppress(*mongo.FAILURES):
             audience = await self._store.partners(user_id)
             self._broadcasts.publish(

@@ -7,6 +7,7 @@ from datetime import timedelta
 import msgspec
 from pymongo import ASCENDING, IndexModel, ReturnDocument, UpdateOne
 
+from services.kit.runtime import write_budget
 from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
@@ -31,7 +32,7 @@ INDEXES: mongo.Indexes = {
         IndexModel([("subjectId", ASCENDING), ("active", ASCENDING), ("userId", ASCENDING)]),
         IndexModel("userId"),
     ],
-    EVENTS: [IndexModel([("status", ASCENDING), ("date", ASCENDING)])],
+    EVENTS: [IndexModel([("status", ASCENDING), ("date", ASCENDING)]), IndexModel("creatorId")],
     ANNOUNCEMENTS: [
         IndexModel("claimedAt", partialFilterExpression={"pending": True}),
         IndexModel("about"),
@@ -122,6 +123,20 @@ class MongoEvents(MongoReplica[Event]):
         query = {"status": "PUBLISHED", "date": {"$gt": first, "$lte": last}}
         rows = self._rows.find(query).limit(MAX_STARTING)
         return {row["_id"]: msgspec.convert(row, Event) async for row in rows}
+
+    async def detach_events(self, creator_id: str) -> Sequence[str]:
+        """Remove a creator from a small batch of events, and return the IDs of the events."""
+        query = {"creatorId": creator_id}
+        batch = await mongo.within_budget(self._rows, query, write_budget.ROUND_TRIPS)
+        event_ids = await self._rows.distinct("_id", batch, session=mongo.session())
+        change = {"$unset": {"creatorId": ""}}
+        await self._rows.update_many(batch, change, session=mongo.session())
+        return event_ids
+
+    async def erase_creator(self, user_id: str) -> None:
+        """Remove a creator's ID from their events, up to the transaction's write budget."""
+        change = {"$unset": {"creatorId": ""}}
+        await mongo.update_within_budget(self._rows, {"creatorId": user_id}, change)
 
 
 class MongoAnnouncements:

@@ -5,18 +5,26 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import get_args
 
+import msgspec
 from pymongo import IndexModel, UpdateOne
 
 from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
-from services.notifications.domain import EmailOnlyKind, Notification
+from services.notifications.domain import (
+    TRANSACTIONAL_FOR_BUYERS,
+    EmailOnlyKind,
+    EmailRecord,
+    Notification,
+)
 
 COLLECTION = "email_queue"
 RETENTION = timedelta(days=30)
 # A worker's lease on an email must outlast all the timeouts of one attempt.
 LEASE = timedelta(minutes=3)
+# Query limit, well above the number of emails about one order.
+MAX_PER_ORDER = 500
 # Listing all values lets the index seek by due time.
 ANY_PRIORITY: Document = {"isBulk": {"$in": [None, False, True]}}
 INDEXES: Indexes = {
@@ -24,6 +32,7 @@ INDEXES: Indexes = {
         IndexModel(["isBulk", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
         IndexModel("userId"),
         IndexModel("about"),
+        IndexModel("metadata.orderId", sparse=True),
         IndexModel("createdAt", expireAfterSeconds=int(RETENTION.total_seconds())),
     ]
 }
@@ -69,14 +78,37 @@ class MongoEmailQueue:
         )
         return None if row is None else from_document(row, Notification)
 
-    async def postpone(self, notification_id: str, until: datetime) -> None:
-        """Schedule the next attempt to send a queued email."""
-        await self._rows.update_one({"_id": notification_id}, {"$set": {"dueAt": until}})
+    async def postpone(
+        self, notification_id: str, until: datetime, *, failed_at: datetime | None = None
+    ) -> None:
+        """Schedule the next attempt to send a queued email. Pass `failed_at` after a failure."""
+        fields = {"dueAt": until}
+        if failed_at is not None:
+            fields["attemptFailedAt"] = failed_at
+        await self._rows.update_one({"_id": notification_id}, {"$set": fields})
         self.poller.wake(until)
 
-    async def finish(self, notification_id: str) -> None:
+    async def finish(self, notification_id: str, outcome: str, at: datetime) -> None:
         """Mark a queued email as finished, so that it is not attempted again."""
-        await self._rows.update_one({"_id": notification_id}, {"$unset": {"dueAt": ""}})
+        change = {"$unset": {"dueAt": ""}, "$set": {"outcome": outcome, "finishedAt": at}}
+        await self._rows.update_one({"_id": notification_id}, change)
+
+    async def list_for_order(self, order_id: str) -> Sequence[EmailRecord]:
+        """Return the emails about an order, and those to its buyer about its event."""
+        rows = await self._newest({"metadata.orderId": order_id})
+        # A failed refund is also emailed to the organizer, so it does not identify the buyer.
+        if buyer_row := next((row for row in rows if row["type"] != "refund-failed"), None):
+            query = {
+                "userId": buyer_row["userId"],
+                "metadata.eventId": buyer_row["metadata"]["eventId"],
+                "type": {"$in": [*TRANSACTIONAL_FOR_BUYERS, "organizer-message"]},
+            }
+            rows += await self._newest(query)
+        return msgspec.convert(rows, list[EmailRecord])
+
+    async def _newest(self, query: Document) -> list[Document]:
+        rows = self._rows.find(query).sort([("createdAt", -1), ("_id", -1)])
+        return await rows.limit(MAX_PER_ORDER).to_list()
 
     async def erase_user(self, user_id: str) -> None:
         """Delete the queued and sent emails to a user, and those that the user wrote.

@@ -17,6 +17,7 @@ from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, merge_expression, to_document
 from services.kit.storage.mongo import Document, Mongo
+from services.kit.storage.ports import Restrictions
 from services.kit.storage.replica import MongoBlocks
 from services.kit.storage.tombstones import Tombstones
 from services.notifications.application.notifier import to_push
@@ -35,6 +36,7 @@ from services.notifications.domain import (
 from services.notifications.storage import delivery_schedule
 from services.notifications.storage.current_names import CurrentNames
 from services.notifications.storage.delivery_schedule import RECIPIENTS, MongoRecipients
+from services.notifications.storage.hidden_notifications import HiddenNotifications
 from services.notifications.storage.recovery import FLOOR_ID
 from services.notifications.storage.subscriptions import MongoSubscriptions
 
@@ -80,13 +82,21 @@ INDEXES: mongo.Indexes = {
 class MongoNotifications:
     """Repository of notifications and of each user's notification preferences.
 
-    `channels` are the delivery schedules whose workers run in this process.
+    `channels` are the delivery schedules whose workers run in this process. Lists, counts and
+    pushes omit the notifications that `restrictions` hide.
     """
 
     def __init__(
-        self, database: Mongo, *, channels: Sequence[MongoRecipients] = (), clock: Clock = utc_now
+        self,
+        database: Mongo,
+        restrictions: Restrictions,
+        *,
+        channels: Sequence[MongoRecipients] = (),
+        clock: Clock = utc_now,
     ) -> None:
         self._channels = channels
+        self._restrictions = restrictions
+        self._hidden = HiddenNotifications(database, restrictions)
         self._rows = database[COLLECTION]
         self._recipients = database[RECIPIENTS]
         self._pending_deletions = database[PENDING_DELETIONS]
@@ -173,9 +183,18 @@ class MongoNotifications:
         A push is a notification in the form of a Socket.IO event.
         """
         query: Document = {"userId": user_id, "number": {"$gt": number}, **KNOWN_KINDS}
+        query |= _none_of(await self._hidden.conditions(user_id))
         rows = self._rows.find(query).sort("number", ASCENDING).limit(limit)
         stored = [from_document(row, Notification) async for row in rows]
         return [to_push(notification) for notification in await self._current_names.apply(stored)]
+
+    async def may_be_hidden(self, push: Push) -> bool:
+        """Return whether a push refers to hidden content, so that `pushes_after` may omit it."""
+        return await self._hidden.may_match(push.data["metadata"])
+
+    def suspended_users(self) -> frozenset[str]:
+        """Return the IDs of the suspended accounts, without a database query."""
+        return self._restrictions.active.suspended_users
 
     async def is_signed_out(self, user_id: str, session: str) -> bool:
         """Return whether the account was deleted or the login session has ended.
@@ -230,11 +249,14 @@ class MongoNotifications:
             return False
         return await self._partners.find_one(_pair(user_id, other_id)) is not None
 
-    async def _not_from_blocked(self, user_id: str) -> Document:
-        """Return the condition that hides notifications about the users whom a user blocks."""
+    async def _visible_to(self, user_id: str) -> Document:
+        """Return the condition that omits notifications about blocked users and hidden content."""
         blocks = await self._blocks.list_for_user(user_id)
         blocked_ids = [block.blocked_id for block in blocks if block.blocker_id == user_id]
-        return {"$nor": [{"about": {"$in": blocked_ids}}]} if blocked_ids else {}
+        conditions = await self._hidden.conditions(user_id)
+        if blocked_ids:
+            conditions.append({"about": {"$in": blocked_ids}})
+        return _none_of(conditions)
 
     async def save_bookmarks(self, changes: BookmarkChanges) -> None:
         """Store bookmarks by socket ID. A value of None deletes the socket's bookmark.
@@ -270,7 +292,7 @@ class MongoNotifications:
         Notifications about accounts that the user blocks are excluded.
         """
         query = _list_query(user_id, version, unread_only=unread_only)
-        query |= await self._not_from_blocked(user_id)
+        query |= await self._visible_to(user_id)
         return await self._newest(query, window.limit, window.offset)
 
     async def list_before(
@@ -278,12 +300,12 @@ class MongoNotifications:
     ) -> Sequence[Notification]:
         """Return a user's v2 notifications below a sequence number, newest first.
 
-        If `number` is None, start at the newest. Notifications about blocked accounts are omitted
-        unless `with_blocked` is set.
+        If `number` is None, start at the newest. Notifications about blocked accounts and hidden
+        content are omitted unless `with_blocked` is set.
         """
         query = _list_query(user_id, "v2") | KNOWN_KINDS
         if not with_blocked:
-            query |= await self._not_from_blocked(user_id)
+            query |= await self._visible_to(user_id)
         if number is not None:
             query["number"] = {"$lt": number}
         return await self._newest(query, limit)
@@ -299,7 +321,7 @@ class MongoNotifications:
         Notifications about accounts that the user blocks are excluded.
         """
         query = _list_query(user_id, version, unread_only=unread_only)
-        query |= await self._not_from_blocked(user_id)
+        query |= await self._visible_to(user_id)
         return await self._rows.count_documents(query)
 
     async def mark_read(
@@ -316,7 +338,7 @@ class MongoNotifications:
         default the whole list is marked.
         """
         query = _list_query(user_id, version, unread_only=ids is None)
-        query |= await self._not_from_blocked(user_id)
+        query |= await self._visible_to(user_id)
         if newest is not None:
             query["number"] = {"$lte": newest}
         if ids is not None:
@@ -366,7 +388,15 @@ class MongoNotifications:
         """Return unread notifications of the given kinds after a sequence number, newest first."""
         query: Document = {"userId": user_id, "read": False, "type": {"$in": list(kinds)}}
         query["number"] = {"$gt": number}
+        query |= _none_of(await self._hidden.conditions(user_id))
+        if hidden_ids := self._restrictions.active.hidden_users:
+            query["metadata.senderId"] = {"$nin": list(hidden_ids)}
         return await self._newest(query, limit)
+
+    async def list_for_message(self, message_id: str) -> Sequence[Notification]:
+        """Return the two participants' notifications that a chat message was sent."""
+        rows = self._rows.find({"about": message_id, "type": "message"}, session=mongo.session())
+        return [from_document(row, Notification) async for row in rows.limit(2)]
 
     async def update_metadata(self, about: str, metadata: Mapping[str, str]) -> None:
         """Update the metadata of all notifications that refer to the given ID."""
@@ -433,6 +463,10 @@ class MongoNotifications:
             return 0
         result = await self._rows.delete_many({"_id": {"$in": ids}}, session=session)
         return result.deleted_count
+
+
+def _none_of(conditions: Sequence[Document]) -> Document:
+    return {"$nor": conditions} if conditions else {}
 
 
 def _pair(user_id: str, other_id: str) -> Document:

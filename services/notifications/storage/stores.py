@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.kit.storage.mongo import Indexes, Mongo
-from services.kit.storage.ports import Blocks, Replica, Transaction
+from services.kit.storage.ports import Blocks, Replica, Restrictions, Transaction
 from services.kit.storage.replica import BLOCK_INDEXES, USERS_COLLECTION, MongoBlocks, MongoReplica
 from services.notifications.application import ports
 from services.notifications.domain import Privacy, Profile
@@ -44,13 +44,16 @@ class Stores:
     subscriptions: ports.Subscriptions
     profiles: Replica[Profile]
     email_queue: ports.EmailQueue
+    restrictions: Restrictions
     transaction: Transaction
 
 
-def mongo_stores(database: Mongo, channels: Sequence[MongoRecipients] = ()) -> Stores:
+def mongo_stores(
+    database: Mongo, restrictions: Restrictions, channels: Sequence[MongoRecipients] = ()
+) -> Stores:
     """Create the MongoDB repositories of the notifications service."""
     return Stores(
-        notifications=MongoNotifications(database, channels=channels),
+        notifications=MongoNotifications(database, restrictions, channels=channels),
         interests=MongoInterests(database),
         events=MongoEvents(database),
         announcements=MongoAnnouncements(database),
@@ -59,5 +62,6 @@ def mongo_stores(database: Mongo, channels: Sequence[MongoRecipients] = ()) -> S
         subscriptions=MongoSubscriptions(database),
         profiles=MongoReplica(database, USERS_COLLECTION, Profile),
         email_queue=MongoEmailQueue(database),
+        restrictions=restrictions,
         transaction=database.transaction,
     )

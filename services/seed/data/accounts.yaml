@@ -1,5 +1,5 @@
 # All people and organizations are fictional. `logo` is a style in artwork/avatar.typ.
-# The VAT numbers are placeholders, and the VAT rates are examples.
+# The VAT numbers are placeholders with valid check digits, and the VAT rates are examples.
 
 - username: alice95
   role: member
@@ -172,7 +172,7 @@
     legal_name: Ultimaluce Eventi S.r.l.
     address: Via Ferrarese, 40128 Bologna
     country: IT
-    vat_number: IT00000000001
+    vat_number: IT99999919998
     vat_rate: 22
     refund_policy: {168: 100, 48: 50}
 
@@ -187,7 +187,7 @@
     legal_name: Cassa Storta S.r.l.
     address: Via Stalingrado, 40128 Bologna
     country: IT
-    vat_number: IT00000000002
+    vat_number: IT99999929997
     vat_rate: 22
     passes_fee: true
     refund_policy: {72: 80}
@@ -203,7 +203,7 @@
     legal_name: Circolo Gatto Lento APS
     address: Via del Pratello, 40122 Bologna
     country: IT
-    vat_number: IT00000000003
+    vat_number: IT99999939996
     vat_rate: 10
     refund_policy: {24: 100}
 
@@ -218,7 +218,7 @@
     legal_name: Rumore Gentile Soc. Coop.
     address: Via Mascarella, 40126 Bologna
     country: IT
-    vat_number: IT00000000004
+    vat_number: IT99999949995
     vat_rate: 10
     refund_policy: {336: 100, 72: 50}
 
@@ -233,7 +233,7 @@
     legal_name: Nachtpegel Veranstaltungen GmbH
     address: Köpenicker Straße, 10997 Berlin
     country: DE
-    vat_number: DE000000005
+    vat_number: DE999999954
     vat_rate: 7
     passes_fee: true
     refund_policy: {48: 100}
@@ -249,7 +249,7 @@
     legal_name: Kiezfalter Kultur UG
     address: Weserstraße, 12045 Berlin
     country: DE
-    vat_number: DE000000006
+    vat_number: DE999999962
     vat_rate: 7
     refund_policy: {168: 100, 24: 50}
 
@@ -264,7 +264,7 @@
     legal_name: Low Ceiling Society Ltd
     address: Kingsland Road, London E8
     country: GB
-    vat_number: GB000000007
+    vat_number: GB999999722
     vat_rate: 20
     passes_fee: true
 
@@ -279,7 +279,7 @@
     legal_name: Marmalade Transit Ltd
     address: Rye Lane, London SE15
     country: GB
-    vat_number: GB000000008
+    vat_number: GB999999820
     vat_rate: 20
     refund_policy: {72: 100}
 

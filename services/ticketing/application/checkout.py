@@ -92,6 +92,8 @@ class CheckoutUseCases:
             raise purchase_ended_error()
         if order.status == "COMPLETED":
             return order
+        if not is_new:
+            await self.reservations.check_measures(order.event_id, order.user_id)
         return await self.payment_sessions.open(order, has_key=key is not None, is_new=is_new)
 
     async def _get_or_create_order(

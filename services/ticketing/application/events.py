@@ -5,10 +5,11 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from services.contracts import moves
-from services.contracts.errors import ConflictError
+from services.contracts.errors import ConflictError, NotFoundError
+from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Replica, Transaction
+from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.ticketing.application.event_replica import get_event, store_event
 from services.ticketing.application.ports import Events, Orders, SettlementSchedule, TicketTypes
 from services.ticketing.application.refunds import schedule_event_refunds
@@ -28,6 +29,7 @@ class EventUseCases:
     ticket_type_writer: TicketTypeWriter
     orders: Orders
     settlements: SettlementSchedule
+    outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -102,7 +104,13 @@ class EventUseCases:
         """
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
-        await self.events.set_refund_policy(event_id, refund_policies.validated(tiers))
+        policy = refund_policies.validated(tiers)
+
+        async def work() -> None:
+            await self.events.set_refund_policy(event_id, policy)
+            await audit.record_team_action(self.outbox, caller, "event.set-refund-policy", event_id)
+
+        await self.transaction(work)
 
     async def set_buyer_limit(self, caller: Identity, event_id: str, limit: int) -> None:
         """Set how many tickets of an event one buyer may have. Existing orders stay valid.
@@ -113,7 +121,12 @@ class EventUseCases:
         """
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
-        await self.events.set_buyer_limit(event_id, limit)
+
+        async def work() -> None:
+            await self.events.set_buyer_limit(event_id, limit)
+            await audit.record_team_action(self.outbox, caller, "event.set-buyer-limit", event_id)
+
+        await self.transaction(work)
 
     async def apply_deletion(self, event_id: str, deleted_at: datetime) -> None:
         """Stop the sale of a deleted event, and refund its tickets if it had not started.
@@ -141,16 +154,41 @@ class EventUseCases:
         """
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
+
+        async def work() -> None:
+            await self._refund_all(event_id, event)
+            await audit.record_team_action(self.outbox, caller, "event.refund", event_id)
+
+        await self.transaction(work)
+
+    async def refund_as_administrator(
+        self, caller: Identity, event_id: str, *, reason: str, case_id: str | None
+    ) -> None:
+        """Schedule the refunds of any organizer's event. The caller must be an administrator.
+
+        Raises:
+            NotFoundError: the event is unknown.
+            ConflictError: the event is still on sale.
+        """
+
+        async def work() -> None:
+            event = await self.events.get(event_id)
+            if event is None:
+                raise NotFoundError("no such event")
+            await self._refund_all(event_id, event)
+            await audit.record_admin_action(
+                self.outbox, caller, "event.refund", event_id, reason=reason, case_id=case_id
+            )
+
+        await self.transaction(work)
+
+    async def _refund_all(self, event_id: str, event: Event) -> None:
         if event.status != "CANCELLED" and not event.has_completed(self.clock()):
             raise ConflictError(
                 "eventId: is still on sale: cancel it first, which refunds its tickets"
             )
-
-        async def work() -> None:
-            # `refunded_at` causes payments that are still processing to be refunded on arrival.
-            # Version 0 leaves the replicated fields unchanged.
-            await self.events.put(event_id, Event(refunded_at=self.clock()), version=0)
-            await self.orders.expire_holds(event_id)
-            await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
-
-        await self.transaction(work)
+        # `refunded_at` causes payments that are still processing to be refunded on arrival.
+        # Version 0 leaves the replicated fields unchanged.
+        await self.events.put(event_id, Event(refunded_at=self.clock()), version=0)
+        await self.orders.expire_holds(event_id)
+        await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")

@@ -14,17 +14,18 @@ from prometheus_client import Counter
 from services.contracts import idempotency
 from services.contracts.errors import ConflictError, KeyReusedError, NotFoundError
 from services.contracts.orders import GuestRecipient
+from services.kit import audit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Replica, Transaction
+from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Events, Orders, TicketTypes
 from services.ticketing.domain import guests
-from services.ticketing.domain.events import Event, User
+from services.ticketing.domain.events import Event, User, check_sales_allowed
 from services.ticketing.domain.guests import Invitation, SentEmail
 from services.ticketing.domain.orders import GuestKind, Order
 from services.ticketing.domain.organizer_messages import LIMIT_PERIOD
@@ -107,6 +108,8 @@ class GuestUseCases:
     guest_orders: GuestOrders
     revoked_tickets: RevokedTickets
     order_writer: OrderWriter
+    restrictions: Restrictions
+    outbox: Outbox
     transaction: Transaction
     require_verified_email: bool
     clock: Clock = utc_now
@@ -136,14 +139,14 @@ class GuestUseCases:
         scoped_key = idempotency.scoped(event_id, uuid.uuid4().hex if key is None else key)
         order_id = f"order_{uuid.uuid5(_ORDER_ID_NAMESPACE, scoped_key)}"
         order, is_new = await self.transaction(
-            lambda: self._create_once(order_id, event_id, invitation)
+            lambda: self._create_once(caller, order_id, event_id, invitation)
         )
         if is_new:
             GUEST_ORDERS.labels(invitation.kind).inc()
         return order
 
     async def _create_once(
-        self, order_id: str, event_id: str, invitation: Invitation
+        self, caller: Identity, order_id: str, event_id: str, invitation: Invitation
     ) -> tuple[Order, bool]:
         # The lock conflicts with a concurrent cancellation, and with a request with the same key.
         event = await self.events.lock(event_id) or Event()
@@ -155,6 +158,7 @@ class GuestUseCases:
             return existing, False
         now = self.clock()
         guests.check_accepts_guests(event, now)
+        check_sales_allowed(event_id, event, self.restrictions.active)
         ticket_type = await self.ticket_types.get(invitation.type_id)
         if ticket_type is None or ticket_type.event_id != event_id:
             raise NotFoundError("ticketTypeId: no such ticket type")
@@ -165,6 +169,7 @@ class GuestUseCases:
             guests.check_email_limits(recent, invitation.email, now)
         order = invitation.to_order(order_id, ticket_type, event, now)
         await self._write(None, order)
+        await audit.record_team_action(self.outbox, caller, "guest.add", order_id)
         return order, True
 
     async def edit(
@@ -191,6 +196,9 @@ class GuestUseCases:
             if order.status == "CANCELLED":
                 raise NotFoundError("no such guest")
             guests.check_accepts_guests(event, self.clock())
+            if quantity > len(guests.valid_tickets(order)):
+                check_sales_allowed(event_id, event, self.restrictions.active)
+            await audit.record_team_action(self.outbox, caller, "guest.update", order_id)
             return await self._update(order, guests.edited(order, name, quantity, valid_until))
 
         return await self.transaction(work)
@@ -202,6 +210,7 @@ class GuestUseCases:
         async def work() -> None:
             order = await self._get(event_id, order_id, kind)
             await self._update(order, guests.revoked(order))
+            await audit.record_team_action(self.outbox, caller, "guest.remove", order_id)
 
         await self.transaction(work)
 

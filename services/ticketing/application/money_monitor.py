@@ -34,6 +34,10 @@ STUCK_PAYOUTS = Gauge(
     "Settlements whose last payout failed or has an unknown outcome.",
     ["state"],
 )
+HELD_PAYOUTS = Gauge("eventonight_held_payouts", "Unpaid settlements that an administrator holds.")
+PENDING_VERIFICATIONS = Gauge(
+    "eventonight_pending_verifications", "Organizations that are waiting for verification."
+)
 DEBT = Gauge(
     "eventonight_organizer_debt",
     "What organizers owe after refunds and disputes that followed a payout, in major units.",
@@ -59,6 +63,8 @@ class MoneyMonitor:
         now = self.clock()
         UNMATCHED.set(await self.queries.count_mismatches_before(now - ALERT_AFTER))
         PENDING_REFUNDS.set(await self.queries.count_stuck_refunds(now - SLOW_REFUND))
+        HELD_PAYOUTS.set(await self.queries.count_held_settlements())
+        PENDING_VERIFICATIONS.set(await self.queries.count_pending_verifications())
         for state in STUCK_STATES:
             STUCK_PAYOUTS.labels(state).set(await self.queries.count_settlements(state))
         for currency, amount in (await self.queries.total_debts()).items():

@@ -11,7 +11,7 @@ from services.ticketing.domain.provider_records import BalanceTransaction, Trans
 from services.ticketing.domain.receipts import Receipt
 from services.ticketing.domain.reconciliation import Mismatch
 from services.ticketing.domain.sellers import AccountStatus, Seller, SellerDetails
-from services.ticketing.domain.settlements import Settlement, State
+from services.ticketing.domain.settlements import PayoutHolds, Settlement, State
 from services.ticketing.domain.totals import Booking
 
 
@@ -72,6 +72,16 @@ class Sellers(Protocol):
     async def get(self, seller_id: str) -> Seller: ...
     async def find_by_user(self, user_id: str) -> Seller | None: ...
 
+    async def find_including_deleted(self, user_id: str) -> Seller | None:
+        """Return a user's seller, even if the account has been deleted."""
+        ...
+
+    async def list_verifications(
+        self, state: str | None, user_id: str | None, window: Window
+    ) -> Sequence[Seller]:
+        """Return up to one more than a page of sellers with a verification, oldest change first."""
+        ...
+
     async def get_or_create(self, user_id: str) -> Seller:
         """Return a user's seller, creating it if necessary, in the caller's transaction."""
         ...
@@ -102,6 +112,14 @@ class Settlements(Protocol):
 
     async def wake_blocked(self, seller_id: str) -> None:
         """Process the settlements that are waiting for a seller's payout account."""
+        ...
+
+    async def wake_unpaid(self, seller_id: str) -> None:
+        """Process a seller's settlements that are waiting for a payout."""
+        ...
+
+    async def holds(self) -> PayoutHolds:
+        """Read the payout holds from the database, in the current transaction."""
         ...
 
     async def claim_due(self, now: datetime) -> Settlement | None:
@@ -233,6 +251,10 @@ class MoneyQueries(Protocol):
     async def count_mismatches_before(self, since: datetime) -> int: ...
     async def count_stuck_refunds(self, created_before: datetime) -> int: ...
     async def count_settlements(self, state: State) -> int: ...
+
+    async def count_held_settlements(self) -> int: ...
+
+    async def count_pending_verifications(self) -> int: ...
 
     async def total_debts(self) -> Mapping[str, int]:
         """Return the sum of all sellers' debts, in minor units by currency."""

@@ -20,7 +20,7 @@ from services.ticketing.domain.events import User
 from services.ticketing.domain.orders import Order
 from services.ticketing.domain.receipts import Receipt
 from services.ticketing.domain.sellers import Seller, SellerDetails
-from services.ticketing.domain.settlements import Settlement
+from services.ticketing.domain.settlements import PayoutHolds, Settlement
 
 
 class Balance(msgspec.Struct, kw_only=True):
@@ -86,6 +86,10 @@ class MoneyReports:
         caller.check_self(user_id)
         seller = await self.sellers.find_by_user(user_id)
         return [] if seller is None else await self.settlements.list_by_seller(seller.id, window)
+
+    async def payout_holds(self) -> PayoutHolds:
+        """Return the holds, to mark the settlements that they cover."""
+        return await self.settlements.holds()
 
     async def get_settlement(self, caller: Identity, event_id: str) -> Settlement:
         """Return an event's settlement.

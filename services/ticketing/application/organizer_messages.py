@@ -10,10 +10,11 @@ from prometheus_client import Counter
 from services.contracts import idempotency, texts
 from services.contracts.errors import ConflictError, KeyReusedError
 from services.contracts.messages import OrganizerMessageCreated
+from services.kit import audit
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox, Replica, Transaction
+from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.ports import Events, OrganizerMessages
 from services.ticketing.domain.events import Event, User
@@ -49,6 +50,7 @@ class OrganizerMessageUseCases:
     users: Replica[User]
     messages: OrganizerMessages
     outbox: Outbox
+    restrictions: Restrictions
     transaction: Transaction
     require_verified_email: bool
     clock: Clock = utc_now
@@ -81,7 +83,8 @@ class OrganizerMessageUseCases:
             NotFoundError: no such event.
             InvalidError: the subject, text or key is blank or too long.
             KeyReusedError: the key was used for a different message.
-            ConflictError: the event has no ticket holders, is cancelled, or ended over a week ago.
+            ConflictError: the event has no ticket holders, is hidden or cancelled, or ended over a
+                week ago.
             TooManyRequestsError: the event has reached the daily limit.
         """
         event = await get_event(self.events, event_id, caller.user_id)
@@ -97,7 +100,7 @@ class OrganizerMessageUseCases:
             recipient_count=await self.messages.count_recipients(event_id),
             created_at=self.clock(),
         )
-        stored = await self.transaction(lambda: self._store_once(message))
+        stored = await self.transaction(lambda: self._store_once(caller, message))
         if stored is message:
             SENT_MESSAGES.inc()
         elif (stored.event_id, stored.subject, stored.text) != (
@@ -110,13 +113,17 @@ class OrganizerMessageUseCases:
             )
         return stored
 
-    async def _store_once(self, message: OrganizerMessage) -> OrganizerMessage:
+    async def _store_once(self, caller: Identity, message: OrganizerMessage) -> OrganizerMessage:
         """Store and publish a message, or return the stored message with the same ID."""
         if stored := await self.messages.get(message.id):
             return stored
         # The lock serializes concurrent sends, and conflicts with the erasure of the sender.
         event = await self.events.lock(message.event_id) or Event()
         event.check_seller(message.sender_id)
+        if self.restrictions.active.hides_event(message.event_id, event.creator_id):
+            raise ConflictError(
+                "eventId: is hidden by an administrator", code="event-hidden", field="eventId"
+            )
         if is_messaging_closed(event, message.created_at):
             raise ConflictError("eventId: is cancelled, or ended over a week ago", field="eventId")
         if not message.recipient_count:
@@ -134,6 +141,7 @@ class OrganizerMessageUseCases:
         )
         await self.messages.insert(message)
         await self.outbox.append(created, key=message.event_id, version=1)
+        await audit.record_team_action(self.outbox, caller, "event.send-message", message.event_id)
         return message
 
     async def _last_sent_at(self, event_id: str) -> list[datetime]:

@@ -9,9 +9,11 @@ from msgspec.structs import replace
 
 from services.contracts.errors import UnavailableError
 from services.contracts.messages import DELETED_USER_ID
+from services.kit import audit
+from services.kit.identity.verifier import Identity
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Transaction
+from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import (
@@ -40,6 +42,8 @@ class PaymentUseCases:
     order_writer: OrderWriter
     provider: PaymentProvider | None
     cancel_links: CancelLinks
+    restrictions: Restrictions
+    outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -65,7 +69,7 @@ class PaymentUseCases:
 
         A payment that arrives after the hold has expired is refunded if the tickets are no longer
         available or would exceed the buyer's limit. `at` is the time of a replayed update, so that
-        a payment is not refunded only because the event has ended since.
+        a payment is not refunded only because the event has ended or its sale was stopped since.
 
         Returns:
             The updated order, or None if the order does not exist.
@@ -77,6 +81,8 @@ class PaymentUseCases:
         now = at or self.clock()
         takes_place = event is not None and event.accepts_payment(order.created_at, now)
         deliverable = takes_place and order.user_id != DELETED_USER_ID
+        if at is None and self._is_sale_stopped(order, event or Event()):
+            deliverable = False
         settled = orders.settled(order.with_payment(payment), now, deliverable=deliverable)
         if settled == order:
             return order
@@ -89,8 +95,16 @@ class PaymentUseCases:
             return stored
         raise AssertionError("writing an order that needs no additional stock cannot fail")
 
+    def _is_sale_stopped(self, order: Order, event: Event) -> bool:
+        """Return whether a payment that arrives now must be refunded because of a measure."""
+        # The buyer committed to a delayed payment, such as a bank debit, before the measure.
+        if order.status == "PENDING" and order.payment.is_processing:
+            return False
+        return self.restrictions.active.stops_sales(order.event_id, event.creator_id)
+
     async def _write(self, before: Order, after: Order, event: Event | None) -> Order | None:
         """Store the next version of an order. Return None if the stock is insufficient."""
+        after = orders.with_dispute_history(before, after, self.clock())
         after = replace(after, version=before.version + 1)
         # Only refund messages mention the buyer's other tickets, so ordinary sales skip the query.
         may_refund = before.has_tickets(*SOLD) or after.refund_due > before.refund_due
@@ -132,12 +146,24 @@ class PaymentUseCases:
         Raises:
             UnavailableError: the payment provider is unavailable.
         """
-        if order.status != "PENDING":
-            return
-        payment = Payment(has_ended=True)
-        if self.provider is not None:
-            payment = await self.provider.expire_session(order, self.cancel_links.url(order))
-        await self.settle(order.id, payment)
+        if order.status == "PENDING":
+            await self.settle(order.id, await self._expire_session(order))
+
+    async def cancel_as(self, caller: Identity, order: Order) -> None:
+        """Cancel an order like `cancel_order`, on the request of an authorized caller."""
+        payment = await self._expire_session(order) if order.status == "PENDING" else None
+
+        async def work() -> None:
+            if payment is not None:
+                await self.apply_payment(order.id, payment)
+            await audit.record_team_action(self.outbox, caller, "order.cancel", order.id)
+
+        await self.transaction(work)
+
+    async def _expire_session(self, order: Order) -> Payment:
+        if self.provider is None:
+            return Payment(has_ended=True)
+        return await self.provider.expire_session(order, self.cancel_links.url(order))
 
     async def run_due(self, due: Due) -> None:
         """Process orders in the background until cancelled.

@@ -34,8 +34,8 @@ class PayoutCommands:
         Raises:
             NotFoundError: the event has no settlement.
             InvalidError: the amount is zero, or more than buyers paid.
-            ConflictError: the settlement is not due, a payout is in flight, or the reference was
-                recorded with another amount.
+            ConflictError: the settlement is on hold or not due, a payout is in flight, or the
+                reference was recorded with another amount.
         """
         reference = texts.line("reference", reference, MAX_REFERENCE)
 
@@ -48,6 +48,7 @@ class PayoutCommands:
                     if payout.amount != minor_amount:
                         raise ConflictError("reference: was recorded with another amount")
                     return settlement
+            await self._check_not_held(settlement)
             if not settlement.is_due or settlement.in_flight:
                 raise ConflictError(f"the settlement is {settlement.state}, not due")
             if not 0 < minor_amount <= unpaid:
@@ -70,11 +71,12 @@ class PayoutCommands:
 
         Raises:
             NotFoundError: the event has no settlement.
-            ConflictError: the settlement has not failed.
+            ConflictError: the settlement is on hold, or has not failed.
         """
 
         async def work() -> Settlement:
             settlement = await self._get(event_id)
+            await self._check_not_held(settlement)
             if settlement.state != "failed":
                 raise ConflictError(f"the settlement is {settlement.state}, not failed")
             retried = replace(settlement, retry_at=self.clock())
@@ -83,6 +85,10 @@ class PayoutCommands:
             return retried
 
         return await self.transaction(work)
+
+    async def _check_not_held(self, settlement: Settlement) -> None:
+        if (await self.settlements.holds()).covers(settlement):
+            raise ConflictError("the payout is on hold: reverse the moderation decision first")
 
     async def _get(self, event_id: str) -> Settlement:
         settlement = await self.settlements.get(event_id)

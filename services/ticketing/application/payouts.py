@@ -146,6 +146,9 @@ class PayoutUseCases:
         now = self.clock()
         before = await self._get(event_id)
         after = await self._with_due_date(before)
+        if (await self.settlements.holds()).covers(after):
+            await self._postpone(before, after, now)
+            return None
         if after.is_due and after.owed > 0 and not is_checked:
             await self.settlements.schedule(event_id, now)
             return None
@@ -159,6 +162,11 @@ class PayoutUseCases:
         after = await self.settlement_writer.write(before, after, event_id)
         await self.settlements.schedule(event_id, _next_check(after, now))
         return payout
+
+    async def _postpone(self, before: Settlement, after: Settlement, now: datetime) -> None:
+        """Update only the due date of a held settlement. Lifting the hold wakes it."""
+        after = await self.settlement_writer.write(before, after, after.id)
+        await self.settlements.schedule(after.id, _next_check(after, now))
 
     async def _send(self, settlement: Settlement, payout: Payout) -> None:
         event_id = settlement.id

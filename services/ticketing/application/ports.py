@@ -33,12 +33,18 @@ class Events(Replica[Event], Protocol):
         """Return an event and lock it against other writers until the transaction ends."""
         ...
 
+    async def published_ids(self, creator_ids: Collection[str]) -> Collection[str]:
+        """Return the IDs of the published events that these users created."""
+        ...
+
     async def set_buyer_limit(self, event_id: str, limit: int) -> None: ...
     async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None: ...
     async def set_moved_at(self, event_id: str, moved_at: datetime) -> None: ...
 
-    async def remove_organizer(self, user_id: str) -> Collection[str]:
+    async def remove_organizer(self, user_id: str, *, is_hidden: bool = False) -> Collection[str]:
         """Remove a user as organizer from events, up to the transaction's write limit.
+
+        If `is_hidden` is set, the events that the user created stay hidden permanently.
 
         Returns:
             The IDs of the cancelled events whose creator this call removed.
@@ -72,6 +78,13 @@ class PayoutAccounts(Protocol):
     async def may_charge(self, user_id: str) -> bool:
         """Return whether a user may offer paid tickets. This can call the payment provider."""
         ...
+
+
+class SellerApprovals(Protocol):
+    """Checks whether an administrator has verified an organization."""
+
+    async def is_verified(self, user_id: str) -> bool: ...
+    async def is_denied(self, user_id: str) -> bool: ...
 
 
 class SettlementSchedule(Protocol):
@@ -153,7 +166,7 @@ class TicketTypes(Protocol):
         ...
 
     async def event_ids_by_price(
-        self, ranges: Sequence[PriceRange], window: Window
+        self, ranges: Sequence[PriceRange], window: Window, excluded_ids: Collection[str] = ()
     ) -> Sequence[str]:
         """Return the IDs of events on sale that have a ticket type in one of the price ranges.
 
@@ -161,7 +174,9 @@ class TicketTypes(Protocol):
         """
         ...
 
-    async def count_events(self, ranges: Sequence[PriceRange]) -> int:
+    async def count_events(
+        self, ranges: Sequence[PriceRange], excluded_ids: Collection[str] = ()
+    ) -> int:
         """Count the events on sale that have a ticket type in one of the price ranges."""
         ...
 
@@ -203,8 +218,8 @@ class Orders(Protocol):
         """
         ...
 
-    async def expire_holds(self, event_id: str) -> None:
-        """Schedule the cancellation of an event's unpaid orders, unless a payment is processing."""
+    async def expire_holds(self, *event_ids: str) -> None:
+        """Schedule the cancellation of events' unpaid orders, unless a payment is processing."""
         ...
 
     async def currency(self, event_id: str) -> str | None:

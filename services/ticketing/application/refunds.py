@@ -7,9 +7,10 @@ from msgspec.structs import replace
 
 from services.contracts import idempotency
 from services.contracts.errors import ConflictError, KeyReusedError, NotFoundError
+from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Transaction
+from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.order_writer import OrderWriter
@@ -45,6 +46,7 @@ class RefundUseCases:
     ticket_types: TicketTypes
     orders: Orders
     order_writer: OrderWriter
+    outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -63,7 +65,9 @@ class RefundUseCases:
         async def work() -> Order:
             order = await self._get_for_seller(caller, order_id)
             _check_undisputed(order)
-            return await self._revoke(order, ticket_ids, "REFUNDED")
+            refunded = await self._revoke(order, ticket_ids, "REFUNDED")
+            await audit.record_team_action(self.outbox, caller, "order.refund", order_id)
+            return refunded
 
         return await self.transaction(work)
 
@@ -90,6 +94,7 @@ class RefundUseCases:
                 return order
             _check_undisputed(order)
             changed = orders.with_amount_refunded(order, minor_amount, digest)
+            await audit.record_team_action(self.outbox, caller, "order.refund", order_id)
             return await self._write(order, changed, "amount")
 
         return await self.transaction(work)
@@ -169,6 +174,7 @@ class RefundUseCases:
             if order is None:
                 raise NotFoundError("no such order")
             check_buyer_or_seller(caller, order, await self.events.get(order.event_id))
+            await audit.record_team_action(self.outbox, caller, "order.retry-refund", order_id)
             if not order.has_failed_refund:
                 return order
             failures = len(order.payment.failed_refunds)

@@ -8,9 +8,10 @@ from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import DELETED_USER_ID, OrderTicketReissued
+from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Transaction
+from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Events, Orders
@@ -30,6 +31,7 @@ class ReissueUseCases:
     orders: Orders
     order_writer: OrderWriter
     record_revocation: Callable[[str, int], Awaitable[None]]
+    outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -77,6 +79,7 @@ class ReissueUseCases:
         )
         changed = replace(order.with_ticket(reissued), version=order.version + 1)
         await self.record_revocation(ticket_id, generation)
+        await audit.record_team_action(self.outbox, caller, "ticket.reissue", ticket_id)
         return await self.order_writer.write(order, changed, message)
 
 

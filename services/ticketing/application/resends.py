@@ -8,9 +8,10 @@ from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import DELETED_USER_ID, OrderResendRequested
+from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Transaction
+from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Events, Orders
@@ -28,6 +29,7 @@ class ResendUseCases:
     events: Events
     orders: Orders
     order_writer: OrderWriter
+    outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -70,4 +72,5 @@ class ResendUseCases:
             event_name=event.title,
         )
         changed = replace(order, resent_at=resent_at, version=order.version + 1)
+        await audit.record_team_action(self.outbox, caller, "order.resend", order_id)
         return await self.order_writer.write(order, changed, requested)

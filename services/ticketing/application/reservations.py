@@ -7,12 +7,18 @@ from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError, RefusedError
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Replica, Transaction
+from services.kit.storage.ports import Replica, Restrictions, Transaction
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.order_writer import OrderWriter
-from services.ticketing.application.ports import Events, LoginCheck, Orders, TicketTypes
+from services.ticketing.application.ports import (
+    Events,
+    LoginCheck,
+    Orders,
+    SellerApprovals,
+    TicketTypes,
+)
 from services.ticketing.domain import buyer_limits
-from services.ticketing.domain.events import Event, User
+from services.ticketing.domain.events import Event, User, check_sales_allowed, is_visible
 from services.ticketing.domain.orders import (
     MAX_TICKETS,
     Order,
@@ -40,6 +46,7 @@ class Reservations:
     Args:
         collects_payment: whether a payment provider is configured. Without a provider, every order
             is confirmed immediately.
+        requires_seller_approval: whether a rejected or revoked verification stops paid orders.
     """
 
     events: Events
@@ -47,8 +54,11 @@ class Reservations:
     ticket_types: TicketTypes
     orders: Orders
     order_writer: OrderWriter
+    restrictions: Restrictions
     transaction: Transaction
     collects_payment: bool
+    seller_approvals: SellerApprovals
+    requires_seller_approval: bool
     clock: Clock = utc_now
 
     async def check_availability(
@@ -65,7 +75,30 @@ class Reservations:
                 event = await self.events.get(ticket_type.event_id)
                 if event is None or event.is_hidden_from(purchase.user_id):
                     raise NotFoundError("ticketTypeId: no such ticket type")
-        purchase.check_availability(ticket_types, self.clock())
+        try:
+            purchase.check_availability(ticket_types, self.clock())
+        except ConflictError:
+            # A sold-out response must not reveal a hidden event.
+            for event_id in {ticket_type.event_id for ticket_type in ticket_types.values()}:
+                await self.check_measures(event_id, purchase.user_id)
+            raise
+
+    async def check_measures(self, event_id: str, buyer_id: str) -> None:
+        """Check that no moderation measure prevents a purchase.
+
+        Raises:
+            NotFoundError: the event is hidden.
+            ConflictError: the event's sales are stopped.
+        """
+        active = self.restrictions.active
+        is_any_restricted = active.hidden_users or active.hidden_events or active.stopped_sales
+        if is_any_restricted and (event := await self.events.get(event_id)):
+            self._check_unrestricted(event_id, event, buyer_id)
+
+    def _check_unrestricted(self, event_id: str, event: Event, buyer_id: str) -> None:
+        if not is_visible(event_id, event, buyer_id, self.restrictions.active):
+            raise NotFoundError("ticketTypeId: no such ticket type")
+        check_sales_allowed(event_id, event, self.restrictions.active)
 
     async def reserve(
         self,
@@ -81,12 +114,12 @@ class Reservations:
 
         Raises:
             InvalidError: the tickets belong to several events, or the event is not on sale.
-            NotFoundError: the buyer's account has been deleted.
-            ConflictError: the price has changed, or the purchase exceeds a buyer limit.
+            NotFoundError: the event is hidden, or the buyer's account has been deleted.
+            ConflictError: sales are stopped, the price has changed, or a buyer limit is exceeded.
             TooManyRequestsError: the database is overloaded, or the buyer is in a cool-down.
             UnauthenticatedError: the buyer has been signed out.
         """
-        event = await self._get_event_on_sale(ticket_types)
+        event = await self._get_event_on_sale(ticket_types, purchase.user_id)
         buyer = await self.users.get(purchase.user_id)
         if buyer is None and await self.users.is_deleted(purchase.user_id):
             raise NotFoundError("userId: no such user")
@@ -102,6 +135,7 @@ class Reservations:
             unpaid_count = await self.orders.count_unpaid_tickets(order.user_id)
             if unpaid_count + len(order.tickets) > MAX_TICKETS:
                 raise too_many_unpaid_error()
+            await self._check_seller(event)
         else:
             order = apply_step(order, Step.CONFIRM)
         # Check the login last. Its latency varies, so checking it earlier would stop concurrent
@@ -116,6 +150,12 @@ class Reservations:
         if result is not None:
             HELD_ORDERS.inc()
         return result
+
+    async def _check_seller(self, event: Event) -> None:
+        if self.requires_seller_approval and await self.seller_approvals.is_denied(
+            event.creator_id
+        ):
+            raise ConflictError("this organizer's paid sales are stopped", code="sales-stopped")
 
     async def check_own_holds(
         self, purchase: Purchase, ticket_types: Mapping[str, TicketType]
@@ -139,11 +179,16 @@ class Reservations:
             message = f"items: your unpaid order holds these tickets: pay or cancel {order_ids}"
             raise ConflictError(message, code="own-hold", field="items")
 
-    async def _get_event_on_sale(self, ticket_types: Mapping[str, TicketType]) -> Event:
+    async def _get_event_on_sale(
+        self, ticket_types: Mapping[str, TicketType], buyer_id: str
+    ) -> Event:
         event_ids = {ticket_type.event_id for ticket_type in ticket_types.values()}
         if len(event_ids) > 1:
             raise InvalidError("items: expected tickets of one event", field="items")
-        event = await self.events.get(event_ids.pop())
+        event_id = event_ids.pop()
+        event = await self.events.get(event_id)
+        if event is not None:
+            self._check_unrestricted(event_id, event, buyer_id)
         if event is None or not event.is_on_sale_at(self.clock()):
             raise InvalidError("ticketTypeId: the event is not on sale", field="ticketTypeId")
         return event

@@ -4,7 +4,6 @@ from collections.abc import AsyncIterator
 from dataclasses import dataclass
 
 import msgspec
-from msgspec.structs import replace
 
 from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, Item, Section
@@ -25,11 +24,11 @@ class SellerData:
     receipts: Receipts
 
     async def erase(self, user_id: str) -> Erased:
-        """Delete a seller's details and user ID. Money that is still owed is paid out as usual."""
+        """Delete a seller's details and user ID. Payouts and payout holds continue as usual."""
         seller = await self.sellers.find_by_user(user_id)
         if seller is None:
             return Erased({"seller details": 0})
-        await self.sellers.save(replace(seller, user_id="", details=None))
+        await self.sellers.save(seller.erased())
         count = await self.receipts.count_by_seller(seller.id)
         retained = RetainedData(kind="receipts", count=count, reason=RETENTION_REASON)
         return Erased({"seller details": 1}, [retained] if count else [])
@@ -42,6 +41,8 @@ class SellerData:
             yield Item(
                 {
                     "details": msgspec.to_builtins(seller.details),
+                    "verification": msgspec.to_builtins(seller.verification),
+                    "payoutsOnHold": seller.has_payout_hold,
                     "accountId": seller.account_id or None,
                     "accountState": seller.account_state,
                     "debts": {code: major(debt, code) for code, debt in seller.debts.items()},

@@ -8,10 +8,13 @@ from msgspec.structs import replace
 from services.contracts import texts
 from services.contracts.errors import ConflictError, ForbiddenError, UnavailableError
 from services.contracts.roles import ORGANIZATION
+from services.kit import audit
 from services.kit.identity.verifier import Identity
-from services.kit.storage.ports import Replica, Transaction
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.ticketing.application.money_ports import ConnectProvider, Sellers, Settlements
 from services.ticketing.application.ports import ReturnUrls
+from services.ticketing.domain import vat_numbers
 from services.ticketing.domain.events import User
 from services.ticketing.domain.sellers import Seller, SellerDetails
 
@@ -25,7 +28,9 @@ class SellerUseCases:
     users: Replica[User]
     provider: ConnectProvider | None
     return_urls: ReturnUrls
+    outbox: Outbox
     transaction: Transaction
+    clock: Clock = utc_now
 
     async def get(self, caller: Identity, user_id: str) -> Seller | None:
         """Return the caller's seller, with the last known account state if the provider is down.
@@ -33,7 +38,7 @@ class SellerUseCases:
         Raises:
             ForbiddenError: the caller is not that organization.
         """
-        _check_organization(caller, user_id)
+        check_organization(caller, user_id)
         seller = await self.sellers.find_by_user(user_id)
         if seller is not None:
             with suppress(UnavailableError):
@@ -41,20 +46,24 @@ class SellerUseCases:
         return seller
 
     async def set_details(self, caller: Identity, user_id: str, details: SellerDetails) -> Seller:
-        """Set the details for the caller's future receipts.
+        """Set the details for future receipts. Changed legal details need a new verification.
 
         Raises:
             ForbiddenError: the caller is not that organization, or its account has been deleted.
             InvalidError: a field is invalid.
         """
-        _check_organization(caller, user_id)
+        check_organization(caller, user_id)
         valid_details = details.validated()
+        vat_numbers.check(valid_details.vat_number, valid_details.country)
 
         async def work() -> Seller:
             if await self.users.is_deleted(user_id):
                 raise ForbiddenError("the account has been deleted")
             seller = replace(await self.sellers.get_or_create(user_id), details=valid_details)
+            user = await self.users.get(user_id) or User()
+            seller = seller.with_changes_submitted(user, self.clock())
             await self.sellers.save(seller)
+            await audit.record_team_action(self.outbox, caller, "seller.update", user_id)
             return seller
 
         return await self.transaction(work)
@@ -68,7 +77,7 @@ class SellerUseCases:
             ConflictError: payouts are manual, or the seller's details are missing.
             UnavailableError: the provider is unavailable.
         """
-        _check_organization(caller, user_id)
+        check_organization(caller, user_id)
         return_url = self.return_urls.sanitize(texts.web_url("returnUrl", return_url))
         if self.provider is None:
             raise ConflictError("this installation needs no payout account", code="payouts-manual")
@@ -78,6 +87,12 @@ class SellerUseCases:
         seller = await self.refresh(seller)
         if seller.account_state in {"none", "closed"}:
             seller = await self._set_account(seller, await self.provider.create_account(seller))
+        # The link lets its holder change the bank account, so it is never issued without an entry.
+        await self.transaction(
+            lambda: audit.record_team_action(
+                self.outbox, caller, "seller.start-onboarding", user_id
+            )
+        )
         return await self.provider.onboarding_url(seller.account_id, return_url)
 
     async def _set_account(self, seller: Seller, account_id: str) -> Seller:
@@ -134,7 +149,8 @@ class SellerUseCases:
             raise
 
 
-def _check_organization(caller: Identity, user_id: str) -> None:
+def check_organization(caller: Identity, user_id: str) -> None:
+    """Raise `ForbiddenError` unless the caller acts as this organization."""
     caller.check_self(user_id)
     if ORGANIZATION not in caller.roles:
         raise ForbiddenError("organizations only")

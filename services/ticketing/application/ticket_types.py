@@ -19,11 +19,13 @@ from services.contracts.errors import (
     NotFoundError,
     UnavailableError,
 )
+from services.contracts.messages import DELETED_USER_ID
+from services.kit import audit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.poller import Poller
-from services.kit.storage.ports import Replica, Transaction
+from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.application.event_replica import get_event, store_event
 from services.ticketing.application.ports import (
     Events,
@@ -32,11 +34,12 @@ from services.ticketing.application.ports import (
     PaymentProvider,
     PayoutAccounts,
     Rates,
+    SellerApprovals,
     TicketTypes,
 )
 from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.domain import money, ticket_types
-from services.ticketing.domain.events import Event, User, start_time
+from services.ticketing.domain.events import Event, User, is_visible, start_time
 from services.ticketing.domain.fees import PaymentSettings
 from services.ticketing.domain.ticket_types import MAX_PRICE, MAX_TYPES, Phase, TicketType
 from services.ticketing.domain.totals import MAX_VAT_PERCENT
@@ -92,6 +95,9 @@ class TicketTypeUseCases:
     provider: PaymentProvider | None
     payment_settings: PaymentSettings
     payout_accounts: PayoutAccounts
+    seller_approvals: SellerApprovals
+    restrictions: Restrictions
+    outbox: Outbox
     transaction: Transaction
     require_verified_email: bool
     clock: Clock = utc_now
@@ -104,7 +110,7 @@ class TicketTypeUseCases:
             ForbiddenError: the event is unknown, the caller did not create it, or the tickets have
                 a price and the caller's email address still needs verification.
             ConflictError: the name is taken, the event is over or has too many ticket types, or
-                the tickets have a price and the caller has no active payout account.
+                the tickets have a price and the caller lacks a payout account or approval.
             UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
         valid_name = ticket_types.name(name)
@@ -139,7 +145,11 @@ class TicketTypeUseCases:
                 blank.rescheduled(start_time(latest or event)), terms, others
             )
             self._check_may_charge(caller, ticket_type, can_be_paid=can_be_paid)
+            await self._check_approved(caller, blank, ticket_type)
             await self.ticket_type_writer.create(ticket_type)
+            await audit.record_team_action(
+                self.outbox, caller, "ticket-type.create", ticket_type.id
+            )
             return ticket_type
 
         return await self.transaction(work)
@@ -152,7 +162,8 @@ class TicketTypeUseCases:
             ForbiddenError: the caller did not create the event, or the tickets have a price and the
                 caller's email address still needs verification.
             NotFoundError: the ticket type is unknown, or belongs to another user's draft event.
-            ConflictError: free tickets get a price, and the caller has no active payout account.
+            ConflictError: free tickets get a price, and the caller lacks a payout account or
+                approval.
         """
         stored = await self._get_ticket_type(caller, type_id)
         latest = await self._latest_event(stored.event_id, terms)
@@ -172,6 +183,8 @@ class TicketTypeUseCases:
             current = before.rescheduled(start_time(latest or event))
             changed = await self._with_terms(current, terms, others)
             self._check_may_charge(caller, changed, can_be_paid=can_be_paid)
+            await self._check_approved(caller, before, changed)
+            await audit.record_team_action(self.outbox, caller, "ticket-type.update", type_id)
             return await self.ticket_type_writer.update(changed)
 
         return await self.transaction(work)
@@ -192,6 +205,20 @@ class TicketTypeUseCases:
         if ticket_type.is_paid and not can_be_paid:
             message = "price: paid tickets need an active payout account: set up payouts first"
             raise ConflictError(message, code="payout-account-required", field="price")
+
+    async def _check_approved(
+        self, caller: Identity, before: TicketType, after: TicketType
+    ) -> None:
+        """Require verification for a new paid offer. Existing offers stay editable."""
+        if (
+            before.is_paid
+            or not after.is_paid
+            or not self.payment_settings.requires_seller_approval
+        ):
+            return
+        if not await self.seller_approvals.is_verified(caller.as_user()):
+            message = "price: paid tickets need a verified organization: request verification first"
+            raise ConflictError(message, code="seller-approval-required", field="price")
 
     async def _latest_event(self, event_id: str, terms: Terms) -> Event | None:
         """Fetch the current event if the ticket settings have sale dates or price phases.
@@ -311,6 +338,7 @@ class TicketTypeUseCases:
             ticket_type = await self._get_ticket_type(caller, type_id)
             await self._lock_own_event(caller, ticket_type.event_id)
             await self._withdraw([ticket_type])
+            await audit.record_team_action(self.outbox, caller, "ticket-type.withdraw", type_id)
 
         await self.transaction(work)
 
@@ -325,6 +353,9 @@ class TicketTypeUseCases:
         async def work() -> None:
             await self._lock_own_event(caller, event_id)
             await self._withdraw(await self.ticket_types.list_by_event(event_id))
+            await audit.record_team_action(
+                self.outbox, caller, "event.withdraw-ticket-types", event_id
+            )
 
         await self.transaction(work)
 
@@ -357,7 +388,7 @@ class TicketTypeUseCases:
 
         Raises:
             ForbiddenError: the event is over, and the visitor is not one of its organizers.
-            NotFoundError: the event is unknown, or is another user's draft.
+            NotFoundError: the event is unknown, or is another user's draft or hidden event.
             UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
         await self.visible_event(visitor, event_id)
@@ -368,14 +399,21 @@ class TicketTypeUseCases:
 
         Raises:
             ForbiddenError: the event is over, and the visitor is not one of its organizers.
-            NotFoundError: the event is unknown, or is another user's draft.
+            NotFoundError: the event is unknown, or is another user's draft or hidden event.
             UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
         event = await self.events.get(event_id) or await self.events_client.get(event_id)
-        if event is None or event.is_hidden_from(_user_id(visitor)):
+        if event is None or not self._is_visible(visitor, event_id, event):
             raise NotFoundError("no such event")
         event.check_visible(_user_id(visitor))
         return event
+
+    def is_sale_stopped(self, event_id: str, event: Event) -> bool:
+        """Return whether an administrator has stopped an event's sales."""
+        return self.restrictions.active.stops_sales(event_id, event.creator_id)
+
+    def _is_visible(self, visitor: Identity | None, event_id: str, event: Event) -> bool:
+        return is_visible(event_id, event, _user_id(visitor), self.restrictions.active)
 
     async def _ensure_replicated(self, event_id: str) -> None:
         """Fetch and store a missing event as version 0, which any broker message overrides."""
@@ -408,13 +446,24 @@ class TicketTypeUseCases:
         ranges = []
         if minimum is not None or maximum is not None:
             ranges = list(self.rates.ranges(minimum or 0, maximum, code))
-        event_ids = await self.ticket_types.event_ids_by_price(ranges, window)
-        return event_ids, await self.ticket_types.count_events(ranges)
+        active = self.restrictions.active
+        creator_ids = {*active.hidden_users, *active.stopped_sales, DELETED_USER_ID}
+        excluded_ids = {
+            *active.hidden_events,
+            *active.stopped_sales,
+            *await self.events.published_ids(creator_ids),
+        }
+        event_ids = await self.ticket_types.event_ids_by_price(ranges, window, excluded_ids)
+        return event_ids, await self.ticket_types.count_events(ranges, excluded_ids)
 
     async def _get_ticket_type(self, visitor: Identity | None, type_id: str) -> TicketType:
         ticket_type = await self.ticket_types.get(type_id)
         event = await self.events.get(ticket_type.event_id) if ticket_type else None
-        if ticket_type is None or event is None or event.is_hidden_from(_user_id(visitor)):
+        if (
+            ticket_type is None
+            or event is None
+            or not self._is_visible(visitor, ticket_type.event_id, event)
+        ):
             raise NotFoundError("no such ticket type")
         if visitor is not None:
             visitor.check_event(ticket_type.event_id)

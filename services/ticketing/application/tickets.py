@@ -227,6 +227,18 @@ class TicketUseCases:
         event_ids.sort(key=lambda key: (events[key].date or "", key), reverse=latest_first)
         return event_ids[window.offset : window.offset + window.limit], len(event_ids)
 
+    async def booked_event(self, caller: Identity, user_id: str, event_id: str) -> Event:
+        """Return an event that a user has ordered tickets for, even if the event is hidden.
+
+        Raises:
+            ForbiddenError: the caller is not that user.
+            NotFoundError: the event is unknown, or the user has no order for it.
+        """
+        _, total = await self.list_by_user(caller, user_id, event_id, Window(1, 0))
+        if not total:
+            raise NotFoundError("no such event")
+        return await get_event(self.events, event_id, user_id)
+
     async def admit(
         self,
         caller: Identity,

@@ -6,12 +6,13 @@ from dataclasses import dataclass
 from msgspec.structs import replace
 
 from services.contracts.messages import RetainedData
+from services.contracts.moderation import MeasureType, TargetType
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased, PersonalData
 from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import instant_text
-from services.kit.storage.ports import Replica
+from services.kit.storage.ports import Replica, Restrictions
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Events, Orders, SentMessages, TicketTypes
 from services.ticketing.application.refunds import schedule_event_refunds
@@ -35,6 +36,7 @@ class UserData:
     sent_messages: SentMessages
     seller_data: PersonalData
     door_data: PersonalData
+    restrictions: Restrictions
 
     async def erase(self, user_id: str) -> Erased:
         """Anonymize a user's orders, and delete the local copy of the user's profile.
@@ -45,7 +47,9 @@ class UserData:
         """
         await self._return_free_tickets(user_id)
         order_count = await self.orders.anonymize_buyer(user_id)
-        for event_id in await self.events.remove_organizer(user_id):
+        measures = await self.restrictions.measures(TargetType.PROFILE, user_id)
+        is_hidden = bool(measures & {MeasureType.HIDE, MeasureType.SUSPEND})
+        for event_id in await self.events.remove_organizer(user_id, is_hidden=is_hidden):
             await schedule_event_refunds(self.ticket_types, event_id, "REFUNDED")
         erased = Erased(
             removed={

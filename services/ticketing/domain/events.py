@@ -6,8 +6,9 @@ from datetime import datetime, timedelta
 import msgspec
 
 from services.contracts import nights
-from services.contracts.errors import ForbiddenError
+from services.contracts.errors import ConflictError, ForbiddenError
 from services.contracts.messages import DELETED_USER_ID, EventCreated, EventDetails, EventStatus
+from services.contracts.moderation import ActiveRestrictions
 from services.ticketing.domain.refund_policies import RefundPolicy
 
 # For check-in, an event without an end date is assumed to last this long.
@@ -30,6 +31,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         buyer_limit: the organizer's limit on tickets per buyer. Ticketing owns this field.
         refund_policy: the policy for new orders. Ticketing owns this field.
         moved_at: when the event last moved to another date or venue. Ticketing owns this field.
+        stays_hidden: whether the creator was hidden when its account was deleted. Ticketing owns
+            this field. A synthetic `hide` restriction would overwrite the event's payout hold.
     """
 
     creator_id: str = ""
@@ -48,6 +51,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     buyer_limit: int | None = None
     refund_policy: RefundPolicy = ()
     moved_at: datetime | None = None
+    stays_hidden: bool = False
 
     @property
     def is_on_sale(self) -> bool:
@@ -153,6 +157,21 @@ class User(msgspec.Struct, frozen=True, kw_only=True):
     language: str = "en"
     name: str = ""
     username: str = ""
+
+
+def is_visible(
+    event_id: str, event: Event, user_id: str | None, restrictions: ActiveRestrictions
+) -> bool:
+    """Return whether a user may know of an event. Only organizers see a draft or hidden event."""
+    if event.stays_hidden or restrictions.hides_event(event_id, event.creator_id):
+        return event.is_organizer(user_id)
+    return not event.is_hidden_from(user_id)
+
+
+def check_sales_allowed(event_id: str, event: Event, restrictions: ActiveRestrictions) -> None:
+    """Raise `ConflictError` (code ``sales-stopped``) if no more tickets may be issued."""
+    if restrictions.stops_sales(event_id, event.creator_id):
+        raise ConflictError("ticket sales for this event are stopped", code="sales-stopped")
 
 
 def from_message(details: EventDetails) -> Event:

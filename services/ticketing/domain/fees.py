@@ -32,6 +32,7 @@ class PaymentSettings(msgspec.Struct, frozen=True, kw_only=True):
     Args:
         payout_mode: "none" if the installation has no payment provider.
         is_live: whether the provider moves real money.
+        requires_seller_approval: whether only verified organizations can add paid tickets.
         payout_delay: the time from the end of an event to its payout.
         fee_rate: the percentage of the platform fee, in basis points.
         fixed_fees: the fixed part of the platform fee, in minor units by currency.
@@ -40,6 +41,7 @@ class PaymentSettings(msgspec.Struct, frozen=True, kw_only=True):
 
     payout_mode: PayoutMode = "none"
     is_live: bool = False
+    requires_seller_approval: bool = False
     payout_delay: timedelta = timedelta(days=3)
     fee_rate: int = 0
     fixed_fees: Mapping[str, int] = {}

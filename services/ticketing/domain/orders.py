@@ -121,6 +121,13 @@ class Dispute(msgspec.Struct, frozen=True, kw_only=True):
         return None if self.state == "open" else self.state
 
 
+class DisputeChange(msgspec.Struct, frozen=True):
+    """A new state of a dispute, with the time at which the provider reported it."""
+
+    at: datetime
+    dispute: Dispute
+
+
 class FailedRefund(msgspec.Struct, frozen=True, order=True):
     """A refund that did not reach the buyer. The amount is in minor units."""
 
@@ -287,6 +294,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
             digest of the request's idempotency key.
         guest: set if the organizer gave the tickets away. No account owns such an order.
         valid_until: the cut-off time of a guest list entry, after which its guests cannot enter.
+        dispute_history: when disputes were opened and closed. Release 0.1.0 does not record this.
     """
 
     id: str
@@ -311,6 +319,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     booking: Booking = Booking()
     guest: Guest | None = None
     valid_until: datetime | None = None
+    dispute_history: tuple[DisputeChange, ...] = ()
 
     @property
     def has_failed_refund(self) -> bool:
@@ -521,6 +530,16 @@ def settled(order: Order, now: datetime, *, deliverable: bool) -> Order:
     if order.status == "PENDING" and order.payment.is_processing:
         return replace(order, held_until=max(order.held_until, now + DELAYED_PAYMENT_HOLD))
     return order
+
+
+def with_dispute_history(before: Order, after: Order, now: datetime) -> Order:
+    """Return a copy of `after` that records which disputes have changed since `before`."""
+    changes = [
+        DisputeChange(now, dispute)
+        for dispute in after.payment.disputes
+        if dispute not in before.payment.disputes
+    ]
+    return replace(after, dispute_history=(*before.dispute_history, *changes))
 
 
 def with_full_refund_due(order: Order) -> Order:

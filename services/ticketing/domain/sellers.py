@@ -1,7 +1,9 @@
 """Sellers: the legal details, payout account and debt of an organization."""
 
+import hashlib
 import re
 from collections.abc import Mapping
+from datetime import datetime
 from typing import Final, Literal
 
 import msgspec
@@ -9,6 +11,8 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import InvalidError
+from services.ticketing.domain.events import User
+from services.ticketing.domain.verifications import SellerIdentity, Verification
 
 AccountState = Literal["none", "onboarding", "active", "restricted", "closed"]
 # What the provider reports. "incomplete" means that information is missing or under review.
@@ -59,6 +63,9 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         account_id: the ID of the connected account at the payment provider.
         debts: what the seller owes after refunding money that was paid out, in minor units by
             currency.
+        deleted_user_digest: replaces `user_id` after the deletion, so that a payout hold on the
+            deleted account can still be placed and lifted.
+        has_payout_hold: whether an administrator holds all payouts of the organization.
     """
 
     id: str
@@ -67,6 +74,56 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     account_id: str = ""
     account_state: AccountState = "none"
     debts: Mapping[str, int] = {}
+    deleted_user_digest: str = ""
+    has_payout_hold: bool = False
+    verification: Verification | None = None
+
+    @property
+    def is_denied(self) -> bool:
+        """Whether the verification was rejected or revoked, and has not been approved since."""
+        return self.verification is not None and self.verification.is_denied
+
+    def identity(self, user: User) -> SellerIdentity:
+        """Return the current values that a verification covers, given the seller's profile."""
+        details = self.details or SellerDetails(legal_name="")
+        return SellerIdentity(
+            name=user.name,
+            username=user.username,
+            legal_name=details.legal_name,
+            address=details.address,
+            country=details.country,
+            vat_number=details.vat_number,
+        )
+
+    def is_verified(self, user: User) -> bool:
+        """Return whether an administrator has approved exactly the current details and names."""
+        verification = self.verification
+        if verification is None or verification.state != "verified":
+            return False
+        return verification.approved == self.identity(user)
+
+    def with_changes_submitted(self, user: User, now: datetime) -> "Seller":
+        """Return a copy that is in the review queue if its submitted values have changed."""
+        if self.verification is None:
+            return self
+        return replace(self, verification=self.verification.with_identity(self.identity(user), now))
+
+    def with_review_requested(self, user: User, now: datetime) -> "Seller":
+        """Return a copy that is in the review queue, unless it is already verified."""
+        if self.verification is not None and self.verification.state in {"pending", "verified"}:
+            return self.with_changes_submitted(user, now)
+        fingerprint = self.identity(user).fingerprint
+        pending = Verification(
+            state="pending", fingerprint=fingerprint, changed_at=now, is_denied=self.is_denied
+        )
+        return replace(self, verification=pending)
+
+    def erased(self) -> "Seller":
+        """Return a copy without the user ID, the details and the verification."""
+        digest = user_digest(self.user_id)
+        return replace(
+            self, user_id="", deleted_user_digest=digest, details=None, verification=None
+        )
 
     def with_account_status(self, status: AccountStatus) -> "Seller":
         """Return a copy whose account state follows from the provider's status."""
@@ -82,3 +139,8 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     def with_added_debt(self, currency: str, amount: int) -> "Seller":
         """Return a copy with a higher debt, or a lower one if `amount` is negative."""
         return replace(self, debts={**self.debts, currency: self.debt(currency) + amount})
+
+
+def user_digest(user_id: str) -> str:
+    """Return the SHA-256 hash by which a deleted account's seller can be found."""
+    return hashlib.sha256(user_id.encode()).hexdigest()

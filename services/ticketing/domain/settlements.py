@@ -22,6 +22,8 @@ LOOKUP_PERIOD: Final = timedelta(hours=1)
 RETRY_DELAY: Final = timedelta(days=1)
 MAX_FAILURES: Final = 10
 NOT_CREATED: Final = "not_created"
+# Administrators see and filter by this state. It is derived from `PayoutHolds` and never stored.
+ON_HOLD: Final = "on-hold"
 
 
 class Payout(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -180,6 +182,17 @@ class Settlement(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
         if not self.is_due or self.in_flight is not None:
             return self
         return replace(self, netted=self.netted + max(min(self.owed, seller_debt), 0))
+
+
+class PayoutHolds(msgspec.Struct, frozen=True, kw_only=True):
+    """The events and sellers whose payouts an administrator holds."""
+
+    event_ids: frozenset[str]
+    seller_ids: frozenset[str]
+
+    def covers(self, settlement: Settlement) -> bool:
+        """Return whether a settlement must not be paid out."""
+        return settlement.id in self.event_ids or settlement.seller_id in self.seller_ids
 
 
 def event_id_of(payout_id: str) -> str:

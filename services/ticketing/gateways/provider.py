@@ -40,6 +40,7 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     media_url: Url
     users_url: Url
     require_verified_email: bool = True
+    require_seller_approval: bool = False
     wallet_certificate: str = ""
     wallet_key: str = ""
 
@@ -81,6 +82,7 @@ def build_payment_settings(settings: TicketingSettings) -> PaymentSettings:
         return PaymentSettings(
             payout_mode=settings.payout_mode,
             is_live=settings.payments_secret_key.startswith(LIVE_KEYS),
+            requires_seller_approval=settings.require_seller_approval,
             payout_delay=timedelta(days=settings.payout_delay_days),
             fee_rate=money.basis_points(
                 "PLATFORM_FEE_PERCENT", settings.platform_fee_percent, maximum=MAX_FEE_PERCENT

@@ -12,6 +12,7 @@ from services.kit.http.app import Api
 from services.kit.http.cursors import Cursors
 from services.kit.http.error_responses import status_object
 from services.kit.http.report_parameters import REPORT_PARAMETERS
+from services.ticketing.application.administration import AdminReports
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.door.use_cases import DoorUseCases
 from services.ticketing.application.events import EventUseCases
@@ -30,8 +31,11 @@ from services.ticketing.application.sales_overview import SalesOverviewUseCases
 from services.ticketing.application.sellers import SellerUseCases
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.tickets import TicketUseCases
+from services.ticketing.application.verifications import VerificationUseCases
 from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.domain.fees import PaymentSettings
+from services.ticketing.http.admin import PAYOUT_STATES, AdminSalesController
+from services.ticketing.http.booked_events import booked_event
 from services.ticketing.http.door.devices import DoorDeviceController
 from services.ticketing.http.door.organizers import DoorController, ticket_gate
 from services.ticketing.http.guests import (
@@ -73,6 +77,11 @@ from services.ticketing.http.tickets import (
     ticket_keys,
 )
 from services.ticketing.http.urls import SameSiteReturnUrls
+from services.ticketing.http.verifications import (
+    VERIFICATION_STATES,
+    AdminVerificationController,
+    VerificationController,
+)
 
 PRICE = "In major units of `currency`. Other currencies are converted at ECB reference rates."
 PARAMETERS: Parameters = {
@@ -119,6 +128,17 @@ PARAMETERS: Parameters = {
         maxLength=200,
         default="",
     ),
+    "q": described(
+        "An order number, or the ID of an order, ticket, payment, buyer, event or organizer.",
+        "K7QM-4X2P",
+        maxLength=255,
+        default="",
+    ),
+    "organizerId": described("Only records of this organization.", EXAMPLE_ID, maxLength=255),
+    "payoutState": described("Only settlements in this state.", "due", enum=[*PAYOUT_STATES, ""]),
+    "verificationState": described(
+        "Only verifications in this state.", "pending", enum=[*VERIFICATION_STATES, ""]
+    ),
     "orderState": described(
         "Only orders in this state. A partially refunded order is both confirmed and refunded.",
         "confirmed",
@@ -157,6 +177,7 @@ API = Api(
         ticket_gate,
         ticket_keys,
         UserController,
+        booked_event,
         register_event,
         OrderListController,
         OrganizerOrderController,
@@ -168,6 +189,9 @@ API = Api(
         get_payment_settings,
         SellerController,
         SettlementController,
+        VerificationController,
+        AdminVerificationController,
+        AdminSalesController,
         has_orders,
         confirmation_pdf,
     ],
@@ -200,5 +224,7 @@ class RouteDependencies(TypedDict):
     quotes: QuoteUseCases
     sellers: SellerUseCases
     reports: MoneyReports
+    admin_reports: AdminReports
+    verifications: VerificationUseCases
     payment_settings: PaymentSettings
     return_urls: SameSiteReturnUrls

@@ -125,7 +125,13 @@ class GuestListController(Controller):
 
     @post(
         responses=documented(
-            400, 401, 403, 404, 422, 503, codes={409: ["sold-out", "guests-closed"]}
+            400,
+            401,
+            403,
+            404,
+            422,
+            503,
+            codes={409: ["sold-out", "guests-closed", "sales-stopped"]},
         ),
         summary="Add a guest",
         operation_id="addGuest",
@@ -156,7 +162,12 @@ class GuestListController(Controller):
     @put(
         "/{order_id:str}",
         responses=documented(
-            400, 401, 403, 404, 503, codes={409: ["sold-out", "guests-closed", "guests-arrived"]}
+            400,
+            401,
+            403,
+            404,
+            503,
+            codes={409: ["sold-out", "guests-closed", "sales-stopped", "guests-arrived"]},
         ),
         summary="Update a guest",
         operation_id="updateGuest",
@@ -229,7 +240,7 @@ class ComplimentaryController(Controller):
             503,
             codes={
                 403: ["email-not-verified"],
-                409: ["sold-out", "guests-closed"],
+                409: ["sold-out", "guests-closed", "sales-stopped"],
                 429: ["daily-limit"],
             },
         ),

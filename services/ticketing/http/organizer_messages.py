@@ -91,7 +91,12 @@ class OrganizerMessageController(Controller):
 
     @post(
         responses=documented(
-            400, 401, 404, 409, 422, 503, codes={403: ["email-not-verified"], 429: ["daily-limit"]}
+            400,
+            401,
+            404,
+            422,
+            503,
+            codes={403: ["email-not-verified"], 409: ["event-hidden"], 429: ["daily-limit"]},
         ),
         summary="Send a message to ticket holders",
         opt=team_permission(Permission.CONTACT_ATTENDEES),

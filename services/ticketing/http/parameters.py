@@ -14,6 +14,7 @@ STATUSES = tuple(status for status in get_args(EventStatus) if status != "DRAFT"
 Number = FromQuery[str | None]
 Choice = FromQuery[str | None]
 EventId = Annotated[str | None, QueryParameter(name="eventId", max_length=255)]
+OrganizerId = Annotated[str | None, QueryParameter(name="organizerId", max_length=255)]
 Name = Annotated[str, QueryParameter(max_length=200)]
 MinPrice = Annotated[str | None, QueryParameter(name="minPrice")]
 MaxPrice = Annotated[str | None, QueryParameter(name="maxPrice")]

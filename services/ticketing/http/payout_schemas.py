@@ -13,6 +13,7 @@ from services.ticketing.domain.fees import PaymentSettings, PayoutMode
 from services.ticketing.domain.money import DIGITS, major
 from services.ticketing.domain.sellers import AccountState, Seller
 from services.ticketing.domain.settlements import PayoutState, Settlement, State
+from services.ticketing.domain.verifications import DenialReason, VerificationState
 from services.ticketing.http.refund_schemas import MoneyView, money
 
 Currency = Annotated[str, about("ISO 4217 currency code.")]
@@ -20,7 +21,7 @@ LegalName = Annotated[str, about("Registered name of the seller.", "Notte Srl")]
 Address = Annotated[str, about("Postal address, on one line.", "Via Roma 1, 47521 Cesena")]
 Country = Annotated[str, about("ISO 3166-1 alpha-2 country code.", "IT")]
 Email = Annotated[str, about("Email address for receipts and payouts.", "office@example.org")]
-VatNumber = Annotated[str | None, about("VAT identification number.", "IT12345678903")]
+VatNumber = Annotated[str | None, about("VAT identification number.", "IT12345670017")]
 
 
 class ExchangeRateView(View, frozen=True):
@@ -39,6 +40,9 @@ class PaymentSettingsView(View, frozen=True, kw_only=True):
     fee_percent: Annotated[float, about("Percentage of the ticket prices in the platform fee.")]
     fixed_fees: Annotated[list[MoneyView], about("Fixed part of the platform fee, per order.")]
     exchange_rates: Annotated[list[ExchangeRateView], about("Rates of all supported currencies.")]
+    requires_seller_approval: Annotated[
+        bool, about("True if only verified organizations can add paid tickets.")
+    ] = False
 
 
 class SellerInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -61,11 +65,21 @@ class SellerDetailsView(View, frozen=True, kw_only=True):
     vat_number: VatNumber = None
 
 
+class VerificationView(View, frozen=True, kw_only=True):
+    """The review of an organization by an administrator."""
+
+    state: Annotated[VerificationState, about("Only a `verified` organization has the badge.")]
+    changed_at: Annotated[Timestamp, about("Time of the last request, change or decision.")]
+    reason: Annotated[DenialReason | None, about("Why it was rejected or revoked.")] = None
+
+
 class SellerView(View, frozen=True, kw_only=True):
     """An organization's details as a seller, and its payout account."""
 
     details: Annotated[SellerDetailsView | None, about("Absent until they are entered.")] = None
     account_state: Annotated[AccountState, about("Only an `active` account receives payouts.")]
+    verification: Annotated[VerificationView | None, about("Absent until it is requested.")] = None
+    payouts_on_hold: Annotated[bool, about("True if an administrator holds all payouts.")] = False
 
 
 class OnboardingInput(Input, frozen=True, forbid_unknown_fields=True):
@@ -131,6 +145,7 @@ class SettlementView(View, frozen=True, kw_only=True):
     paid: Annotated[float, about("Sum of the payouts that were sent.")]
     owed: Annotated[float, about("Still to be paid out.")]
     payouts: Annotated[list[PayoutView], about("The payout attempts, oldest first.")]
+    is_on_hold: Annotated[bool, about("True if an administrator holds further payouts.")] = False
 
 
 class SettlementPage(CursorPage[SettlementView], frozen=True, kw_only=True):
@@ -143,6 +158,7 @@ def settings_view(settings: PaymentSettings) -> PaymentSettingsView:
     """Convert the payment settings to their response schema."""
     return PaymentSettingsView(
         payout_mode=settings.payout_mode,
+        requires_seller_approval=settings.requires_seller_approval,
         payout_delay_days=settings.payout_delay.days,
         currencies=list(settings.currencies),
         fee_percent=settings.fee_rate / 100,
@@ -161,7 +177,19 @@ def seller_view(seller: Seller | None) -> SellerView:
     if seller.details is not None:
         fields = msgspec.structs.asdict(seller.details)
         details = SellerDetailsView(**fields | {"vat_number": seller.details.vat_number or None})
-    return SellerView(details=details, account_state=seller.account_state)
+    verification = None
+    if seller.verification is not None:
+        verification = VerificationView(
+            state=seller.verification.state,
+            changed_at=instant_text(seller.verification.changed_at),
+            reason=seller.verification.reason,
+        )
+    return SellerView(
+        details=details,
+        account_state=seller.account_state,
+        verification=verification,
+        payouts_on_hold=seller.has_payout_hold,
+    )
 
 
 def balance_view(balance: Balance) -> BalanceView:
@@ -177,7 +205,7 @@ def balance_view(balance: Balance) -> BalanceView:
     )
 
 
-def settlement_view(settlement: Settlement) -> SettlementView:
+def settlement_view(settlement: Settlement, *, is_on_hold: bool) -> SettlementView:
     """Convert a settlement to its response schema."""
     amount = partial(major, code=settlement.currency)
     totals = settlement.totals
@@ -185,6 +213,7 @@ def settlement_view(settlement: Settlement) -> SettlementView:
         event_id=settlement.id,
         event_title=settlement.title,
         state=settlement.state,
+        is_on_hold=is_on_hold,
         currency=settlement.currency,
         due_at=instant_text(settlement.payable_at),
         received=amount(totals.received),

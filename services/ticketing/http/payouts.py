@@ -150,7 +150,10 @@ class SellerController(Controller):
         """Return one settlement for each event that has paid orders, latest due date first."""
         window = cursor_window(limit, cursor)
         page = page_from_lookahead(await reports.list_settlements(caller, user_id, window), window)
-        return SettlementPage.of(page, payout_schemas.settlement_view)
+        holds = await reports.payout_holds()
+        return SettlementPage.of(
+            page, lambda item: payout_schemas.settlement_view(item, is_on_hold=holds.covers(item))
+        )
 
 
 class SettlementController(Controller):
@@ -172,7 +175,9 @@ class SettlementController(Controller):
         self, event_id: FromPath[str], caller: Caller, reports: Reports
     ) -> SettlementView:
         """Return the settlement. It exists from shortly after the event's first payment."""
-        return payout_schemas.settlement_view(await reports.get_settlement(caller, event_id))
+        settlement = await reports.get_settlement(caller, event_id)
+        holds = await reports.payout_holds()
+        return payout_schemas.settlement_view(settlement, is_on_hold=holds.covers(settlement))
 
     @get(
         "/pdf",

@@ -11,7 +11,13 @@ from services.contracts.errors import InvalidError
 from services.contracts.teams import Permission
 from services.kit.caching.response_cache import invalidating
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, Visitor, reject_unknown_parameters
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    Caller,
+    Visitor,
+    reject_unknown_parameters,
+)
 from services.kit.http.schemas import View, about
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
@@ -133,6 +139,7 @@ class RefundController(Controller):
             400, 401, 403, 404, 503, codes={409: ["not-refundable", "amount-changed"]}
         ),
         summary="Return tickets for a refund",
+        opt=ALLOWS_SUSPENDED,
         operation_id="returnTickets",
     )
     async def return_tickets(

@@ -382,6 +382,7 @@ class EventView(View, frozen=True, kw_only=True):
         int | None, about("Maximum tickets per buyer. Absent unless the organizer set it.")
     ] = None
     refund_policy: RefundPolicyView = ()
+    sales_stopped: Annotated[bool, about("True if an administrator has stopped the sale.")] = False
 
 
 class AdmissionInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -592,7 +593,7 @@ def ticket_view(
     )
 
 
-def event_view(event_id: str, event: Event) -> EventView:
+def event_view(event_id: str, event: Event, *, sales_stopped: bool = False) -> EventView:
     """Convert an event to its response schema."""
     return EventView(
         id=event_id,
@@ -602,6 +603,7 @@ def event_view(event_id: str, event: Event) -> EventView:
         title=event.title,
         buyer_limit=event.buyer_limit,
         refund_policy=policy_view(event.refund_policy),
+        sales_stopped=sales_stopped,
     )
 
 

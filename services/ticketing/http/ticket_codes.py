@@ -9,7 +9,13 @@ from litestar.params import FromPath, JSONBody
 from services.contracts.errors import InvalidError
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown_parameters
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    Caller,
+    IdempotencyKey,
+    reject_unknown_parameters,
+)
 from services.kit.http.schemas import Input, about
 from services.kit.http.teams import team_permission
 from services.ticketing.application.reissues import ReissueUseCases
@@ -53,7 +59,7 @@ class TicketCodeController(Controller):
         status_code=200,
         responses=documented(401, 404, 503, codes={400: ["unreadable-code"], 403: ["forged"]}),
         summary="Check in a scanned code",
-        opt=team_permission(Permission.CHECK_IN, checks_event=True),
+        opt={**team_permission(Permission.CHECK_IN, checks_event=True), **ALLOWS_SUSPENDED},
         operation_id="checkInCode",
     )
     async def admit(

@@ -91,7 +91,14 @@ class TicketTypeController(Controller):
     @put(
         "/{type_id:str}",
         security=BEARER,
-        responses=documented(400, 401, 403, 404, 503, codes={409: ["payout-account-required"]}),
+        responses=documented(
+            400,
+            401,
+            403,
+            404,
+            503,
+            codes={409: ["payout-account-required", "seller-approval-required"]},
+        ),
         summary="Update a ticket type",
         opt=team_permission(Permission.EDIT_EVENTS, checks_event=True),
         operation_id="updateTicketType",
@@ -167,7 +174,9 @@ class EventController(Controller):
         """Return ticketing's copy of an event, including its refund policy and buyer limit."""
         event = await types.visible_event(visitor, event_id)
         _mark_cacheable(event_id, (), utc_now())
-        return schemas.event_view(event_id, event)
+        return schemas.event_view(
+            event_id, event, sales_stopped=types.is_sale_stopped(event_id, event)
+        )
 
     @get(
         "/{event_id:str}/ticket-types",
@@ -191,7 +200,13 @@ class EventController(Controller):
         "/{event_id:str}/ticket-types",
         security=BEARER,
         responses=documented(
-            400, 401, 503, codes={403: ["email-not-verified"], 409: ["payout-account-required"]}
+            400,
+            401,
+            503,
+            codes={
+                403: ["email-not-verified"],
+                409: ["payout-account-required", "seller-approval-required"],
+            },
         ),
         summary="Create a ticket type",
         opt=team_permission(Permission.EDIT_EVENTS),

@@ -11,6 +11,7 @@ from services.contracts.errors import ForbiddenError, InvalidError, RefusedError
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import BODY_ERRORS, documented
 from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
     BEARER,
     DEFERS_SESSION_CHECK,
     REVEALS_CREDENTIAL,
@@ -97,6 +98,7 @@ class CheckoutController(Controller):
                     "policy-changed",
                     "sale-not-started",
                     "sale-ended",
+                    "sales-stopped",
                     "payment-rejected",
                 ],
                 429: ["cool-down"],
@@ -211,14 +213,17 @@ class OrderController(Controller):
         status_code=200,
         responses=documented(401, 403, 404, 503),
         summary="Cancel an unpaid order",
-        opt=team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
+        opt={
+            **team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
+            **ALLOWS_SUSPENDED,
+        },
         operation_id="cancelOrder",
     )
     async def cancel(
         self, order_id: FromPath[str], caller: Caller, orders: Orders, payments: Payments
     ) -> OrderView:
         """Cancel an unpaid order, as its buyer or the event's creator. A paid order stays paid."""
-        await payments.cancel_order((await orders.get(caller, order_id)).order)
+        await payments.cancel_as(caller, (await orders.get(caller, order_id)).order)
         return schemas.order_view(await orders.get(caller, order_id), caller.acting_user())
 
     @post(
@@ -259,7 +264,10 @@ class OrderController(Controller):
         status_code=200,
         responses=documented(401, 403, 404, 503),
         summary="Retry a failed refund",
-        opt=team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
+        opt={
+            **team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
+            **ALLOWS_SUSPENDED,
+        },
         operation_id="retryRefund",
     )
     async def retry_refund(
@@ -326,7 +334,7 @@ class TicketController(Controller):
         "/verify",
         responses=documented(401, 503, codes={403: ["forged", "replaced"]}),
         summary="Check in a ticket (legacy clients)",
-        opt=team_permission(Permission.MANAGE_DOOR, checks_event=True),
+        opt={**team_permission(Permission.MANAGE_DOOR, checks_event=True), **ALLOWS_SUSPENDED},
         operation_id="verifyTicket",
         legacy=True,
     )
@@ -352,7 +360,7 @@ class TicketController(Controller):
         status_code=200,
         responses=documented(400, 401, 403, 404, 503),
         summary="Check in a ticket by ID",
-        opt=team_permission(Permission.MANAGE_DOOR, checks_event=True),
+        opt={**team_permission(Permission.MANAGE_DOOR, checks_event=True), **ALLOWS_SUSPENDED},
         operation_id="checkInTicket",
     )
     async def admit(
@@ -382,7 +390,7 @@ class TicketController(Controller):
         "/admission",
         responses=documented(401, 403, 409, 503),
         summary="Undo a check-in",
-        opt=team_permission(Permission.MANAGE_DOOR, checks_event=True),
+        opt={**team_permission(Permission.MANAGE_DOOR, checks_event=True), **ALLOWS_SUSPENDED},
         operation_id="undoCheckIn",
     )
     async def undo_check_in(
@@ -396,6 +404,7 @@ class TicketController(Controller):
         status_code=204,
         responses=documented(401, 403, 404, 409, 503),
         summary="Return a free ticket",
+        opt=ALLOWS_SUSPENDED,
         operation_id="returnFreeTicket",
     )
     async def return_ticket(

@@ -40,28 +40,36 @@ class MongoEvents(MongoReplica[Event]):
         )
         return None if row is None else msgspec.convert(row, Event)
 
+    async def published_ids(self, creator_ids: Collection[str]) -> Collection[str]:
+        """Return the IDs of the published events that these users created."""
+        query = {"creatorId": {"$in": list(creator_ids)}, "status": "PUBLISHED"}
+        return await self._rows.distinct("_id", query, session=mongo.session())
+
     async def set_buyer_limit(self, event_id: str, limit: int) -> None:
         """Set how many tickets of an event one buyer may have."""
-        await self._rows.update_one({"_id": event_id}, {"$set": {"buyerLimit": limit}})
+        change = {"$set": {"buyerLimit": limit}}
+        await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 
     async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None:
         """Set the refund policy for new orders of an event."""
         change = {"$set": {"refundPolicy": msgspec.to_builtins(policy)}}
-        await self._rows.update_one({"_id": event_id}, change)
+        await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 
     async def set_moved_at(self, event_id: str, moved_at: datetime) -> None:
         """Record when an event moved to another date or venue."""
         change = {"$set": {"movedAt": moved_at}}
         await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 
-    async def remove_organizer(self, user_id: str) -> Collection[str]:
+    async def remove_organizer(self, user_id: str, *, is_hidden: bool = False) -> Collection[str]:
         """Remove a user as organizer from events, up to the transaction's write limit.
+
+        If `is_hidden` is set, the events that the user created stay hidden permanently.
 
         Returns:
             The IDs of the cancelled events whose creator this call removed.
         """
         session = mongo.session()
-        clear_creator = {"$set": {"creatorId": DELETED_USER_ID}}
+        clear_creator = {"$set": {"creatorId": DELETED_USER_ID, "staysHidden": is_hidden}}
         as_creator = {"creatorId": user_id}
         as_collaborator = {"collaboratorIds": user_id}
         rows = self._rows.find({**as_creator, "status": "CANCELLED"}, {"_id": 1}, session=session)

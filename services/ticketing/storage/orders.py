@@ -164,9 +164,13 @@ class MongoOrders:
         result = await self._rows.update_one({"_id": order_id, **unclaimed}, change)
         return result.matched_count == 1
 
-    async def expire_holds(self, event_id: str) -> None:
-        """Schedule the cancellation of an event's unpaid orders, unless a payment is processing."""
-        unpaid = {"eventId": event_id, "status": "PENDING", "payment.isProcessing": {"$ne": True}}
+    async def expire_holds(self, *event_ids: str) -> None:
+        """Schedule the cancellation of events' unpaid orders, unless a payment is processing."""
+        unpaid = {
+            "eventId": {"$in": list(event_ids)},
+            "status": "PENDING",
+            "payment.isProcessing": {"$ne": True},
+        }
         await self._rows.update_many(
             unpaid, {"$set": {"dueAt": IMMEDIATELY}}, session=mongo.session()
         )

@@ -31,7 +31,10 @@ CLAIM_TIMEOUT = timedelta(minutes=20)
 POLL_SECONDS = 60.0
 LOST_ORDER_PREFIX = "lost:"
 UNMATCHED: Document = {"isMatched": None}
-INDEXES: mongo.Indexes = {TRANSACTIONS: [IndexModel(["isMatched", "subject"])]}
+INDEXES: mongo.Indexes = {
+    TRANSACTIONS: [IndexModel(["isMatched", "subject"])],
+    MISMATCHES: [IndexModel(["since", "_id"])],
+}
 
 
 class MongoMatches:
@@ -44,6 +47,7 @@ class MongoMatches:
         self._ledger = database[ledger.COLLECTION]
         self._orders = database[orders.COLLECTION]
         self._settlements = database[settlements.COLLECTION]
+        self._payout_holds = settlements.MongoSettlements(database).holds
         self._sellers = database[sellers.COLLECTION]
         self.poller = Poller(max_seconds=POLL_SECONDS)
 
@@ -186,8 +190,18 @@ class MongoMatches:
         return await self._orders.count_documents({**HAS_PENDING_REFUND, **stuck})
 
     async def count_settlements(self, state: State) -> int:
-        """Count the settlements in a state."""
-        return await self._settlements.count_documents({"state": state})
+        """Count the settlements in a state, except those that cannot be retried during a hold."""
+        on_hold = settlements.on_hold(await self._payout_holds())
+        return await self._settlements.count_documents({"state": state, "$nor": [on_hold]})
+
+    async def count_held_settlements(self) -> int:
+        """Count the unpaid settlements that an administrator holds."""
+        on_hold = settlements.on_hold(await self._payout_holds())
+        return await self._settlements.count_documents(on_hold)
+
+    async def count_pending_verifications(self) -> int:
+        """Count the organizations that are waiting for a review."""
+        return await self._sellers.count_documents({"verification.state": "pending"})
 
     async def total_debts(self) -> Mapping[str, int]:
         """Return the sum of all sellers' debts, in minor units by currency."""

@@ -6,21 +6,29 @@ from functools import partial
 
 from pymongo import ASCENDING, DESCENDING, IndexModel
 
+from services.contracts.moderation import MeasureType, TargetType
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
-from services.kit.storage import mongo
+from services.kit.storage import mongo, restrictions
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
-from services.ticketing.domain.settlements import Settlement
+from services.ticketing.domain.settlements import PayoutHolds, Settlement
+from services.ticketing.storage import sellers
 from services.ticketing.storage.orders import BATCH, IMMEDIATELY
 
 COLLECTION = "settlements"
 CLAIM_TIMEOUT = timedelta(minutes=1)
 LATEST = [("payableAt", DESCENDING), ("_id", DESCENDING)]
+HELD_EVENTS: Document = {
+    "isActive": True,
+    "targetType": TargetType.EVENT,
+    "measures": MeasureType.HOLD_PAYOUTS,
+}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel([("sellerId", ASCENDING), *LATEST]),
         IndexModel("state"),
+        IndexModel(LATEST),
         IndexModel("dueAt", partialFilterExpression={"dueAt": {"$exists": True}}),
     ]
 }
@@ -31,6 +39,8 @@ class MongoSettlements:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
+        self._sellers = database[sellers.COLLECTION]
+        self._restrictions = database[restrictions.COLLECTION]
         self.poller = Poller(partial(mongo.next_due, self._rows, {}))
 
     async def get(self, event_id: str) -> Settlement | None:
@@ -57,9 +67,20 @@ class MongoSettlements:
         """Process the settlements that are waiting for a seller's payout account."""
         await self._wake({"sellerId": seller_id, "isBlocked": True}, IMMEDIATELY)
 
+    async def wake_unpaid(self, seller_id: str) -> None:
+        """Process a seller's settlements that are waiting for a payout."""
+        await self._wake({"sellerId": seller_id, "state": {"$ne": "sent"}}, IMMEDIATELY)
+
     async def _wake(self, query: Document, at: datetime) -> None:
         await self._rows.update_many(query, {"$min": {"dueAt": at}}, session=mongo.session())
         mongo.after_commit(partial(self.poller.wake, at))
+
+    async def holds(self) -> PayoutHolds:
+        """Read the payout holds from the database, in the current transaction."""
+        session = mongo.session()
+        event_ids = await self._restrictions.distinct("targetId", HELD_EVENTS, session=session)
+        seller_ids = await self._sellers.distinct("_id", {"hasPayoutHold": True}, session=session)
+        return PayoutHolds(event_ids=frozenset(event_ids), seller_ids=frozenset(seller_ids))
 
     async def claim_due(self, now: datetime) -> Settlement | None:
         """Claim a settlement for processing. Other workers skip it until the claim expires."""
@@ -86,3 +107,14 @@ class MongoSettlements:
     async def _iter(self, query: Document) -> AsyncIterator[Settlement]:
         async for row in self._rows.find(query).sort(LATEST).batch_size(BATCH):
             yield from_document(row, Settlement)
+
+
+def on_hold(holds: PayoutHolds) -> Document:
+    """Return the filter for the settlements whose next payout is prevented by a hold."""
+    return {
+        "state": {"$in": ["accruing", "due", "failed"]},
+        "$or": [
+            {"_id": {"$in": list(holds.event_ids)}},
+            {"sellerId": {"$in": list(holds.seller_ids)}},
+        ],
+    }

@@ -221,19 +221,25 @@ class MongoTicketTypes:
         await self._rows.update_one({"_id": type_id}, {"$unset": {"scheduledRefund": ""}})
 
     async def event_ids_by_price(
-        self, ranges: Sequence[PriceRange], window: Window
+        self, ranges: Sequence[PriceRange], window: Window, excluded_ids: Collection[str] = ()
     ) -> Sequence[str]:
         """Return the IDs of events on sale that have a ticket type in one of the price ranges.
 
         An empty list of ranges matches every price.
         """
         page: list[Document] = [{"$skip": window.offset}, {"$limit": window.limit}]
-        stages = [*_event_id_stages(ranges, self._clock()), {"$sort": {"_id": 1}}, *page]
+        stages = [
+            *_event_id_stages(ranges, excluded_ids, self._clock()),
+            {"$sort": {"_id": 1}},
+            *page,
+        ]
         return [row["_id"] async for row in await self._rows.aggregate(stages)]
 
-    async def count_events(self, ranges: Sequence[PriceRange]) -> int:
+    async def count_events(
+        self, ranges: Sequence[PriceRange], excluded_ids: Collection[str] = ()
+    ) -> int:
         """Count the events on sale that have a ticket type in one of the price ranges."""
-        stages = [*_event_id_stages(ranges, self._clock()), {"$count": "count"}]
+        stages = [*_event_id_stages(ranges, excluded_ids, self._clock()), {"$count": "count"}]
         rows = await (await self._rows.aggregate(stages)).to_list()
         return rows[0]["count"] if rows else 0
 
@@ -256,7 +262,9 @@ def _increments(change: StockChange) -> Mapping[str, int]:
     return {"held": change.held, "sold": change.sold, "free": -change.taken}
 
 
-def _event_id_stages(ranges: Sequence[PriceRange], now: datetime) -> list[Document]:
+def _event_id_stages(
+    ranges: Sequence[PriceRange], excluded_ids: Collection[str], now: datetime
+) -> list[Document]:
     prices = [
         {
             "currency": price_range.currency,
@@ -272,4 +280,5 @@ def _event_id_stages(ranges: Sequence[PriceRange], now: datetime) -> list[Docume
             "saleStart": {"$not": {"$gt": now}},
             "saleEnd": {"$not": {"$lte": now}},
         }
-    return [{"$match": query}, {"$group": {"_id": "$eventId"}}]
+    is_included = {"_id": {"$nin": list(excluded_ids)}}
+    return [{"$match": query}, {"$group": {"_id": "$eventId"}}, {"$match": is_included}]

@@ -23,6 +23,8 @@ BACKOFF_SHARE = 0.1
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("dueAt", partialFilterExpression={"dueAt": {"$exists": True}}),
+        IndexModel("orderId", sparse=True),
+        IndexModel("payment.id", sparse=True),
         IndexModel("receivedAt", expireAfterSeconds=int(RETENTION.total_seconds())),
     ],
 }

@@ -10,7 +10,7 @@ from services.contracts.messages import UserDeleted, UserErased
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Intents, Outbox, Transaction
 from services.users.application.models import REMOVAL
-from services.users.application.ports import Accounts, TeamData, Users
+from services.users.application.ports import Accounts, ModerationData, TeamData, Users
 from services.users.application.profiles import check_session
 from services.users.application.receipts import Receipts
 from services.users.application.throttle import Throttle
@@ -29,6 +29,7 @@ class ProfileDeletion:
     receipts: Receipts
     throttle: Throttle
     teams: TeamData
+    moderation: ModerationData
 
     async def delete_profile(self, user_id: str, subject: str = "") -> str:
         """Delete a profile and publish ``user.deleted`` atomically. Return the receipt ID.
@@ -49,6 +50,7 @@ class ProfileDeletion:
                 raise NotFoundError("no such user")
             await self.users.remove(user_id)
             await self.teams.erase(user_id, user.account.email)
+            await self.moderation.erase(user)
             await self.throttle.delete_known_addresses(user_id)
             await self.intents.open(REMOVAL, user_id, account=subject)
             await self.outbox.append(UserDeleted(id=user_id), key=user_id, version=user.version + 1)
@@ -67,6 +69,7 @@ class AccountDeletion:
     transaction: Transaction
     receipts: Receipts
     profile_deletion: ProfileDeletion
+    moderation: ModerationData
 
     async def delete(self, caller: Identity, user_id: str) -> str:
         """Delete the caller's account and return the ID of the deletion receipt.
@@ -96,10 +99,11 @@ class AccountDeletion:
             subject = record.subject if record else ""
         if subject:
             await self.accounts.remove(subject)
+        retained = await self.moderation.retained(user_id)
 
         async def work() -> None:
             await self.receipts.collect(
-                UserErased(user_id=user_id, service="users", removed=REMOVED)
+                UserErased(user_id=user_id, service="users", removed=REMOVED, retained=retained)
             )
             await self.intents.close(REMOVAL, user_id)
 

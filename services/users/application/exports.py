@@ -10,7 +10,7 @@ from services.contracts.errors import NotFoundError, TooManyRequestsError, Unava
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text
-from services.users.application.ports import Accounts, Users
+from services.users.application.ports import Accounts, ModerationData, Users
 from services.users.application.profiles import check_session
 
 # The sum of these two timeouts must stay below the gateway's response timeout.
@@ -88,12 +88,14 @@ class Exports:
         users: Users,
         accounts: Accounts,
         teams: TeamExport,
+        moderation: ModerationData,
         peers: Peers,
         archive: Callable[[], Archive],
     ) -> None:
         self._users = users
         self._accounts = accounts
         self._teams = teams
+        self._moderation = moderation
         self._peers = peers
         self._archive = archive
         self._running: set[str] = set()
@@ -200,3 +202,6 @@ class Exports:
         verified_email = record.email if record and record.is_verified else None
         async for line in self._teams.export(user_id, verified_email):
             yield line
+        if user is not None:
+            async for line in self._moderation.export(user_id):
+                yield line

@@ -9,13 +9,13 @@ from services.contracts.messages import TeamMemberInvited
 from services.contracts.teams import InvitationEmail, TeamRole
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox, Transaction
+from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.users import domain
 from services.users.application import team_models
 from services.users.application.mail_recipients import Contacts
 from services.users.application.ports import Teams, Users
 from services.users.application.team_models import Access, Invitation, Member, token_digest
-from services.users.application.teams import TEAM_CHANGES, check_manages_team
+from services.users.application.teams import TEAM_CHANGES, audit_team_change, check_manages_team
 from services.users.application.throttle import Throttle
 from services.users.domain import User
 
@@ -30,6 +30,7 @@ class InvitationUseCases:
     users: Users
     contacts: Contacts
     throttle: Throttle
+    restrictions: Restrictions
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -96,6 +97,9 @@ class InvitationUseCases:
         await self.teams.add_invitation(invitation)
         invited = TeamMemberInvited(invitation_id=invitation.id, organization_id=organization_id)
         await self.outbox.append(invited, key=invitation.id, version=1)
+        await audit_team_change(
+            self.outbox, invitation.invited_by, organization_id, "invitation.create", invitation.id
+        )
 
     async def revoke(self, caller: Identity, organization_id: str, invitation_id: str) -> None:
         """Delete a pending invitation. Idempotent."""
@@ -105,6 +109,13 @@ class InvitationUseCases:
             for invitation in await self.teams.invitations(organization_id):
                 if invitation.id == invitation_id:
                     await self.teams.remove_invitation(invitation)
+                    await audit_team_change(
+                        self.outbox,
+                        caller.acting_user(),
+                        organization_id,
+                        "invitation.revoke",
+                        invitation_id,
+                    )
                     return True
             return False
 
@@ -141,7 +152,8 @@ class InvitationUseCases:
 
     async def _with_organization(self, invitation: Invitation | None) -> tuple[Invitation, User]:
         organization = await self.users.get(invitation.organization_id) if invitation else None
-        if invitation is None or organization is None:
+        hidden_ids = self.restrictions.active.hidden_users
+        if invitation is None or organization is None or organization.id in hidden_ids:
             raise NotFoundError("no such invitation", code="invitation-not-found")
         return invitation, organization
 
@@ -172,6 +184,7 @@ class InvitationUseCases:
                 raise ConflictError(message, code="too-many-teams")
             await self.teams.remove_invitation(invitation)
             member = await self.teams.add_member(organization.id, user_id, invitation.access)
+            await audit_team_change(self.outbox, user_id, organization.id, "member.join", user_id)
             return member, organization
 
         result = await self.transaction(work)

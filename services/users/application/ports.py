@@ -1,8 +1,10 @@
 """Interfaces that the use cases of the users service depend on."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from typing import Protocol
 
+from services.contracts.messages import RetainedData
+from services.contracts.personal_data import ExportLine
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.poller import Poller
@@ -33,7 +35,9 @@ class Users(Protocol):
     async def pending_resets(self) -> Mapping[str, int]: ...
     async def remove_pending_reset(self, subject: str) -> None: ...
     async def remove(self, user_id: str) -> bool: ...
-    async def search(self, prefix: str, role: str | None, window: Window) -> Page[User]: ...
+    async def search(
+        self, prefix: str, role: str | None, window: Window, excluded_ids: Collection[str] = ()
+    ) -> Page[User]: ...
 
 
 class Accounts(Protocol):
@@ -101,6 +105,21 @@ class Teams(Protocol):
     async def add_invitation(self, invitation: Invitation) -> None: ...
     async def add_token(self, invitation_id: str, digest: str) -> Invitation | None: ...
     async def remove_invitation(self, invitation: Invitation) -> None: ...
+
+
+class ModerationData(Protocol):
+    """The part that moderation plays in an account's lifecycle."""
+
+    async def link(self, user: User) -> None:
+        """Apply the cases about a new or changed email address, in the current transaction."""
+        ...
+
+    async def erase(self, user: User) -> None:
+        """Erase the data that need not outlive an account, in the current transaction."""
+        ...
+
+    async def retained(self, user_id: str) -> list[RetainedData]: ...
+    def export(self, user_id: str) -> AsyncIterator[ExportLine]: ...
 
 
 class TeamData(Protocol):

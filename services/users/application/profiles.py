@@ -1,6 +1,6 @@
 """Reading, searching and editing user profiles and avatars."""
 
-from collections.abc import Callable
+import dataclasses
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
@@ -17,17 +17,16 @@ from services.contracts.errors import (
 from services.contracts.messages import UserProfile, UserUpdated
 from services.contracts.pictures import current_picture_url
 from services.contracts.roles import MEMBER
+from services.kit import audit
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import OwnedPicture, Pictures
 from services.kit.runtime.clock import utc_now
-from services.kit.storage.ports import Intents, Outbox, Transaction
+from services.kit.storage.ports import Intents, Outbox, Restrictions, Transaction
 from services.users import domain
 from services.users.application.models import AVATAR
 from services.users.application.ports import Accounts, Users
 from services.users.domain import User
-
-Edit = Callable[[User], User]
 
 
 class Change(msgspec.Struct, frozen=True):
@@ -90,6 +89,7 @@ class ProfileUseCases:
     intents: Intents
     transaction: Transaction
     urls: PublicUrls
+    restrictions: Restrictions
 
     @cached_property
     def avatar(self) -> OwnedPicture[User]:
@@ -115,18 +115,21 @@ class ProfileUseCases:
             raise NotFoundError("no such user")
         return user
 
-    async def get_by_id_or_handle(self, reference: str) -> User:
+    async def get_by_id_or_handle(self, reference: str, visitor: Identity | None = None) -> User:
         """Return a user by ID, or an organization by ``@handle``.
 
         Raises:
-            NotFoundError: the user does not exist.
+            NotFoundError: the user does not exist, or is hidden from the visitor.
         """
-        if not reference.startswith(domain.HANDLE_PREFIX):
-            return await self.get(reference)
-        user = await self.users.find_by_handle(reference.removeprefix(domain.HANDLE_PREFIX).lower())
-        if user is None:
+        user = await find_by_id_or_handle(self.users, reference)
+        visitor_id = visitor.user_id if visitor else None
+        if user is None or (self.is_hidden(user) and visitor_id != user.id):
             raise NotFoundError("no such user")
         return user
+
+    def is_hidden(self, user: User) -> bool:
+        """Return whether only the account itself and its team may see a profile."""
+        return user.id in self.restrictions.active.hidden_users
 
     async def search(self, prefix: str, role: str | None, window: Window) -> Page[User]:
         """Return users whose username or name starts with `prefix`, ignoring case and accents."""
@@ -135,7 +138,8 @@ class ProfileUseCases:
         folded_prefix = texts.folded(domain.line("prefix", prefix, domain.MAX_NAME))
         if prefix.strip() and not folded_prefix:
             return Page([], window, has_more=False)
-        return await self.users.search(folded_prefix, role, window)
+        hidden_ids = self.restrictions.active.hidden_users
+        return await self.users.search(folded_prefix, role, window, hidden_ids)
 
     async def update(self, caller: Identity, user_id: str, change: Change) -> None:
         """Replace all editable fields of the caller's account and profile.
@@ -164,15 +168,11 @@ class ProfileUseCases:
             )
             return user.changed(account=account, profile=profile)
 
-        await self._change(user_id, edited)
+        async def work() -> None:
+            await self._save(edited(await self.get(user_id)))
+            await audit.record_team_action(self.outbox, caller, "profile.update", user_id)
 
-    async def _change(self, user_id: str, edited: Edit) -> User:
-        async def work() -> User:
-            user = edited(await self.get(user_id))
-            await self._save(user)
-            return user
-
-        return await self.transaction(work)
+        await self.transaction(work)
 
     async def _save(self, user: User) -> None:
         """Store a user and add ``user.updated`` to the outbox, in the current transaction."""
@@ -182,6 +182,16 @@ class ProfileUseCases:
 
     async def _save_avatar(self, user: User, avatar: str | None) -> None:
         await self._save(user.with_avatar(avatar))
+
+    def _audited_avatar(self, caller: Identity) -> OwnedPicture[User]:
+        """Return an avatar helper that audits a team member's change in the same transaction."""
+
+        async def save(user: User, avatar: str | None) -> None:
+            await self._save_avatar(user, avatar)
+            action = "avatar.delete" if avatar is None else "avatar.update"
+            await audit.record_team_action(self.outbox, caller, action, user.id)
+
+        return dataclasses.replace(self.avatar, save=save)
 
     async def set_avatar(self, caller: Identity, user_id: str, content: bytes | None) -> str:
         """Set the caller's avatar and return its URL. ``None`` restores the default avatar.
@@ -194,14 +204,21 @@ class ProfileUseCases:
         """
         caller.check_self(user_id)
         if content is not None:
-            return await self.avatar.replace(user_id, content, self.get)
-        await self.avatar.remove(user_id, self.get)
+            return await self._audited_avatar(caller).replace(user_id, content, self.get)
+        await self._audited_avatar(caller).remove(user_id, self.get)
         return self.urls.avatar(await self.get(user_id))
 
     async def remove_avatar(self, caller: Identity, user_id: str) -> None:
         """Delete the caller's avatar, restoring the default."""
         caller.check_self(user_id)
-        await self.avatar.remove(user_id, self.get)
+        await self._audited_avatar(caller).remove(user_id, self.get)
+
+
+async def find_by_id_or_handle(users: Users, reference: str) -> User | None:
+    """Return the user with an ID or ``@handle``, even if the profile is hidden."""
+    if reference.startswith(domain.HANDLE_PREFIX):
+        return await users.find_by_handle(reference.removeprefix(domain.HANDLE_PREFIX).lower())
+    return await users.get(reference)
 
 
 async def check_session(accounts: Accounts, caller: Identity) -> None:

@@ -27,7 +27,7 @@ from services.users.application.models import (
     PasswordChange,
     Tokens,
 )
-from services.users.application.ports import Accounts, Users, Verifier
+from services.users.application.ports import Accounts, ModerationData, Users, Verifier
 from services.users.application.profiles import PublicUrls
 from services.users.application.throttle import Throttle
 from services.users.domain import Registration, User
@@ -45,6 +45,7 @@ class SignInUseCases:
     transaction: Transaction
     urls: PublicUrls
     throttle: Throttle
+    moderation: ModerationData
 
     async def register(self, registration: Registration, device: Device) -> tuple[User, Tokens]:
         """Create an account and sign the user in.
@@ -222,6 +223,7 @@ class SignInUseCases:
             if stored is None:
                 stored = await self._with_handle(user)
                 await self.users.insert(stored)
+                await self.moderation.link(stored)
                 created = msgspec.convert(self.urls.public_profile(user), UserCreated)
                 await self.outbox.append(created, key=user.id, version=user.version)
             await self.intents.close(REGISTRATION, user.id)
@@ -307,6 +309,7 @@ class SignInUseCases:
                 account=domain.with_keycloak_identity(stored.account, claims.username, claims.email)
             )
             await self.users.replace(changed)
+            await self.moderation.link(changed)
             updated = msgspec.convert(self.urls.public_profile(changed), UserUpdated)
             await self.outbox.append(updated, key=changed.id, version=changed.version)
             return changed

@@ -7,12 +7,14 @@ import msgspec
 from prometheus_client import Counter
 
 from services.contracts.errors import ForbiddenError, NotFoundError
+from services.contracts.messages import ActionAudited
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.contracts.roles import ORGANIZATION
 from services.contracts.teams import Grant, Permission
+from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text
-from services.kit.storage.ports import Transaction
+from services.kit.storage.ports import Outbox, Transaction
 from services.users.application.ports import Teams, Users
 from services.users.application.team_models import Access, Invitation, Member
 from services.users.domain import User
@@ -38,12 +40,23 @@ def check_manages_team(caller: Identity, organization_id: str) -> None:
         raise ForbiddenError("organizationId: must be your own organization's ID")
 
 
+async def audit_team_change(
+    outbox: Outbox, actor_id: str, organization_id: str, action: str, target_id: str
+) -> None:
+    """Audit a change to a team, even if the organization's own account makes it."""
+    entry = ActionAudited(
+        actor_id=actor_id, organization_id=organization_id, action=action, target_id=target_id
+    )
+    await audit.record(outbox, entry)
+
+
 @dataclass(frozen=True, kw_only=True)
 class TeamUseCases:
     """Reads and changes memberships. The routes check the permission of a team member."""
 
     teams: Teams
     users: Users
+    outbox: Outbox
     transaction: Transaction
 
     async def grant(self, organization_id: str, user_id: str) -> Grant | None:
@@ -97,6 +110,9 @@ class TeamUseCases:
                 return member, user
             if Permission.MANAGE_TEAM not in access.grant.permissions:
                 await self._revoke_invitations_by(member)
+            await audit_team_change(
+                self.outbox, caller.acting_user(), organization_id, "member.update", user_id
+            )
             return await self.teams.set_access(member, access), user
 
         result = await self.transaction(work)
@@ -106,22 +122,25 @@ class TeamUseCases:
     async def remove(self, caller: Identity, organization_id: str, user_id: str) -> None:
         """Remove a user from a team. Idempotent."""
         check_manages_team(caller, organization_id)
-        if await self.transaction(lambda: self._remove(organization_id, user_id)):
+        if await self.transaction(lambda: self._remove(caller, organization_id, user_id)):
             TEAM_CHANGES.labels("removed").inc()
 
     async def leave(self, caller: Identity, organization_id: str) -> None:
         """Remove the caller from a team. Idempotent."""
         user_id = caller.as_user()
-        if await self.transaction(lambda: self._remove(organization_id, user_id)):
+        if await self.transaction(lambda: self._remove(caller, organization_id, user_id)):
             TEAM_CHANGES.labels("left").inc()
 
-    async def _remove(self, organization_id: str, user_id: str) -> bool:
+    async def _remove(self, caller: Identity, organization_id: str, user_id: str) -> bool:
         member = await self.teams.member(organization_id, user_id)
         if member is None:
             return False
         await self.teams.lock(organization_id)
         await self._revoke_invitations_by(member)
         await self.teams.remove_member(member)
+        actor_id = caller.acting_user()
+        action = "member.leave" if actor_id == user_id else "member.remove"
+        await audit_team_change(self.outbox, actor_id, organization_id, action, user_id)
         return True
 
     async def _revoke_invitations_by(self, member: Member) -> None:

@@ -22,6 +22,9 @@ RESET = "reset"
 MAILS_PER_RECIPIENT = 3
 MAILS_PER_IP = 30
 INVITATIONS_PER_DAY = 100
+REPORTS_PER_IP = 30
+REPORTS_PER_ACCOUNT = 10
+RECEIPTS_PER_DAY = 5
 
 
 class Limit(msgspec.Struct, frozen=True):
@@ -83,7 +86,7 @@ class Counters(Protocol):
 
 
 class Throttle:
-    """Rate-limits password attempts, verification emails and password reset emails."""
+    """Rate-limits password attempts, emails and reports."""
 
     def __init__(self, counters: Counters) -> None:
         self._counters = counters
@@ -163,6 +166,30 @@ class Throttle:
             count, time_left = await self._counters.increment(key, window)
             if count > limit:
                 raise too_many_mails(time_left)
+
+    async def consume_report_quota(self, ip_address: str, user_id: str | None) -> None:
+        """Count a report against the hourly quotas of its IP address and account.
+
+        Raises:
+            TooManyRequestsError: a quota is exceeded.
+        """
+        limits = {_key("reports-by", user_id): REPORTS_PER_ACCOUNT} if user_id else {}
+        limits[_key("reports-from", ip_address)] = REPORTS_PER_IP
+        for key, limit in limits.items():
+            count, time_left = await self._counters.increment(key, HOUR)
+            if count > limit:
+                seconds = max(math.ceil(time_left.total_seconds()), 1)
+                message = f"too many reports; try again in {seconds} seconds"
+                raise TooManyRequestsError(message, retry_after=seconds)
+
+    async def consume_receipt_quota(self, email: str) -> bool:
+        """Count a report against its address's daily quota. Return whether to send its emails."""
+        local_part, _, host = email.lower().rpartition("@")
+        # Many providers deliver all variants with dots and `+tags` to the same mailbox.
+        mailbox = local_part.partition("+")[0].replace(".", "")
+        key = _key("receipts-to", mailbox, host)
+        count, _time_left = await self._counters.increment(key, timedelta(days=1))
+        return count <= RECEIPTS_PER_DAY
 
     async def record_registration(self, recipient: str, ip_address: str) -> None:
         """Count a registration against the IP address's quota of verification emails.

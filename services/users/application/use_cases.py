@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from services.kit.storage.intents import RecoveryHandler
 from services.users.application import models
 from services.users.application.account_deletion import AccountDeletion
+from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.mail_recipients import Contacts
 from services.users.application.passwords import PasswordUseCases
@@ -24,6 +25,7 @@ class UseCases:
     contacts: Contacts
     exports: Exports
     receipts: Receipts
+    audit_log: AuditLog
 
     def recovery_handlers(self) -> dict[str, RecoveryHandler]:
         """Return the handlers that complete operations interrupted by a crash, by kind."""

@@ -8,9 +8,19 @@ from services.kit.http.client_address import TrustedProxies
 from services.kit.http.error_responses import plain_text
 from services.kit.identity.signing_keys import SigningKeys
 from services.users.application.account_deletion import AccountDeletion
+from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.invitations import InvitationUseCases
 from services.users.application.mail_recipients import Contacts
+from services.users.application.moderation.administration import (
+    AccountDirectory,
+    CaseReader,
+    Deciding,
+)
+from services.users.application.moderation.appeals import Appeals
+from services.users.application.moderation.notice_emails import NoticeEmails
+from services.users.application.moderation.reporting import Reporting
+from services.users.application.operations import Operations
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
@@ -20,6 +30,15 @@ from services.users.domain import MAX_NAME, ROLES
 from services.users.http.authentication import SessionController
 from services.users.http.controllers import UserController
 from services.users.http.cookie_sessions import BrowserSessionController
+from services.users.http.moderation.admin import CaseController
+from services.users.http.moderation.audit_log import AuditLogController, list_team_audit_log
+from services.users.http.moderation.controllers import (
+    AppealController,
+    ReportController,
+    compose_notice_email,
+)
+from services.users.http.moderation.parameters import MODERATION_PARAMETERS
+from services.users.http.operations import OperationsController
 from services.users.http.personal_data import PrivacyController, get_contact
 from services.users.http.teams import (
     MembershipController,
@@ -29,6 +48,7 @@ from services.users.http.teams import (
 )
 
 PARAMETERS: Parameters = {
+    **MODERATION_PARAMETERS,
     "user_id": described("The user's id.", "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10", format="id"),
     "organization_id": described(
         "The organization's user ID.", "3c7e2a90-5b1d-4e8f-a6c4-9d0b1f2e3a4b", format="id"
@@ -36,6 +56,7 @@ PARAMETERS: Parameters = {
     "invitation_id": described(
         "The invitation's ID.", "8d4f6b12-0c3e-4a7d-b5f9-1e2c3d4a5b6c", format="id"
     ),
+    "queue": described("Name of the queue.", "media_queue", format="id"),
     "receipt_id": described(
         "Receipt ID, from the `Location` header of the account deletion response.",
         "9f2c4b7d1e6a4f0c8b3d5a7e9c1f2b4d",
@@ -58,7 +79,7 @@ PARAMETERS: Parameters = {
 }
 
 API = Api(
-    summary="Accounts, profiles, sign-in and teams.",
+    summary="Accounts, profiles, sign-in, teams and moderation.",
     routes=[
         PrivacyController,
         SessionController,
@@ -66,6 +87,13 @@ API = Api(
         UserController,
         TeamController,
         MembershipController,
+        OperationsController,
+        ReportController,
+        AppealController,
+        CaseController,
+        AuditLogController,
+        list_team_audit_log,
+        compose_notice_email,
         get_contact,
         get_membership,
         prepare_invitation_email,
@@ -75,7 +103,18 @@ API = Api(
 )
 
 
-class RouteDependencies(TypedDict):
+class ModerationDependencies(TypedDict):
+    """The use cases of the moderation routes."""
+
+    reporting: Reporting
+    appeals: Appeals
+    notice_emails: NoticeEmails
+    directory: AccountDirectory
+    case_reader: CaseReader
+    deciding: Deciding
+
+
+class RouteDependencies(ModerationDependencies):
     """The objects that Litestar injects into route handlers, by argument name."""
 
     profiles: ProfileUseCases
@@ -85,8 +124,10 @@ class RouteDependencies(TypedDict):
     contacts: Contacts
     exports: Exports
     receipts: Receipts
+    audit_log: AuditLog
     teams: TeamUseCases
     invitations: InvitationUseCases
     urls: PublicUrls
+    operations: Operations
     keys: SigningKeys
     trusted_proxies: TrustedProxies

@@ -11,7 +11,7 @@ from services.contracts.teams import Permission
 from services.kit.caching.response_cache import Public, cacheable, invalidating, mark_public
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, Visitor
+from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, Visitor
 from services.kit.http.client_address import ClientAddress, provide_client_address
 from services.kit.http.multipart import file_limit
 from services.kit.http.teams import team_permission
@@ -84,15 +84,16 @@ class UserController(Controller):
 
         An organization can also be requested by its handle, such as `@sunset`.
         """
-        user = await profiles.get_by_id_or_handle(user_id)
+        user = await profiles.get_by_id_or_handle(user_id, visitor)
         is_owner = (
             visitor is not None
             and visitor.user_id == user.id
             and visitor.can(Permission.EDIT_PROFILE)
         )
-        mark_public(
-            Public(source_ids=(user.id,), is_writer=lambda caller: caller.user_id == user.id)
-        )
+        if not profiles.is_hidden(user):
+            mark_public(
+                Public(source_ids=(user.id,), is_writer=lambda caller: caller.user_id == user.id)
+            )
         account = account_view(user) if is_owner else AccountView(username=user.account.username)
         return UserView(
             id=user.id,
@@ -139,6 +140,7 @@ class UserController(Controller):
         status_code=204,
         security=BEARER,
         responses=documented(401, 403, 404, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="deleteUser",
         legacy=True,
         summary="Delete an account",
@@ -200,6 +202,7 @@ class UserController(Controller):
         responses=documented(
             401, 404, 429, 503, codes={400: ["otp-required"], 403: ["required-action"]}
         ),
+        opt=ALLOWS_SUSPENDED,
         operation_id="changePassword",
         legacy=True,
         summary="Change the password",
@@ -221,6 +224,7 @@ class UserController(Controller):
         status_code=202,
         security=BEARER,
         responses=documented(401, 403, 404, 429, 503),
+        opt=ALLOWS_SUSPENDED,
         operation_id="resendVerificationEmail",
         summary="Resend the verification email",
     )

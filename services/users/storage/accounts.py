@@ -2,7 +2,7 @@
 
 import hashlib
 import re
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from datetime import datetime, timedelta
 from functools import partial
 from itertools import product
@@ -155,15 +155,20 @@ class MongoUsers:
         result = await self._rows.delete_one({"_id": user_id}, session=mongo.session())
         return result.deleted_count == 1
 
-    async def search(self, prefix: str, role: str | None, window: Window) -> Page[User]:
+    async def search(
+        self, prefix: str, role: str | None, window: Window, excluded_ids: Collection[str] = ()
+    ) -> Page[User]:
         """Return a page of users, members first, then in registration order.
 
         Args:
             prefix: name prefix with case and accents folded. Empty matches all users.
             role: return only users with this role.
             window: offset and limit.
+            excluded_ids: users to leave out.
         """
         query: Document = {} if role is None else {"role": role}
+        if excluded_ids:
+            query["_id"] = {"$nin": list(excluded_ids)}
         if prefix:
             query["folded"] = {"$in": _prefix_patterns(prefix)}
         rows = self._rows.find(query).sort([("role", ASCENDING), ("createdOrder", ASCENDING)])

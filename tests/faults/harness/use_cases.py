@@ -7,7 +7,7 @@ from typing import Any
 
 import httpx
 
-from client import Person
+from client import Person, random_ip_header
 from faults.harness.load_clients import LoadClients, new_name, registration_body
 
 OLD = (16, 48, 80)
@@ -84,6 +84,41 @@ def saving_a_venue(clients: LoadClients) -> Begin:
             row = await rows.find_one({"_id": organizer.id}) or {"venues": []}
             copies = sum(saved["id"] == venue_id for saved in row["venues"])
             return [f"the venue was saved {copies} times"] if copies > 1 else []
+
+        return Run(lambda: _ignore_errors(send()), retry, findings)
+
+    return begin
+
+
+def reporting_a_profile(clients: LoadClients) -> Begin:
+    async def begin() -> Run:
+        user = await clients.register("member")
+        headers = random_ip_header()
+        body = {
+            "targetType": "profile",
+            "targetId": user.id,
+            "ground": "spam",
+            "explanation": "Advertising.",
+            "goodFaith": True,
+            "name": "Ada",
+            "email": f"{new_name()}@example.com",
+        }
+
+        async def send() -> object:
+            path = "/moderation/reports"
+            response = await clients.request("users", "POST", path, json=body, headers=headers)
+            return response.is_success or response
+
+        async def retry() -> None:
+            await clients.retry(send)
+
+        async def findings() -> list[str]:
+            database = clients.stack.database("users")
+            query = {"target.id": user.id}
+            case = await database["moderation_cases"].find_one(query) or {"reportCount": 0}
+            stored = await database["moderation_reports"].count_documents(query)
+            is_consistent = stored == case["reportCount"] <= 1
+            return [] if is_consistent else [f"{stored} reports, {case['reportCount']} counted"]
 
         return Run(lambda: _ignore_errors(send()), retry, findings)
 

@@ -16,12 +16,15 @@ from eventonight_operator.engine.ownership import OwnerMarker
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.secretstore import SecretStore, credentials, tls_context
 from eventonight_operator.spec import Client, Identity, reserved
+from eventonight_operator.spec.identity import ADMIN_ROLE
 from eventonight_operator.systems.keycloak import (
+    administrators,
     built_in,
     client_secrets,
     mappers,
     realm,
     role_holders,
+    second_factor,
     service_tokens,
 )
 from eventonight_operator.systems.keycloak.api import (
@@ -113,6 +116,7 @@ class Keycloak:
             objects |= await self._observe_scopes(admin, clients)
             objects |= await self._observe_clients(admin, privileges, clients)
             objects |= await observed_executions(admin)
+            objects |= await second_factor.observe(admin)
             return objects | await _observe_user_settings(admin)
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
@@ -121,6 +125,7 @@ class Keycloak:
         steps = diff(NAME, desired, observed)
         # Management roles are granted last, because the users service becomes ready with them.
         steps.sort(key=lambda step: (ORDER.index(step.kind), role_holders.MANAGEMENT in step.name))
+        steps += [*second_factor.plan(observed), *administrators.plan(observed)]
         declared = {client.client_id for client in self._spec.clients}
         extra = [
             key
@@ -175,6 +180,8 @@ class Keycloak:
                 if entry_id in self.declared_entries()
                 else entry(NAME, "realm", self._spec.realm.name)
             )
+        if action.kind in {administrators.KIND, administrators.INHERITANCE}:
+            return entry(NAME, "role", ADMIN_ROLE)
         if action.kind.startswith("client"):
             return entry(NAME, "client", action.name.partition("/")[0])
         return entry(NAME, "realm", self._spec.realm.name)

@@ -11,7 +11,7 @@ from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultE
 from eventonight_operator.engine.ownership import ATTRIBUTE as OWNER_ATTRIBUTE
 from eventonight_operator.engine.plan import Action, Fields
 from eventonight_operator.spec import Client, Identity
-from eventonight_operator.systems.keycloak import built_in
+from eventonight_operator.systems.keycloak import administrators, built_in, second_factor
 from eventonight_operator.systems.keycloak.api import Admin, ExistsError, none_if_missing
 from eventonight_operator.systems.keycloak.client_secrets import ClientSecrets
 from eventonight_operator.systems.keycloak.clients import body
@@ -43,12 +43,13 @@ class Changes:
     async def apply(self, action: Action) -> None:
         """Dispatch an action to the handler for its verb and object kind."""
         if action.verb == "delete":
-            removals = {
+            removals: dict[str, Callable[[Action], Awaitable[None]]] = {
                 "realm": self._remove_realm,
                 "role": self._remove_role,
                 "client": self._remove_client,
                 "client-role": self._remove_client_role,
                 "client-scope": self._remove_client_scope,
+                administrators.KIND: partial(administrators.revoke, self._admin),
                 "owner": self._owner_marker,
             }
             await removals.get(action.kind, self._remove_by_path)(action)
@@ -56,6 +57,8 @@ class Changes:
         handlers: dict[str, Callable[[Action], Awaitable[None]]] = {
             "realm": self._realm,
             "execution": partial(restore_requirement, self._admin),
+            second_factor.KIND: partial(second_factor.put_reference, self._admin),
+            administrators.KIND: partial(administrators.grant, self._admin),
             "owner": self._owner_marker,
             "role": self._role,
             "scope": self._scope,

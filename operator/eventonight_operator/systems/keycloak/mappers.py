@@ -10,6 +10,7 @@ Mapper = Mapping[str, Any]
 # Token claims that authentication and authorization decisions depend on.
 AUTHORIZATION_CLAIMS = frozenset(
     {
+        "amr",
         "aud",
         "azp",
         "client_id",

@@ -10,8 +10,9 @@ from typing import Any
 
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects
 from eventonight_operator.spec import Identity
+from eventonight_operator.spec.identity import ADMIN_ROLE
 from eventonight_operator.spec.reserved import is_keycloak_built_in
-from eventonight_operator.systems.keycloak import built_in, role_holders
+from eventonight_operator.systems.keycloak import administrators, built_in, role_holders
 from eventonight_operator.systems.keycloak.api import Admin
 from eventonight_operator.systems.keycloak.realm import NAME
 
@@ -77,6 +78,9 @@ class PrivilegeReader:
             and role["name"] not in DEFAULT_ROLES
         ]
         objects |= await role_holders.find_in_realm(self._admin, self._spec, self._clients, others)
+        admin_role = next((role for role in roles if role["name"] == ADMIN_ROLE), None)
+        if admin_role and ADMIN_ROLE in managed:
+            objects |= await administrators.observe(self._admin, self._spec, admin_role, others)
         return objects | await self._management() | await self._login_sources()
 
     async def _management(self) -> dict[Key, Fields]:

@@ -11,7 +11,13 @@ from eventonight_operator.engine.inventory import entry
 from eventonight_operator.engine.plan import Fields, Key, Objects
 from eventonight_operator.engine.secretstore import UNUSABLE, SecretStore, credentials
 from eventonight_operator.spec import Client, Identity, Mail, Realm
-from eventonight_operator.systems.keycloak import built_in, clients, executions, mappers
+from eventonight_operator.systems.keycloak import (
+    built_in,
+    clients,
+    executions,
+    mappers,
+    second_factor,
+)
 from eventonight_operator.systems.keycloak.realm_defaults import (
     DEFAULTS,
     DISABLED,
@@ -69,6 +75,7 @@ def desired(spec: Identity) -> Objects:
     objects["scope", SCOPE] = {"protocol": "openid-connect"}
     objects["claim", "user_id"] = _user_id_claim()
     objects["claim", "audience"] = _audience_claim(spec.audience)
+    objects["claim", "amr"] = second_factor.CLAIM
     for client in spec.clients:
         objects |= _client_objects(client, spec.realm)
     objects["profile", "attributes"] = user_profile()

@@ -34,6 +34,7 @@ CREDENTIALS = "eventonight.io/credentials"
 METRICS_PATH = "/metrics"
 # Directory in which the Keycloak client secrets are mounted in service pods.
 CLIENT_SECRETS = "/var/run/eventonight/client-secrets"
+LEGAL_DIRECTORY = "/var/run/eventonight/legal"
 USER = 10_001
 # A terminating pod keeps serving for this long, closing each connection after its response. This
 # covers the Endpoints update and the gateway's five-second idle timeout.
@@ -253,7 +254,20 @@ def _pod(resource: EvenToNight, service: ServiceSpec) -> Document:
         "livenessProbe": probe("/health/live", period=10, failures=6),
         "readinessProbe": probe("/health/serving", period=5, failures=3),
     }
+    legal = resource.spec.legal
+    if legal and legal.config_map_name and "host" in service.needs:
+        _mount_legal_texts(pod, legal.config_map_name)
     return pod
+
+
+def _mount_legal_texts(pod: Document, config_map_name: str) -> None:
+    """Mount the ConfigMap. It is optional, so that missing texts do not stop the web app."""
+    source = {"name": config_map_name, "optional": True}
+    pod["volumes"].append({"name": "legal", "configMap": source})
+    container = pod["containers"][0]
+    mount = {"name": "legal", "mountPath": LEGAL_DIRECTORY, "readOnly": True}
+    container["volumeMounts"].append(mount)
+    container["env"].append({"name": "LEGAL_DIRECTORY", "value": LEGAL_DIRECTORY})
 
 
 def restricted_pod(

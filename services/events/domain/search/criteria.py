@@ -13,6 +13,7 @@ from services.events.domain import event
 from services.events.domain.event import Status
 from services.events.domain.search import list_parameters, tokenizer
 from services.events.domain.times import TimeRange
+from services.events.domain.visibility import UNRESTRICTED, Visibility
 
 MAX_TEXT: Final = 200
 MAX_VALUES = 100
@@ -56,6 +57,7 @@ class Criteria:
         is_fresh: whether to bypass the word cache, so that organizers see their own writes.
         includes_unlisted: whether unlisted events match. Requires `organization_id` to be set.
         event_ids: the events that the calling team member is limited to, or None for all.
+        visibility: the moderation measures that exclude events.
     """
 
     statuses: frozenset[Status] | None = frozenset({Status.PUBLISHED})
@@ -79,6 +81,7 @@ class Criteria:
     is_fresh: bool = False
     includes_unlisted: bool = False
     event_ids: frozenset[str] | None = None
+    visibility: Visibility = UNRESTRICTED
 
     def is_cacheable(self, facets: Sequence[str] | None) -> bool:
         """Return whether the results, with these facets, may be cached.
@@ -104,7 +107,7 @@ class Criteria:
     def scope(self) -> bytes:
         """Serialize the criteria deterministically, to bind a cursor to its search."""
         statuses = None if self.statuses is None else sorted(self.statuses)
-        per_caller = {"is_fresh", "includes_unlisted", "event_ids"}
+        per_caller = {"is_fresh", "includes_unlisted", "event_ids", "visibility"}
         fields = {name: value for name, value in vars(self).items() if name not in per_caller}
         return repr({**fields, "statuses": statuses}).encode()
 

@@ -7,6 +7,7 @@ from typing import Final
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.times import MAX_LENGTH, TimeRange
+from services.events.domain.visibility import Visibility
 from services.events.storage.search import price_bins
 from services.kit.storage.mongo import Document
 
@@ -38,8 +39,31 @@ def due_for_completion(now: datetime) -> Document:
 
 def alternatives(criteria: Criteria, now: datetime) -> list[Document]:
     """Return disjoint filters for a search's statuses and visibility. An event must match one."""
-    visibility = {} if criteria.includes_unlisted else LISTED
-    return [option | visibility for option in _by_status(criteria.statuses, now)]
+    listed = {} if criteria.includes_unlisted else LISTED
+    visible = not_hidden(criteria.visibility, criteria.organization_id)
+    return [option | listed | visible for option in _by_status(criteria.statuses, now)]
+
+
+def not_hidden(visibility: Visibility, organization_id: str | None = None) -> Document:
+    """Exclude the events that moderation measures hide, except those that the viewer created.
+
+    Args:
+        visibility: the measures and the viewer.
+        organization_id: the organization that the query filters by. If it is hidden, the events
+            that it collaborates on are excluded too.
+    """
+    restrictions = visibility.restrictions
+    hidden: list[Document] = []
+    if restrictions.hidden_events:
+        hidden.append({"_id": {"$in": list(restrictions.hidden_events)}})
+    if restrictions.hidden_users:
+        hidden.append({"creatorId": {"$in": list(restrictions.hidden_users)}})
+    if organization_id in restrictions.hidden_users:
+        hidden.append({"organizations": organization_id})
+    if not hidden:
+        return {}
+    # `$nor` stops the query planner from trying these fields' indexes.
+    return {"$nor": [{"$or": hidden, "creatorId": {"$ne": visibility.viewer_id}}]}
 
 
 def _by_status(statuses: frozenset[Status] | None, now: datetime) -> list[Document]:

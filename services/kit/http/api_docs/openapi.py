@@ -24,6 +24,7 @@ from services.kit.http.paging import DEFAULT_PAGE_SIZE, MAX_OFFSET, MAX_PAGE_SIZ
 
 Parameters = Mapping[str, Mapping[str, Any]]
 
+ADMIN_TAG = "administration"
 # The error code that each status has unless a more specific code applies.
 _GENERAL_CODES: dict[int, str] = {
     **{status: error.code for error, status in error_responses.STATUS.items()},
@@ -164,6 +165,8 @@ def _describe_responses(
                 *body_errors.get(status, ()),
                 *team_errors.get(status, ()),
             ]
+            if status == HTTPStatus.FORBIDDEN:
+                codes.extend(_moderation_codes(handler))
             declared = (handler.responses or {}).get(status)
             if isinstance(declared, _StatusSpec):
                 codes.extend(code for code in declared.codes if code not in codes)
@@ -172,6 +175,16 @@ def _describe_responses(
             responses[str(status)] = _error_response(status, codes, error_format)
         elif status != HTTPStatus.MULTI_STATUS:
             _describe_success(responses[str(status)], HTTPStatus(status))
+
+
+def _moderation_codes(handler: HTTPRouteHandler) -> list[str]:
+    """Return the codes with which the kit's guards deny administrators and suspended accounts."""
+    if ADMIN_TAG in handler.resolve_tags():
+        return ["account-suspended", "second-factor-required"]
+    is_write = bool(handler.resolve_security()) and "GET" not in handler.http_methods
+    if teams.OPTION in handler.opt or (is_write and not handler.opt.get("allows_suspended")):
+        return ["account-suspended"]
+    return []
 
 
 def _describe_success(response: dict[str, Any], status: HTTPStatus) -> None:

@@ -8,9 +8,10 @@ from dataclasses import dataclass
 import msgspec
 
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
+from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Transaction
+from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.application.door.ports import Devices, SettingsStore
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.ports import Events, Orders, TicketTypes
@@ -52,6 +53,7 @@ class DoorManagement:
     settings: SettingsStore
     devices: Devices
     app_url: str
+    outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -74,6 +76,7 @@ class DoorManagement:
         async def work() -> None:
             check_gates(settings, _in_use(await self._list(event, settings)))
             await self.settings.save(settings)
+            await audit.record_team_action(self.outbox, caller, "event.set-door-rules", settings.id)
 
         await self.transaction(work)
 
@@ -101,11 +104,11 @@ class DoorManagement:
             pairing_digest=secret_digest(pairing_code),
             pairing_expires_at=now + PAIRING_LIFETIME,
         )
-        await self.transaction(lambda: self._insert(event, device))
+        await self.transaction(lambda: self._insert(caller, event, device))
         # A browser does not send the fragment, so the code appears in no access log.
         return device, f"{self.app_url}/door#{pairing_code}"
 
-    async def _insert(self, event: Event, device: Device) -> None:
+    async def _insert(self, caller: Identity, event: Event, device: Device) -> None:
         settings = await self.settings.get(device.event_id)
         if device.gate_id not in {gate.id for gate in settings.gates}:
             raise InvalidError("gateId: expected a gate of this event", field="gateId")
@@ -119,6 +122,7 @@ class DoorManagement:
         # Saving the settings serializes these checks with other devices and with rule changes.
         await self.settings.save(settings)
         await self.devices.insert(device)
+        await audit.record_team_action(self.outbox, caller, "door-device.add", device.id)
 
     async def list_devices(self, caller: Identity, event_id: str) -> Sequence[ListedDevice]:
         """Return an event's devices, oldest first."""
@@ -128,8 +132,13 @@ class DoorManagement:
     async def revoke_device(self, caller: Identity, event_id: str, device_id: str) -> None:
         """Revoke a device or its pairing code."""
         await self._event(caller, event_id)
-        if not await self.transaction(lambda: self.devices.revoke(event_id, device_id)):
-            raise NotFoundError("no such device")
+
+        async def work() -> None:
+            if not await self.devices.revoke(event_id, device_id):
+                raise NotFoundError("no such device")
+            await audit.record_team_action(self.outbox, caller, "door-device.revoke", device_id)
+
+        await self.transaction(work)
 
     async def gate_of(self, caller: Identity, ticket_id: str) -> Gate | None:
         """Return the gate of the caller's ticket, or None unless its event is in strict mode.

@@ -11,6 +11,7 @@ from services.contracts.errors import ForbiddenError, UnauthenticatedError
 from services.contracts.teams import Permission
 from services.kit.identity.memberships import Memberships
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Restrictions
 from services.ticketing.application.door.ports import Devices, ScheduledRefunds, SettingsStore
 from services.ticketing.application.ports import Events, TicketTypes
 from services.ticketing.application.tickets import Keys
@@ -63,6 +64,7 @@ class DeviceSessions:
     scheduled_refunds: ScheduledRefunds
     keys: Keys
     memberships: Memberships
+    restrictions: Restrictions
     clock: Clock = utc_now
 
     async def pair(self, pairing_code: str) -> tuple[str, DeviceSession]:
@@ -100,6 +102,8 @@ class DeviceSessions:
         """
         if not device.is_lead or device.added_by is None or device.is_revoked:
             return False
+        if device.added_by in self.restrictions.active.suspended_users:
+            return True
         grant = await self.memberships.grant(device.organization_id, device.added_by)
         if grant is None or Permission.MANAGE_DOOR not in grant.permissions:
             return True

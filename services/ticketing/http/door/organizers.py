@@ -6,7 +6,7 @@ from litestar.params import FromPath, FromQuery, JSONBody
 from services.contracts import texts
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, reject_unknown_parameters
 from services.kit.http.paging import cursor_window
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
@@ -16,7 +16,8 @@ from services.ticketing.http.door import organizer_schemas as schemas
 from services.ticketing.http.door.devices import Door
 from services.ticketing.http.parameters import Number
 
-MANAGE_DOOR = team_permission(Permission.MANAGE_DOOR)
+# The tickets of a suspended organization stay valid, so it can still run the door.
+MANAGE_DOOR = {**team_permission(Permission.MANAGE_DOOR), **ALLOWS_SUSPENDED}
 
 
 class DoorController(Controller):

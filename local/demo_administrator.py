@@ -1,0 +1,106 @@
+"""Creates the local demo's administrator, whose password and TOTP secret are public.
+
+The product image does not contain this package, so the account cannot be created on a cluster.
+"""
+
+import argparse
+import asyncio
+import json
+import sys
+import time
+
+import httpx
+from cryptography.hazmat.primitives.hashes import SHA1
+from cryptography.hazmat.primitives.twofactor.totp import TOTP
+
+from eventonight_operator.reconcile import reconcile
+from local.configuration import StackConfig
+
+USERNAME = "marta.admin"
+EMAIL = f"{USERNAME}@example.com"
+PASSWORD = "notteBuona24!"  # noqa: S105 - the demo accounts' password is public
+TOTP_SECRET = "eventonight-demo-otp"  # noqa: S105 - also public
+DIGITS = 6
+PERIOD_SECONDS = 30
+TIMEOUT_SECONDS = 60
+OTP_CREDENTIAL = {
+    "type": "otp",
+    "secretData": json.dumps({"value": TOTP_SECRET}),
+    "credentialData": json.dumps(
+        {"subType": "totp", "digits": DIGITS, "period": PERIOD_SECONDS, "algorithm": "HmacSHA1"}
+    ),
+}
+
+
+def one_time_code() -> str:
+    """Return the current one-time code (RFC 6238)."""
+    totp = TOTP(TOTP_SECRET.encode(), DIGITS, SHA1(), PERIOD_SECONDS)  # noqa: S303 - as in the realm
+    return totp.generate(time.time()).decode()
+
+
+def print_code(_: argparse.Namespace) -> int:
+    """Print the current one-time code."""
+    sys.stdout.write(f"{one_time_code()}\n")
+    return 0
+
+
+def set_up(config: StackConfig, source_ip: str) -> str:
+    """Create the account if necessary, let the reconciler grant its role, and sign in.
+
+    Returns:
+        An access token, or an empty string if the manifest does not list the account.
+
+    Raises:
+        ValueError: A step failed.
+    """
+    if EMAIL not in (config.resource.spec.identity.administrators or ()):
+        return ""
+    url = f"http://{config.paths.host}/api/users"
+    login = {"username": USERNAME, "password": PASSWORD}
+    transport = httpx.HTTPTransport(local_address=source_ip)
+    try:
+        with httpx.Client(transport=transport, timeout=TIMEOUT_SECONDS) as client:
+            response = client.post(
+                f"{url}/register", json={**login, "email": EMAIL, "role": "member"}
+            )
+            if response.status_code != httpx.codes.BAD_REQUEST:  # 400 means that it exists.
+                response.raise_for_status()
+            verify_and_enroll(config, USERNAME)
+            _grant_role(config)
+            response = client.post(f"{url}/login", json={**login, "otp": one_time_code()})
+            return str(response.raise_for_status().json()["accessToken"])
+    except httpx.HTTPError as error:
+        raise ValueError(f"cannot set up the demo administrator: {error}") from error
+
+
+def verify_and_enroll(config: StackConfig, username: str) -> None:
+    """Mark an account's email address as verified, and give it the demo's TOTP secret."""
+    identity = config.resource.spec.identity
+    form = {
+        "grant_type": "password",
+        "client_id": "admin-cli",
+        **config.paths.secret("keycloak-admin"),
+    }
+    with httpx.Client(base_url=identity.keycloak.url, timeout=TIMEOUT_SECONDS) as keycloak:
+        response = keycloak.post("/realms/master/protocol/openid-connect/token", data=form)
+        token = response.raise_for_status().json()["access_token"]
+        keycloak.headers["Authorization"] = f"Bearer {token}"
+        users_path = f"/admin/realms/{identity.realm.name}/users"
+        response = keycloak.get(users_path, params={"username": username, "exact": "true"})
+        for user in response.raise_for_status().json():
+            path = f"{users_path}/{user['id']}"
+            # Keycloak accepts a code once per credential, so a repeated run needs a new credential.
+            for credential in keycloak.get(f"{path}/credentials").raise_for_status().json():
+                if credential["type"] == "otp":
+                    keycloak.delete(f"{path}/credentials/{credential['id']}").raise_for_status()
+            changes = {"emailVerified": True, "credentials": [OTP_CREDENTIAL]}
+            keycloak.put(path, json=user | changes).raise_for_status()
+
+
+def _grant_role(config: StackConfig) -> None:
+    paths = config.paths
+    (outcome,) = asyncio.run(
+        reconcile(config.resource, paths.secrets, ["keycloak"], paths.inventory)
+    )
+    if not outcome.ready:
+        raise ValueError(f"cannot grant the admin role: {outcome.reason} {outcome.message}")

@@ -1,0 +1,88 @@
+"""Stores and lists the audit entries that all services publish (ADR 76)."""
+
+from collections.abc import AsyncIterator
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Protocol
+
+import msgspec
+
+from services.contracts.messages import ActionAudited
+from services.kit.http.paging import Page, Window
+from services.kit.identity.verifier import Identity
+from services.users.application.teams import check_manages_team
+
+
+class AuditEntry(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A stored `ActionAudited` message. ``id`` is the message ID."""
+
+    id: str
+    occurred_at: datetime
+    action: str
+    target_id: str
+    actor_id: str | None = None
+    organization_id: str | None = None
+    reason: str | None = None
+    case_id: str | None = None
+
+
+class AuditFilter(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The values that listed entries must have. Empty values match all entries."""
+
+    action: str | None = None
+    target_id: str | None = None
+    actor_id: str | None = None
+    organization_id: str | None = None
+    case_id: str | None = None
+
+
+class AuditEntries(Protocol):
+    """Append-only repository of audit entries."""
+
+    async def append(self, entry: AuditEntry) -> None:
+        """Store an entry, unless its ID exists."""
+        ...
+
+    async def search(self, conditions: AuditFilter, window: Window) -> Page[AuditEntry]:
+        """Return matching entries, newest first."""
+        ...
+
+    def all_of_actor(self, user_id: str) -> AsyncIterator[AuditEntry]:
+        """Yield a user's actions, newest first."""
+        ...
+
+    async def count_mentions(self, user_id: str) -> int:
+        """Count the entries that name an account as actor, organization or target."""
+        ...
+
+
+@dataclass(frozen=True)
+class AuditLog:
+    """The audit log of administrators and teams."""
+
+    entries: AuditEntries
+
+    async def record(self, message: ActionAudited, message_id: str, occurred_at: datetime) -> None:
+        """Store a published entry. Idempotent."""
+        entry = AuditEntry(
+            id=message_id,
+            occurred_at=occurred_at,
+            action=message.action,
+            target_id=message.target_id,
+            actor_id=message.actor_id,
+            organization_id=message.organization_id,
+            reason=message.reason,
+            case_id=message.case_id,
+        )
+        await self.entries.append(entry)
+
+    async def search(self, conditions: AuditFilter, window: Window) -> Page[AuditEntry]:
+        """Return entries for an administrator, newest first."""
+        return await self.entries.search(conditions, window)
+
+    async def of_team(
+        self, caller: Identity, organization_id: str, window: Window
+    ) -> Page[AuditEntry]:
+        """Return a team's actions. Raise `ForbiddenError` unless the caller manages the team."""
+        check_manages_team(caller, organization_id)
+        return await self.entries.search(AuditFilter(organization_id=organization_id), window)

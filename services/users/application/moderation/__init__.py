@@ -1,0 +1,1 @@
+"""Reports, cases, decisions and appeals (ADR 76)."""

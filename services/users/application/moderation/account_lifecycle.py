@@ -1,0 +1,107 @@
+"""Carries cases over to a new account with the same email address, and exports and erases data."""
+
+from collections.abc import AsyncIterator
+from dataclasses import dataclass
+
+import msgspec
+from msgspec.structs import replace
+
+from services.contracts.messages import RetainedData
+from services.contracts.moderation import MeasureType
+from services.contracts.personal_data import ExportLine, Item, Section
+from services.kit.runtime.clock import instant_text
+from services.users.application.audit_log import AuditEntries
+from services.users.application.moderation.appeals import Appeals
+from services.users.application.moderation.case_writer import CaseWriter
+from services.users.application.moderation.digests import Digests
+from services.users.application.moderation.models import Case, CaseFilter, Measure
+from services.users.application.moderation.ports import Cases, Reports
+from services.users.domain import User
+
+# Deleted successors stay in a case, so that their payouts can be held. Unless a hold is in force,
+# this limit prevents a user from growing the case by registering and deleting accounts in a loop.
+MAX_RETAINED_SUCCESSORS = 20
+
+
+@dataclass(frozen=True, kw_only=True)
+class AccountLifecycle:
+    """Implements `ModerationData`."""
+
+    cases: Cases
+    reports: Reports
+    audit_entries: AuditEntries
+    appeals: Appeals
+    writer: CaseWriter
+    digests: Digests
+
+    async def link(self, user: User) -> None:
+        """Add an account to the active cases about its email address."""
+        for case in await self.cases.find_by_address(self.digests.address(user.account.email)):
+            if case.is_active and user.id not in case.account_ids:
+                linked = replace(case, successor_ids=(*case.successor_ids, user.id))
+                await self.writer.save(case, linked)
+                await self.writer.audit(case, "case.link-account", target_id=user.id)
+
+    async def erase(self, user: User) -> None:
+        """Anonymize a user's reports and delete the closed cases. Active cases remain."""
+        await self.reports.erase_reporter(user.id)
+        for case in await self.cases.find_by_account(user.id):
+            if case.owner_id != user.id:
+                # A successor's address is never added, because it would grant access to the case.
+                if not _retains_deleted_successor(case):
+                    others = tuple(other for other in case.successor_ids if other != user.id)
+                    await self.writer.save(case, replace(case, successor_ids=others))
+            elif case.is_active:
+                digest = self.digests.address(user.account.email)
+                await self.writer.save(case, case.with_address(digest))
+            else:
+                await self.reports.remove_of_case(case.id)
+                await self.cases.remove(case.id)
+
+    async def retained(self, user_id: str) -> list[RetainedData]:
+        """Return the records that outlive a deleted account, for its deletion receipt."""
+        cases = RetainedData(
+            kind="moderation cases",
+            count=await self.cases.count(CaseFilter(account_id=user_id)),
+            reason="Pending cases and measures in force also apply to a new account.",
+        )
+        entries = RetainedData(
+            kind="audit log entries",
+            count=await self.audit_entries.count_mentions(user_id),
+            reason="The audit log is append-only. Its entries hold IDs and expire after two years.",
+        )
+        return [records for records in (cases, entries) if records.count]
+
+    async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
+        """Yield a user's reports, statements of reasons, appeals and audited actions."""
+        yield Section(name="reports", about="The reports that you sent while signed in.")
+        async for report in self.reports.all_of_reporter(user_id):
+            yield Item(
+                {
+                    "target": msgspec.to_builtins(report.target),
+                    "ground": report.ground,
+                    "explanation": report.explanation,
+                    "createdAt": instant_text(report.created_at),
+                }
+            )
+        yield Section(name="moderation decisions", about="Measures against you, and your appeals.")
+        for statement in await self.appeals.statements(user_id):
+            decision = statement.decision
+            yield Item(
+                {
+                    "id": decision.id,
+                    "status": decision.status,
+                    "statement": statement.paragraphs(),
+                    "appeal": msgspec.to_builtins(decision.appeal),
+                    "resolution": msgspec.to_builtins(decision.resolution),
+                }
+            )
+        yield Section(name="audit log", about="Your actions in the audit log.")
+        async for entry in self.audit_entries.all_of_actor(user_id):
+            yield Item({"action": entry.action, "occurredAt": instant_text(entry.occurred_at)})
+
+
+def _retains_deleted_successor(case: Case) -> bool:
+    if Measure(MeasureType.HOLD_PAYOUTS, "owner") in case.measures:
+        return True
+    return case.is_active and len(case.successor_ids) <= MAX_RETAINED_SUCCESSORS

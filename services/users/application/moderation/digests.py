@@ -1,0 +1,34 @@
+"""Keyed hashes of email addresses and reports."""
+
+import hmac
+from collections.abc import Callable
+from dataclasses import dataclass
+
+import msgspec
+
+from services.users.domain import sign_in_name
+
+DIGEST_BYTES = 16
+
+
+@dataclass(frozen=True)
+class Digests:
+    """Computes HMACs with a key that all replicas share."""
+
+    key: Callable[[], str]
+
+    def address(self, email: str) -> str:
+        """Return the hash by which a case recognizes its owner's email address."""
+        return self._digest("address", sign_in_name(email))
+
+    def report_id(self, *content: object) -> str:
+        """Derive a report's ID from its content, so that a repeated request is not stored again."""
+        return self._digest("report", *content)
+
+    def report_token(self, report_id: str) -> str:
+        """Return the secret with which a reporter reads the status of a report."""
+        return self._digest("token", report_id)
+
+    def _digest(self, *parts: object) -> str:
+        digest = hmac.digest(self.key().encode(), msgspec.json.encode(parts), "sha256")
+        return digest[:DIGEST_BYTES].hex()

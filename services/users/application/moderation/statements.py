@@ -1,0 +1,66 @@
+"""Generates the statement of reasons for a decision (Digital Services Act, Article 17)."""
+
+from dataclasses import dataclass
+from datetime import UTC, datetime
+
+from services.users.application.moderation.models import Decision, Target
+from services.users.application.moderation.translations import translate
+
+
+def time_text(moment: datetime) -> str:
+    """Format a time in a way that is unambiguous in every language."""
+    return f"{moment.astimezone(UTC):%Y-%m-%d %H:%M} UTC"
+
+
+def contact_paragraphs(language: str, contact_email: str) -> list[str]:
+    """Return the paragraph with the installation's contact address, if one is configured."""
+    return [translate(language, "contact", email=contact_email)] if contact_email else []
+
+
+@dataclass(frozen=True)
+class Statement:
+    """A decision with measures, as the affected user reads it."""
+
+    target: Target
+    decision: Decision
+    language: str
+    contact_email: str
+
+    def subject(self) -> str:
+        """Return the heading."""
+        return self._text("statement.subject")
+
+    def introduction(self) -> str:
+        """Return the paragraph that identifies the decision and the content."""
+        return self._text(
+            "statement.introduction",
+            time=time_text(self.decision.decided_at),
+            kind=self._text(f"target.{self.target.type}"),
+            title=self.decision.title or self.target.id,
+        )
+
+    def paragraphs(self) -> list[str]:
+        """Return the statement as plain text, in the order of Article 17(3)."""
+        ruling = self.decision.ruling
+        duration = self._text("duration.indefinite")
+        if ruling.ends_at is not None:
+            duration = self._text("duration.until", time=time_text(ruling.ends_at))
+        return [
+            self.introduction(),
+            *(self._text(f"{measure.scope}.{measure.type}") for measure in ruling.measures),
+            duration,
+            self._text("facts", facts=ruling.facts),
+            self._text("source.report" if self.decision.follows_report else "source.own"),
+            self._text("automation"),
+            self._text(
+                f"basis.{ruling.basis}",
+                ground=self._text(f"ground.{ruling.ground}"),
+                reference=ruling.reference or "",
+            ),
+            self._text("appeal"),
+            self._text("redress"),
+            *contact_paragraphs(self.language, self.contact_email),
+        ]
+
+    def _text(self, key: str, **values: str) -> str:
+        return translate(self.language, key, **values)

@@ -1,0 +1,1 @@
+"""HTTP routes and schemas of moderation and the audit log."""

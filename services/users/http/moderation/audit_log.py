@@ -1,0 +1,127 @@
+"""HTTP routes and response bodies of the audit log."""
+
+from typing import Annotated
+
+from litestar import get
+from litestar.di import NamedDependency
+from litestar.params import FromPath, FromQuery, QueryParameter
+
+from services.kit.http import paging
+from services.kit.http.admin import AdminController
+from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.paging import Page
+from services.kit.http.schemas import CursorPage, Timestamp, View, about
+from services.kit.runtime.clock import instant_text
+from services.users.application.audit_log import AuditEntry, AuditFilter, AuditLog
+from services.users.application.moderation.administration import AccountDirectory
+from services.users.http.moderation.admin_schemas import (
+    AccountReference,
+    UsersById,
+    account_reference,
+)
+from services.users.http.moderation.parameters import TargetIdFilter
+from services.users.http.teams import MANAGES_TEAM
+
+
+class AuditEntryView(View, frozen=True, kw_only=True):
+    """An audited action. The log stores only IDs, so all names are the current ones."""
+
+    id: Annotated[str, about("ID of the entry.")]
+    occurred_at: Annotated[Timestamp, about("When the action happened.")]
+    action: Annotated[str, about("`<target type>.<verb>`, such as `order.refund`.")]
+    target_id: Annotated[str, about("ID of the changed record, or of a case's content.")]
+    target_name: Annotated[str | None, about("Set if the target is an account.")] = None
+    actor: Annotated[
+        AccountReference | None, about("Absent for reports and automatic actions.")
+    ] = None
+    organization: Annotated[AccountReference | None, about("Set for a team's action.")] = None
+    reason: Annotated[str | None, about("A code, such as the ground of a decision.")] = None
+    case_id: Annotated[str | None, about("The related moderation case.")] = None
+
+
+class AuditPage(CursorPage[AuditEntryView], frozen=True, kw_only=True):
+    """A page of the audit log."""
+
+    items: Annotated[list[AuditEntryView], about("The entries, newest first.")]
+
+
+def _entry_view(entry: AuditEntry, users: UsersById) -> AuditEntryView:
+    organization_id = entry.organization_id
+    return AuditEntryView(
+        id=entry.id,
+        occurred_at=instant_text(entry.occurred_at),
+        action=entry.action,
+        target_id=entry.target_id,
+        target_name=account_reference(entry.target_id, users).name,
+        actor=account_reference(entry.actor_id, users) if entry.actor_id else None,
+        organization=account_reference(organization_id, users) if organization_id else None,
+        reason=entry.reason,
+        case_id=entry.case_id,
+    )
+
+
+async def _with_names(page: Page[AuditEntry], directory: AccountDirectory) -> AuditPage:
+    users = await directory.by_id(
+        user_id
+        for entry in page.items
+        for user_id in (entry.actor_id, entry.organization_id, entry.target_id)
+    )
+    return AuditPage.of(page, lambda entry: _entry_view(entry, users))
+
+
+class AuditLogController(AdminController):
+    """The complete audit log."""
+
+    @get(
+        "/audit-log",
+        responses=documented(400),
+        operation_id="listAuditLog",
+        summary="List the audit log",
+    )
+    async def list_entries(  # noqa: PLR0913 - each filter is a parameter
+        self,
+        *,
+        audit_log: NamedDependency[AuditLog],
+        directory: NamedDependency[AccountDirectory],
+        action: FromQuery[str | None] = None,
+        target_id: TargetIdFilter = None,
+        actor_id: Annotated[str | None, QueryParameter(name="actorId")] = None,
+        organization_id: Annotated[str | None, QueryParameter(name="organizationId")] = None,
+        case_id: Annotated[str | None, QueryParameter(name="caseId")] = None,
+        limit: FromQuery[str | None] = None,
+        cursor: FromQuery[str | None] = None,
+    ) -> AuditPage:
+        """Return the actions of administrators and teams from the last two years."""
+        conditions = AuditFilter(
+            action=action,
+            target_id=target_id,
+            actor_id=actor_id,
+            organization_id=organization_id,
+            case_id=case_id,
+        )
+        page = await audit_log.search(conditions, paging.cursor_window(limit, cursor))
+        return await _with_names(page, directory)
+
+
+@get(
+    "/organizations/{organization_id:str}/audit-log",
+    tags=["teams"],
+    guards=[reject_unknown_parameters],
+    security=BEARER,
+    opt=MANAGES_TEAM,
+    responses=documented(400),
+    operation_id="listTeamAuditLog",
+    summary="List a team's audit log",
+)
+async def list_team_audit_log(
+    organization_id: FromPath[str],
+    caller: Caller,
+    audit_log: NamedDependency[AuditLog],
+    directory: NamedDependency[AccountDirectory],
+    limit: FromQuery[str | None] = None,
+    cursor: FromQuery[str | None] = None,
+) -> AuditPage:
+    """Return what the team's members changed in the last two years, and changes to the team."""
+    page = await audit_log.of_team(caller, organization_id, paging.cursor_window(limit, cursor))
+    return await _with_names(page, directory)

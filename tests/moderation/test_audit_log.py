@@ -1,0 +1,50 @@
+"""The stored audit log and its two lists."""
+
+import uuid
+
+import pytest
+
+from in_process.backend import Backend
+from moderation.steps import Administrator, body_of
+from services.contracts.messages import ActionAudited
+from services.kit.runtime.clock import utc_now
+from teams.steps import acting_for, join, verified
+
+
+@pytest.fixture(scope="module")
+async def admin(backend: Backend) -> Administrator:
+    return Administrator(backend, await backend.administrator())
+
+
+async def test_owners_see_only_their_own_team(backend: Backend, admin: Administrator) -> None:
+    club = await verified(backend, "organization")
+    member = await join(backend, club, "owner")
+    await admin.open("profile", club.id)
+    profile = {"accountDTO": {"darkMode": True, "language": "it"}, "profileDTO": {"name": "Nuovo"}}
+    await backend.users("PUT", f"/{club.id}", json=profile, headers=acting_for(club, member))
+    await backend.users("DELETE", f"/memberships/{club.id}", headers=member.auth)
+    await backend.drain()
+
+    path = f"/organizations/{club.id}/audit-log"
+    entries = body_of(await backend.users("GET", path, headers=club.auth))["items"]
+    assert [(entry["action"], entry["actor"]["name"]) for entry in entries] == [
+        ("member.leave", member.username),
+        ("profile.update", member.username),
+        ("member.join", member.username),
+        ("invitation.create", "Nuovo"),
+    ]
+    assert (await backend.users("GET", path, headers=member.auth)).status_code == 403
+    page = body_of(await admin.get("/audit-log", organizationId=club.id, limit="3"))
+    rest = await admin.items("/audit-log", organizationId=club.id, cursor=page["nextCursor"])
+    assert [*page["items"], *rest] == entries
+
+
+async def test_redelivery_neither_repeats_nor_changes_an_entry(
+    backend: Backend, admin: Administrator
+) -> None:
+    message_id = uuid.uuid4().hex
+    for action in ("order.refund", "order.cancel"):
+        message = ActionAudited(action=action, target_id=message_id)
+        await backend.dependency("users", "audit_log").record(message, message_id, utc_now())
+    (entry,) = await admin.items("/audit-log", targetId=message_id)
+    assert entry["action"] == "order.refund"
