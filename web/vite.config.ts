@@ -16,11 +16,12 @@ const LANGUAGES = join(import.meta.dirname, "src/languages");
 const SHARED = /\/src\/(?!events\/map\/(?!spots|source|lazy|directions))/;
 // Visitors never need the code that only the workspace, the editor and the settings have in common.
 const ORGANIZER_CODE =
-  /\/src\/(workspace|events\/(editor|venues)|ticketing\/sales|users\/profile)\//;
+  /\/src\/(workspace|events\/(editor|venues)|ticketing\/sales|users\/profile|moderation\/audit)\//;
 // The sign-in forms and the tickets, with their QR code library, load with the pages that show them.
 const BUYER_CODE = /\/src\/(users\/sign-in\/|ticketing\/(tickets\/|orders\/ownOrder))/;
 // Only door devices need the scanner and its IndexedDB library.
 const DOOR_CODE = /\/src\/ticketing\/(scanner|check-in)\//;
+const ADMIN_CODE = /\/src\/admin\//;
 const COMPRESSED = /\.(m?js|css|svg|webmanifest)$/;
 
 /** Writes Brotli and gzip copies of text assets, so the server need not compress per request. */
@@ -121,7 +122,7 @@ export default defineConfig({
               name: "shared",
               test: (id) =>
                 SHARED.test(id) &&
-                ![ORGANIZER_CODE, BUYER_CODE, DOOR_CODE].some((code) => code.test(id)),
+                ![ORGANIZER_CODE, BUYER_CODE, DOOR_CODE, ADMIN_CODE].some((code) => code.test(id)),
               minShareCount: 2,
             },
           ],
@@ -129,7 +130,13 @@ export default defineConfig({
       },
     },
   },
-  server: { proxy: { "/api": { target: GATEWAY, ws: true }, "/tonight.json": GATEWAY } },
+  server: {
+    proxy: {
+      "/api": { target: GATEWAY, ws: true },
+      "/tonight.json": GATEWAY,
+      "/legal.json": GATEWAY,
+    },
+  },
   // Inline intl-messageformat so that Vite removes its parser, as in the production build.
   test: { include: ["tests/**/*.test.ts"], server: { deps: { inline: ["intl-messageformat"] } } },
 });

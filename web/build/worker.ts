@@ -7,6 +7,8 @@ import type { Plugin } from "vite";
 const PLACEHOLDER = 'const BUILD = { version: "", files: [] };';
 // The map is large, and is not needed to show tickets offline.
 const NOT_PRECACHED = /maplibre|MapView|MapFrame|PointMap/;
+// Few users can open the admin pages, and the pages are of no use offline.
+const ADMIN_PAGE = /\/src\/admin\/.*Page\.vue$/;
 
 export function worker(outDir: string): Plugin {
   return {
@@ -15,6 +17,9 @@ export function worker(outDir: string): Plugin {
     writeBundle(_options, bundle) {
       const files = Object.values(bundle)
         .filter(({ fileName }) => fileName.startsWith("assets/") && !NOT_PRECACHED.test(fileName))
+        .filter(
+          (output) => output.type !== "chunk" || !ADMIN_PAGE.test(output.facadeModuleId ?? ""),
+        )
         .map(({ fileName }) => `/${fileName}`)
         .sort();
       const version = createHash("sha256").update(files.join()).digest("hex").slice(0, 12);

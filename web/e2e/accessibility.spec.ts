@@ -23,6 +23,11 @@ async function expandPage(page: Page): Promise<void> {
   for (let height = 844; height > previousHeight + footerHeight;) {
     previousHeight = height;
     await page.setViewportSize({ width: 390, height });
+    // Lazy content starts loading in the frame after it enters the viewport.
+    await page.evaluate(async () => {
+      await new Promise(requestAnimationFrame);
+      await new Promise(requestAnimationFrame);
+    });
     await expect(page.locator("[aria-busy=true]")).toHaveCount(0);
     height = await page.evaluate(() => document.documentElement.scrollHeight);
   }

@@ -49,7 +49,7 @@ test("the selection survives a reload, registration, a cancelled payment and sig
   await expect(page.getByRole("img", { name: /QR code/ })).toHaveCount(2);
   expect(await violations(page)).toEqual([]);
   const download = page.waitForEvent("download");
-  await page.getByRole("button", { name: /PDF/ }).click();
+  await page.getByRole("button", { name: "Download PDF" }).click();
   expect((await download).suggestedFilename()).toMatch(/-\w{4}-\w{4}\.pdf$/);
 });
 

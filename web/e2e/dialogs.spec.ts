@@ -10,6 +10,7 @@ const OPENERS: [role: Role, path: string, opener: string | RegExp][] = [
   ["organization", "", "Your account"],
   ["member", "ORGANIZER", /follower/],
   ["member", "ORGANIZER", "Block"],
+  ["visitor", "EVENT", "Report event"],
   ["member", "tickets", "Show ticket"],
   ["visitor", "explore", "Filters"],
   ["member", "settings/data", "Delete account"],

@@ -109,7 +109,9 @@ test("a ticket URL opened by the camera app uses the last selected event", async
 
 test("a ticket for a deleted event can still be shown", async ({ page }) => {
   await signIn(page, "member");
-  await page.route(/\/api\/events\/[\da-f-]{36}$/, (route) => route.fulfill({ status: 404 }));
+  await page.route(/\/api\/(.+\/)?events\/[\da-f-]{36}$/, (route) =>
+    route.fulfill({ status: 404 }),
+  );
   await page.goto("/en/tickets");
   await page.getByRole("article").getByRole("button", { name: /^Show/ }).first().click();
   await expect(page.getByRole("dialog", { name: "Deleted event" }).getByRole("img")).toBeVisible();

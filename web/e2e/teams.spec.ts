@@ -63,6 +63,13 @@ test("an invited manager edits an event, cannot see payouts, and is removed", as
     await expect(navigation.getByRole("link", { name: /Payouts|Team/ })).toHaveCount(0);
   });
 
+  await test.step("the organizer sees the edit in the audit log", async () => {
+    await organizer.getByRole("link", { name: "Audit log" }).click();
+    const entry = organizer.getByRole("row", { name: /^Event edited/ });
+    await expect(entry).toContainText(`member-${runId}`);
+    await organizer.goBack();
+  });
+
   await test.step("the manager is removed and loses access", async () => {
     await organizer.reload();
     await organizer.getByRole("button", { name: `Remove member-${runId}` }).click();

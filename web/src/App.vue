@@ -5,6 +5,7 @@ import DeferredContent from "@/kit/components/DeferredContent.vue";
 import LiveRegion from "@/kit/components/LiveRegion.vue";
 import ToastList from "@/kit/components/ToastList.vue";
 import { t } from "@/kit/language";
+import AccountBanner from "@/moderation/AccountBanner.vue";
 import { pathWithoutLanguage } from "@/router";
 import AppFooter from "@/site/AppFooter.vue";
 import AppHeader from "@/site/AppHeader.vue";
@@ -46,6 +47,7 @@ onErrorCaptured((error, _page, errorSource) => {
 <template>
   <a href="#content" class="button main skip">{{ t("skip") }}</a>
   <AppHeader v-if="!route.meta.bare" />
+  <AccountBanner v-if="userId && !route.meta.bare" />
   <main id="content" tabindex="-1" :class="{ leaving: isNavigating }">
     <TeamBar v-if="acting" :membership="acting" />
     <ErrorPage v-if="hasFailed" @retry="router.go(0)" />

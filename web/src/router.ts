@@ -5,6 +5,7 @@ import {
   type RouteLocationNormalized,
   type Router,
 } from "vue-router";
+import { checkAdminAccess } from "@/admin/access";
 import { isLanguage, LANGUAGES, preferredLanguage, setLanguage } from "@/kit/language";
 import { pagePosition } from "@/kit/pagePosition";
 import { warmUpIntl } from "@/kit/time";
@@ -64,7 +65,7 @@ export function pathWithoutLanguage({ path }: { path: string }): string {
   return path.replace(/^\/\w+/, "");
 }
 
-/** Redirects visitors to the sign-in page, and checks access to organizer pages. */
+/** Redirects visitors to the sign-in page, and checks access to organizer and admin pages. */
 async function checkAccess(to: RouteLocationNormalized) {
   await restoreSession();
   if (!userId.value)
@@ -73,5 +74,6 @@ async function checkAccess(to: RouteLocationNormalized) {
       query: { next: to.fullPath },
       params: { language: to.params.language },
     };
+  if (to.meta.for === "administrator") return checkAdminAccess(to);
   return to.meta.for === "organization" ? checkOrganizerAccess(to) : true;
 }

@@ -4,7 +4,7 @@ import type { RouteRecordRaw } from "vue-router";
 declare module "vue-router" {
   interface RouteMeta {
     /** The access that the page requires. Pages without it are public. */
-    for?: "account" | "organization";
+    for?: "account" | "organization" | "administrator";
     /** Whether the page fills the viewport and has no footer. */
     full?: boolean;
     /** Whether the page has neither the header nor the tab bar. */
@@ -16,6 +16,7 @@ declare module "vue-router" {
 
 const forAccount = { for: "account" } as const;
 const forOrganization = { for: "organization" } as const;
+const forAdministrator = { for: "administrator" } as const;
 
 export const pages: RouteRecordRaw[] = [
   { path: "", name: "home", component: () => import("@/events/home/HomePage.vue") },
@@ -149,6 +150,12 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "organizer/audit-log",
+    name: "organizerAuditLog",
+    component: () => import("@/workspace/team/TeamAuditPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "organizer/settings",
     name: "organizerSettings",
     component: () => import("@/workspace/OrganizerSettingsPage.vue"),
@@ -184,6 +191,23 @@ export const pages: RouteRecordRaw[] = [
     meta: forAccount,
   },
   {
+    path: "moderation",
+    name: "moderation",
+    component: () => import("@/moderation/ModerationPage.vue"),
+    meta: forAccount,
+  },
+  {
+    path: "moderation/decisions/:id",
+    name: "decision",
+    component: () => import("@/moderation/decisions/DecisionPage.vue"),
+    meta: forAccount,
+  },
+  {
+    path: "reports/:id",
+    name: "report",
+    component: () => import("@/moderation/reports/ReportPage.vue"),
+  },
+  {
     path: "welcome",
     name: "welcome",
     component: () => import("@/users/sign-in/WelcomePage.vue"),
@@ -197,7 +221,7 @@ export const pages: RouteRecordRaw[] = [
     component: () => import("@/users/sign-in/ForgotPasswordPage.vue"),
   },
   {
-    path: ":topic(about|help|privacy|terms)",
+    path: ":topic(about|help|privacy|terms|imprint)",
     name: "text",
     component: () => import("@/site/TextPage.vue"),
   },
@@ -206,6 +230,66 @@ export const pages: RouteRecordRaw[] = [
     name: "tonight",
     component: () => import("@/platform/SaleHealthPage.vue"),
     meta: forAccount,
+  },
+  {
+    path: "admin",
+    name: "adminCases",
+    component: () => import("@/admin/cases/CasesPage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/cases/:id",
+    name: "adminCase",
+    component: () => import("@/admin/cases/CasePage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/search",
+    name: "adminSearch",
+    component: () => import("@/admin/search/SearchPage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/orders/:id",
+    name: "adminOrder",
+    component: () => import("@/admin/orders/AdminOrderPage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/verifications",
+    name: "adminVerifications",
+    component: () => import("@/admin/verifications/VerificationsPage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/payouts",
+    name: "adminPayouts",
+    component: () => import("@/admin/payouts/AdminPayoutsPage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/health",
+    name: "adminHealth",
+    component: () => import("@/admin/health/HealthPage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/dead-letters/:id",
+    name: "adminDeadLetters",
+    component: () => import("@/admin/health/DeadLettersPage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/audit-log",
+    name: "adminAuditLog",
+    component: () => import("@/admin/audit/AdminAuditPage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/second-factor",
+    name: "adminSecondFactor",
+    component: () => import("@/admin/SecondFactorPage.vue"),
+    meta: forAdministrator,
   },
   { path: "style", name: "style", component: () => import("@/site/StylePage.vue") },
   { path: "forbidden", name: "forbidden", component: () => import("@/site/ForbiddenPage.vue") },

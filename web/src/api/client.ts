@@ -1,5 +1,6 @@
 /** One typed client per service, all on the page's own origin. */
 import createClient from "openapi-fetch";
+import { ref } from "vue";
 import { ApiError, toApiError, TOKEN_UNAVAILABLE } from "@/api/errors";
 import { enqueue } from "@/api/queue";
 import { sendRequest } from "@/api/request";
@@ -20,6 +21,9 @@ export const interactions = client<InteractionPaths>("interactions");
 export const notifications = client<NotificationPaths>("notifications");
 export const ticketing = client<TicketingPaths>("ticketing");
 export const users = client<UserPaths>("users");
+
+/** The number of requests that were denied because an account is suspended. */
+export const suspendedRequestCount = ref(0);
 
 function client<Paths extends object>(service: string) {
   return createClient<Paths>({ baseUrl: `/api/${service}`, fetch: send });
@@ -46,8 +50,17 @@ export function queuedForUser<T>(queueKey: string, change: () => Promise<T>): Pr
   );
 }
 
-function send(request: Request): Promise<Response> {
-  return sendForTeam(request, sendWithToken);
+async function send(request: Request): Promise<Response> {
+  const response = await sendForTeam(request, sendWithToken);
+  if (response.status === 403) {
+    const problem: unknown = await response
+      .clone()
+      .json()
+      .catch(() => undefined);
+    if (toApiError(response, problem).code === "account-suspended")
+      suspendedRequestCount.value += 1;
+  }
+  return response;
 }
 
 /** Sends a request with the user's access token. On 401, refreshes the token and retries once. */

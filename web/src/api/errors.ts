@@ -30,6 +30,10 @@ export class ApiError extends Error {
   }
 }
 
+export function isNotFound(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 404;
+}
+
 /** The fields of RFC 9457 problem details and of the legacy error formats. */
 interface ErrorBody {
   detail?: string;

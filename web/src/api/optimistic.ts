@@ -1,7 +1,6 @@
 /** Optimistic updates: a change is shown immediately and rolled back if saving fails. */
 import { useMutation, useQueryCache } from "@pinia/colada";
-import { t } from "@/kit/language";
-import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { userId } from "@/users/session";
 
 interface Options<Value, Change> {
@@ -76,7 +75,7 @@ export function useOptimisticUpdate<Value, Change>(options: Options<Value, Chang
       else state.confirmed = apply(state.confirmed);
       if (authorId !== userId.value) return;
       updateCache(key, state);
-      if (error) showToast(t("problem.notSaved"), "bad");
+      if (error) showSaveError(error);
       options.onSettled?.(change);
     },
   });

@@ -13,6 +13,7 @@ import { useRelationship } from "@/interactions/people/relationships";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { announce } from "@/kit/toasts";
+import { useModerationStatus } from "@/moderation/status";
 import { broadcastRead, usePushes } from "@/notifications/realtime";
 import { useUser } from "@/users/queries";
 import { isOrganization, userId } from "@/users/session";
@@ -36,8 +37,10 @@ const outbox = useOutgoing(partner.id);
 const { isTyping, notifyTyping } = useTyping(partner.id);
 const { data: isBlocking } = useRelationship("blocks", () => partner.id);
 const { data: profile } = useUser(() => (partner.name && !conversationId ? partner.id : ""));
+const { data: moderation } = useModerationStatus();
 
 const closedReason = computed(() => {
+  if (moderation.value?.measures.includes("suspend")) return t("moderation.banner.suspended");
   if (!partner.name) return t("chat.deletedAccountNotice");
   // An organization can still reply to a buyer it has blocked, so let the service decide.
   const mayReply = isOrganization.value && !outbox.isClosed.value;

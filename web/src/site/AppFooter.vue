@@ -22,7 +22,7 @@ function changeLanguage(event: Event): void {
   <footer>
     <nav :aria-label="t('footer.label')" class="row">
       <RouterLink
-        v-for="topic in ['help', 'about', 'privacy', 'terms'] as const"
+        v-for="topic in ['help', 'about', 'privacy', 'terms', 'imprint'] as const"
         :key="topic"
         :to="{ name: 'text', params: { topic } }"
       >

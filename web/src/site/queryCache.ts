@@ -1,13 +1,20 @@
 /** Invalidates cached queries on notifications. Clears them on sign-out and on a change of team. */
 import { useQueryCache, type UseQueryEntry } from "@pinia/colada";
 import { watch } from "vue";
+import { isNotFound } from "@/api/errors";
 import { affectsTickets, usePushes, useSignals } from "@/notifications/realtime";
 import { acting } from "@/teams/acting";
 import { onSignOut } from "@/users/session";
 
 const RETRY_DELAYS_MS = [1_000, 3_000, 10_000, 30_000];
+// The chat service can still return a message for a moment after moderators have hidden it.
+const MODERATION_DELAY_MS = 3_000;
 /** The key prefixes of queries that are never sent for an organization. */
-const PERSONAL_KEYS = ["chat", "notifications"];
+const PERSONAL_KEYS = ["chat", "notifications", "moderation"];
+
+function isEventOrProfile({ key }: Pick<UseQueryEntry, "key">): boolean {
+  return key.length === 2 && (key[0] === "events" || key[0] === "users");
+}
 
 export function useCacheInvalidation(): void {
   const cache = useQueryCache();
@@ -27,6 +34,7 @@ export function useCacheInvalidation(): void {
 
   usePushes((push) => {
     refetch(push.event.startsWith("message") ? "chat" : "notifications");
+    if (push.event === "message-deleted") setTimeout(refetch, MODERATION_DELAY_MS, "chat");
     if (!affectsTickets(push)) return;
     // An event is cached under its ID and under its slug, so match the data instead of the key.
     const eventId = String(push.data.metadata?.eventId);
@@ -41,6 +49,15 @@ export function useCacheInvalidation(): void {
     if (event !== "resync") return;
     const keyPrefixes = new Set(cache.getEntries().map(({ key }) => String(key[0])));
     for (const keyPrefix of keyPrefixes) refetch(keyPrefix);
+  });
+
+  // A failed refetch retains the previous data, which would keep a hidden event or profile visible.
+  cache.$onAction(({ name, args, after }) => {
+    if (name !== "setEntryState") return;
+    const [entry, state] = args;
+    if (state.status !== "error" || state.data === undefined) return;
+    if (isNotFound(state.error) && isEventOrProfile(entry))
+      after(() => cache.setEntryState(entry, { ...state, data: undefined }));
   });
 
   function clear(entries: UseQueryEntry[]): void {

@@ -10,6 +10,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { t, tOr } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
+import { moderationError } from "@/moderation/errors";
 import { selectTeam } from "@/teams/memberships";
 import { describeAccess, roleHint } from "@/teams/roles";
 import { session, signOut, userId } from "@/users/session";
@@ -68,7 +69,10 @@ const {
 });
 const problem = computed(() => {
   const code = error.value instanceof ApiError ? error.value.code : "";
-  return error.value && tOr(`teams.acceptError.${code}`, t("problem.generic"));
+  return (
+    error.value &&
+    tOr(`teams.acceptError.${code}`, moderationError(error.value) || t("problem.generic"))
+  );
 });
 
 async function switchAccount(): Promise<void> {

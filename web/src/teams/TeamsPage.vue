@@ -11,6 +11,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import type { Membership } from "@/teams/acting";
 import { fetchMemberships, selectTeam } from "@/teams/memberships";
 import { removedFrom } from "@/teams/navigation";
@@ -31,7 +32,7 @@ const { mutate: leave } = useMutation({
     return body(users.DELETE("/memberships/{organization_id}", { params }));
   },
   onSuccess: (_data, { name }) => showToast(t("teams.left", { name })),
-  onError: () => showToast(t("problem.notSaved"), "bad"),
+  onError: (error) => showSaveError(error),
   onSettled: () => memberships.refetch(),
 });
 

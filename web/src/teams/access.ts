@@ -25,6 +25,7 @@ export const PAGE_ACCESS: Record<string, [Permission, ("all" | "event")?]> = {
   organizerMessages: ["contact-attendees"],
   organizerReviews: ["contact-attendees"],
   organizerTeam: ["manage-team"],
+  organizerAuditLog: ["manage-team"],
   organizerSettings: ["edit-events", "all"],
 };
 

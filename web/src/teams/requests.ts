@@ -8,7 +8,8 @@ const HEADER = "X-Organization-Id";
 const TEAM_PATHS = [
   /^events\/(venues\/[^/]+)?$/,
   /^events\/(?!(calendar|feed|health|tags)\b)[^/]+(\/(poster|collaboration|calendar))?$/,
-  /^ticketing\/(admission$|(events|organizations|receipts)\/|ticket-types\/(?!values$))/,
+  /^ticketing\/(admission$|(events|receipts)\/|ticket-types\/(?!values$))/,
+  /^ticketing\/organizations\/[^/]+\/(?!verification$)/,
   /^ticketing\/orders\/[^/]+(\/(cancellation|refund|refund\/retry|resend))?$/,
   /^ticketing\/tickets\/[^/]+\/(admission|reissue|verify)$/,
   /^interactions\/events\/.+\/reply$/,

@@ -22,6 +22,16 @@ export function useTicketTypes(eventId: () => string) {
   });
 }
 
+/** Queries an event's refund policy and whether its sales are stopped. */
+export function useSaleTerms(eventId: () => string) {
+  return useQuery({
+    key: () => ["ticketing", "sale terms", eventId()],
+    query: () =>
+      body(ticketing.GET("/events/{event_id}", { params: { path: { event_id: eventId() } } })),
+    enabled: () => eventId() !== "",
+  });
+}
+
 /** Returns `sold(typeId?)`, which counts an event's paid tickets of one type or of all types. */
 export function useSoldCount(eventId: () => string) {
   const { data, refetch } = useTicketTypes(eventId);

@@ -6,7 +6,14 @@ import { t } from "@/kit/language";
 import { canForAllEvents } from "@/teams/acting";
 import { selectedTeam } from "@/teams/memberships";
 import UserAvatar from "@/users/UserAvatar.vue";
-import { isOrganization, isPlatformAdmin, onSignOut, session, signOut } from "@/users/session";
+import {
+  isAdministrator,
+  isOrganization,
+  isPlatformAdmin,
+  onSignOut,
+  session,
+  signOut,
+} from "@/users/session";
 
 const AUTH_ROUTES = new Set(["signIn", "signUp", "forgotten"]);
 const route = useRoute();
@@ -58,9 +65,13 @@ onSignOut(() => {
       }}</RouterLink>
       <RouterLink v-if="mayPublish" :to="{ name: 'newEvent' }">{{ t("nav.publish") }}</RouterLink>
       <RouterLink :to="{ name: 'teams' }">{{ t("teams.title") }}</RouterLink>
+      <RouterLink v-if="isAdministrator" :to="{ name: 'adminCases' }">{{
+        t("admin.title")
+      }}</RouterLink>
       <RouterLink v-if="isPlatformAdmin" :to="{ name: 'tonight' }">{{
         t("tonight.title")
       }}</RouterLink>
+      <RouterLink :to="{ name: 'moderation' }">{{ t("moderation.title") }}</RouterLink>
       <RouterLink :to="{ name: 'settings' }">{{ t("nav.settings") }}</RouterLink>
       <button type="button" class="button" @click="signOutAndGoHome">{{ t("signOut") }}</button>
     </nav>

@@ -2,6 +2,7 @@
 import { nextTick, ref, type Ref } from "vue";
 import { ApiError } from "@/api/errors";
 import { language, t } from "@/kit/language";
+import { moderationError } from "@/moderation/errors";
 
 /** Error messages by field name. The empty name holds the form-level error. */
 export type FormErrors = Record<string, string>;
@@ -64,7 +65,10 @@ function validationMessage({ validity }: HTMLInputElement): string {
 }
 
 /** Converts an API error to messages for the user. */
-export function toFormErrors({ status, message, field, retryAfter }: ApiError): FormErrors {
+export function toFormErrors(error: ApiError): FormErrors {
+  const { status, message, field, retryAfter } = error;
+  const restriction = moderationError(error);
+  if (restriction) return { "": restriction };
   if (status === 429) {
     const minutes = retryAfter < 90 ? 0 : Math.ceil(retryAfter / 60);
     return { "": t("users.tooManyAttempts", { minutes, seconds: retryAfter }) };
@@ -81,9 +85,9 @@ export function toFormErrors({ status, message, field, retryAfter }: ApiError): 
 }
 
 /** Turns errors for fields that the form does not have into a form-level error. */
-function assignToFields(errors: FormErrors, form: HTMLFormElement): FormErrors {
+function assignToFields(errors: FormErrors, form: HTMLFormElement | null): FormErrors {
   const entries = Object.entries(errors);
   return Object.fromEntries(
-    entries.map(([name, message]) => [name && form.elements.namedItem(name) ? name : "", message]),
+    entries.map(([name, message]) => [name && form?.elements.namedItem(name) ? name : "", message]),
   );
 }

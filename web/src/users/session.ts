@@ -16,6 +16,12 @@ export type Session = components["schemas"]["SessionView"];
 export type Registration = components["schemas"]["BrowserRegistrationRequest"];
 export type Credentials = components["schemas"]["LoginRequest"];
 
+interface Claims {
+  realm_access?: { roles?: string[] };
+  email_verified?: boolean;
+  amr?: string[];
+}
+
 const REFRESH_MARGIN_MS = 30_000;
 const TIMEOUT_MS = 4_000;
 const LAST_SESSION_KEY = "session";
@@ -44,13 +50,17 @@ export const userId = computed(() => current.value?.id ?? "");
 export const isOrganization = computed(() => current.value?.role === "organization");
 
 /** The access token's claims. They affect only the UI: services verify the token themselves. */
-const claims = computed<{ realm_access?: { roles?: string[] }; email_verified?: boolean }>(() => {
+const claims = computed<Claims>(() => {
   const [, payload] = (current.value?.accessToken ?? "").split(".");
   return payload ? JSON.parse(atob(payload.replaceAll("-", "+").replaceAll("_", "/"))) : {};
 });
 export const isPlatformAdmin = computed(() =>
   Boolean(claims.value.realm_access?.roles?.includes("platform")),
 );
+export const isAdministrator = computed(() =>
+  Boolean(claims.value.realm_access?.roles?.includes("admin")),
+);
+export const hasSecondFactor = computed(() => Boolean(claims.value.amr?.includes("otp")));
 export const hasVerifiedEmail = computed(() => Boolean(claims.value.email_verified));
 
 /** Registers a listener for the end of the session, by expiry or by a sign-out in any tab. */

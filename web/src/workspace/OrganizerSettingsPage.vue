@@ -7,9 +7,12 @@ import { acting, can, organizerId } from "@/teams/acting";
 import PictureSettings from "@/users/profile/PictureSettings.vue";
 import ProfileForm from "@/users/profile/ProfileForm.vue";
 import { useUser } from "@/users/queries";
+import { usePaymentSettings } from "@/workspace/payouts/queries";
+import SellerSetup from "@/workspace/payouts/SellerSetup.vue";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const organization = useUser(() => (acting.value && can("edit-profile") ? organizerId.value : ""));
+const { data: settings } = usePaymentSettings();
 </script>
 
 <template>
@@ -32,6 +35,11 @@ const organization = useUser(() => (acting.value && can("edit-profile") ? organi
         <ProfileForm v-else class="panel" />
       </section>
       <SavedVenues />
+      <!-- Without payments there is no payouts page, but organizations can still be verified. -->
+      <SellerSetup
+        v-if="settings?.payoutMode === 'none' && can('manage-payouts')"
+        payout-mode="none"
+      />
     </div>
   </WorkspaceLayout>
 </template>

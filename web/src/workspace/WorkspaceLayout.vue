@@ -1,20 +1,16 @@
 <script setup lang="ts">
-/** The frame of a workspace page. The navigation is a sidebar, or a row of tabs on small screens. */
-import { computed, onMounted, useTemplateRef } from "vue";
-import { useRoute } from "vue-router";
-import AppIcon from "@/kit/components/AppIcon.vue";
-import PageTitle from "@/kit/components/PageTitle.vue";
+/** The frame of a workspace page. */
+import { computed } from "vue";
 import { t } from "@/kit/language";
 import { mayOpen } from "@/teams/access";
 import { acting } from "@/teams/acting";
 import { session } from "@/users/session";
 import { usePaymentSettings } from "@/workspace/payouts/queries";
+import SectionLayout from "@/workspace/SectionLayout.vue";
 import { SECTIONS } from "@/workspace/sections";
 
 const { title } = defineProps<{ title: string }>();
 
-const route = useRoute();
-const navigation = useTemplateRef("navigation");
 const { data: settings } = usePaymentSettings();
 // Most installations take payments, so assume so while loading. The tabs then do not shift.
 const sections = computed(() =>
@@ -23,118 +19,16 @@ const sections = computed(() =>
       mayOpen(routes[0]) && (!needsPayments || settings.value?.payoutMode !== "none"),
   ),
 );
-
-// Centre the current tab. `scrollIntoView` would also scroll the page.
-onMounted(() => {
-  const tab = navigation.value?.querySelector("[aria-current]")?.getBoundingClientRect();
-  if (tab) navigation.value?.scrollBy({ left: tab.left + (tab.width - innerWidth) / 2 });
-});
 </script>
 
 <template>
-  <div class="workspace">
-    <nav ref="navigation" :aria-label="t('workspace.title')">
-      <p class="organization quiet small strong excerpt">
-        {{ acting?.name ?? session?.profile.name }}
-      </p>
-      <RouterLink
-        v-for="{ routes, icon, label } in sections"
-        :key="label"
-        :to="{ name: routes[0] }"
-        :aria-current="routes.includes(String(route.name)) ? 'page' : undefined"
-      >
-        <AppIcon :name="icon" />{{ t(label) }}
-      </RouterLink>
-    </nav>
-    <div class="page stack large">
-      <header class="row apart">
-        <PageTitle :title="title" />
-        <div v-if="$slots.actions" class="row small"><slot name="actions" /></div>
-      </header>
-      <slot />
-    </div>
-  </div>
+  <SectionLayout
+    :title="title"
+    :label="t('workspace.title')"
+    :caption="acting?.name ?? session?.profile.name ?? ''"
+    :sections="sections"
+  >
+    <template v-if="$slots.actions" #actions><slot name="actions" /></template>
+    <slot />
+  </SectionLayout>
 </template>
-
-<style scoped>
-.page {
-  --gap-large: 1.75rem;
-}
-
-nav {
-  display: flex;
-}
-
-nav a {
-  display: flex;
-  flex: none;
-  align-items: center;
-  gap: 0.75rem;
-  min-block-size: 2.75rem;
-  padding: 0.5rem 0.75rem;
-  color: var(--quiet);
-  font-weight: 650;
-  text-decoration: none;
-  outline-offset: -3px;
-}
-
-nav a:hover {
-  color: var(--ink);
-}
-
-nav a[aria-current] {
-  color: var(--accent);
-}
-
-@media (width < 60rem) {
-  /* A shadow shows that the tabs can scroll. The background covers it after the last tab. */
-  nav {
-    overflow-x: auto;
-    padding-inline: 0.25rem;
-    border-block-end: 1px solid var(--line);
-    background:
-      linear-gradient(var(--ground), var(--ground)) right / 2rem 100% no-repeat local,
-      linear-gradient(to right, transparent, var(--line)) right / 2rem 100% no-repeat;
-    font-size: var(--step--1);
-    scrollbar-width: thin;
-  }
-
-  nav a[aria-current] {
-    box-shadow: inset 0 -3px var(--accent);
-  }
-
-  nav svg,
-  .organization {
-    display: none;
-  }
-}
-
-@media (width >= 60rem) {
-  .workspace {
-    display: grid;
-    grid-template-columns: 15rem minmax(0, 1fr);
-  }
-
-  nav {
-    position: sticky;
-    inset-block-start: var(--header);
-    flex-direction: column;
-    gap: 0.25rem;
-    block-size: calc(100dvh - var(--header));
-    overflow-y: auto;
-    padding: 1.5rem 1.25rem;
-    border-inline-end: 1px solid var(--line);
-  }
-
-  .organization {
-    flex: none;
-    padding: 0.5rem 0.75rem;
-  }
-
-  nav a[aria-current] {
-    border-radius: var(--radius);
-    background: var(--raised);
-    box-shadow: inset 0 0 0 1px var(--line);
-  }
-}
-</style>

@@ -1,8 +1,9 @@
 /** The event that a workspace page shows, stored in the URL as `?event=ID`. */
 import { useQuery } from "@pinia/colada";
-import { computed } from "vue";
+import { computed, ref, watch } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { body, ticketing } from "@/api/client";
+import { useDebounced } from "@/api/debounce";
 import type { components } from "@/api/types/ticketing";
 import { parseUtc } from "@/kit/time";
 import { organizerId } from "@/teams/acting";
@@ -20,6 +21,18 @@ export function useQueryParameter(name: string) {
     get: () => String(route.query[name] ?? ""),
     set: (value) => void router.replace({ query: { ...route.query, [name]: value || undefined } }),
   });
+}
+
+/** Returns a search field's model, and the query parameter that follows it once typing stops. */
+export function useSearchText() {
+  const query = useQueryParameter("query");
+  const searchText = ref(query.value);
+  const debouncedText = useDebounced(searchText);
+  watch(debouncedText, (text) => (query.value = text));
+  watch(query, (text) => {
+    if (text !== debouncedText.value) searchText.value = text;
+  });
+  return { searchText, query };
 }
 
 /** Queries the user's events: current ones soonest first, then the others latest first. */

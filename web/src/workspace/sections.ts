@@ -2,7 +2,7 @@
 import type { Icon } from "@/kit/components/AppIcon.vue";
 import type { Key } from "@/kit/language";
 
-interface Section {
+export interface Section {
   /** The names of the section's routes. The navigation links to the first one. */
   routes: [string, ...string[]];
   icon: Icon;
@@ -25,6 +25,6 @@ export const SECTIONS: Section[] = [
     needsPayments: true,
   },
   { routes: ["organizerReviews"], icon: "star", label: "interactions.reviewTitle" },
-  { routes: ["organizerTeam"], icon: "people", label: "teams.team" },
+  { routes: ["organizerTeam", "organizerAuditLog"], icon: "people", label: "teams.team" },
   { routes: ["organizerSettings"], icon: "settings", label: "nav.settings" },
 ];

@@ -4,7 +4,7 @@ const userId = vi.hoisted(() => ({ value: "" }));
 vi.mock("@/users/session", () => ({ userId, accessToken: async () => "" }));
 
 import { sendRequest } from "@/api/request";
-import { fetchJson } from "@/api/client";
+import { fetchJson, suspendedRequestCount } from "@/api/client";
 
 const DRAFT_URL = "https://example.com/draft";
 
@@ -32,6 +32,17 @@ it.each([
     });
   },
 );
+
+it.each([
+  ["account-suspended", 1],
+  ["forbidden", 0],
+])("counts a 403 with code %s as %i suspended requests", async (code, count) => {
+  userId.value = "";
+  suspendedRequestCount.value = 0;
+  vi.stubGlobal("fetch", async () => Response.json({ code }, { status: 403 }));
+  await expect(fetchJson(DRAFT_URL)).rejects.toThrow(code);
+  expect(suspendedRequestCount.value).toBe(count);
+});
 
 it("fails a timed-out request with status 0", async () => {
   vi.spyOn(AbortSignal, "timeout").mockReturnValueOnce(AbortSignal.abort());

@@ -16,6 +16,7 @@ vi.mock("@/notifications/realtime", () => ({
 vi.mock("@/users/session", () => ({ onSignOut }));
 vi.useFakeTimers();
 
+import { ApiError } from "@/api/errors";
 import { useCacheInvalidation } from "@/site/queryCache";
 import { acting, type Membership } from "@/teams/acting";
 
@@ -39,6 +40,22 @@ it("retries a failed refetch after a pushed message", async () => {
   push({ event: "message" });
   await vi.advanceTimersByTimeAsync(1_000);
   expect(data.value).toBe(2);
+});
+
+it.each([
+  ["events", 404, undefined],
+  ["users", 404, undefined],
+  ["events", 503, 1],
+  ["ticketing", 404, 1],
+])("after a refetch of %s fails with %i, the data is %s", async (keyPrefix, status, expected) => {
+  const query = vi.fn().mockResolvedValue(1);
+  const { data, error, refetch, scope } = mountQuery(String(status), query, keyPrefix);
+  await refetch();
+  query.mockRejectedValueOnce(new ApiError(status, ""));
+  await refetch();
+  expect(data.value).toBe(expected);
+  expect(error.value).toMatchObject({ status });
+  scope.stop();
 });
 
 it("still refetches on pushes after the previous session's cache entries expire", async () => {

@@ -21,6 +21,7 @@ const SOLD: Settlement = {
   paid: 0,
   owed: 68,
   payouts: [],
+  isOnHold: false,
 };
 const EVERY_LINE: Settlement = {
   ...SOLD,

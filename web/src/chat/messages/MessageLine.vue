@@ -10,6 +10,7 @@ import type { Party } from "@/chat/queries";
 import type { Line, OutgoingMessage } from "@/chat/thread";
 import { t } from "@/kit/language";
 import { formatTime } from "@/kit/time";
+import ReportButton from "@/moderation/reports/ReportButton.vue";
 import { userId } from "@/users/session";
 
 const { line, partner } = defineProps<{ line: Line; partner: Party }>();
@@ -49,6 +50,12 @@ function finish(): void {
         :message="line.message"
         @edit="isEditing = true"
         @withdrawn="emit('focusLost')"
+      />
+      <ReportButton
+        v-if="!isMine && partner.name"
+        target-type="message"
+        :target-id="line.message.id"
+        compact
       />
     </footer>
     <footer v-else-if="line.outgoing.problem" class="small">

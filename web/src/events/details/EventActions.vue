@@ -33,7 +33,7 @@ async function share(): Promise<void> {
 
 <template>
   <div class="row small">
-    <template v-if="event.status !== 'DRAFT'">
+    <template v-if="event.status !== 'DRAFT' && !event.isHidden">
       <LikeButton :event-id="event.eventId" :title="event.title ?? ''" />
       <button type="button" class="button" @click="share">
         <AppIcon name="share" />{{ t("event.share") }}

@@ -20,7 +20,11 @@ import DeferredContent from "@/kit/components/DeferredContent.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { parseUtc } from "@/kit/time";
+import MeasureNotice from "@/moderation/MeasureNotice.vue";
+import ReportButton from "@/moderation/reports/ReportButton.vue";
+import VerifiedBadge from "@/moderation/verification/VerifiedBadge.vue";
 import BuyPanel from "@/ticketing/buying/BuyPanel.vue";
+import { userId } from "@/users/session";
 
 const { event } = defineProps<{ event: Event }>();
 
@@ -49,12 +53,14 @@ const hasReviews = computed(
       <EventFlyer :key="event.poster ?? ''" :url="event.poster ?? ''" :title="title" />
       <div class="stack large">
         <header class="stack">
+          <MeasureNotice v-if="event.isHidden" kind="hidden" :owner-id="event.creatorId" />
           <p v-if="notice" :class="['notice', { bad: event.status === 'CANCELLED' }]">
             {{ notice }}
           </p>
           <div class="stack small">
             <p class="row small">
               <span v-if="event.organizer" class="organizer">{{ event.organizer.name }}</span>
+              <VerifiedBadge v-if="event.organizer" :organization-id="event.creatorId" compact />
               <span v-if="event.ongoing && !notice" class="chip ongoing">{{
                 t("event.ongoing")
               }}</span>
@@ -70,7 +76,7 @@ const hasReviews = computed(
         </header>
         <DeferredContent>
           <BuyPanel
-            v-if="event.status === 'PUBLISHED' || event.status === 'DRAFT'"
+            v-if="!event.isHidden && (event.status === 'PUBLISHED' || event.status === 'DRAFT')"
             :event="event"
           />
           <DeferredContent>
@@ -93,9 +99,15 @@ const hasReviews = computed(
             <EntryRules :event="event" />
             <DeferredContent>
               <EventVenue v-if="event.location" :event="event" />
-              <FriendsGoing v-if="event.status !== 'DRAFT'" :event-id="event.eventId" />
-              <EventReviews v-if="hasReviews" :event="event" />
+              <FriendsGoing
+                v-if="event.status !== 'DRAFT' && !event.isHidden"
+                :event-id="event.eventId"
+              />
+              <EventReviews v-if="hasReviews && !event.isHidden" :event="event" />
               <EventOrganizers ref="organizers" :event="event" />
+              <p v-if="event.status !== 'DRAFT' && event.creatorId !== userId">
+                <ReportButton target-type="event" :target-id="event.eventId" />
+              </p>
             </DeferredContent>
           </DeferredContent>
         </DeferredContent>

@@ -5,6 +5,7 @@ import type { Event } from "@/events/queries";
 import FollowButton from "@/interactions/people/FollowButton.vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
+import VerifiedBadge from "@/moderation/verification/VerifiedBadge.vue";
 import { useUser } from "@/users/queries";
 import { userId } from "@/users/session";
 import UserName from "@/users/UserName.vue";
@@ -24,6 +25,7 @@ const organizerIds = computed(() => [event.creatorId, ...event.collaboratorIds])
           <UserName :id="id" :size="48" class="name" />
           <FollowButton :user-id="id" />
         </div>
+        <VerifiedBadge :organization-id="id" />
         <p v-if="id === creator.id && creator.profile.bio" class="quiet prose">
           {{ creator.profile.bio }}
         </p>

@@ -14,7 +14,7 @@ const { event, organizer } = defineProps<{
 }>();
 
 const isNear = useHasBeenVisible(useTemplateRef("anchor"), "50%");
-const { data } = useSearch(
+const { data, isLoading } = useSearch(
   () => ({
     organizationId: organizer.userId,
     status: ["PUBLISHED"],
@@ -44,5 +44,5 @@ const title = computed(() => t("event.moreFrom", { name: organizer.name }));
       <li v-for="other in others" :key="other.eventId"><EventCard :event="other" /></li>
     </ul>
   </section>
-  <div v-else-if="!data" ref="anchor" />
+  <div v-else-if="!data" ref="anchor" :aria-busy="isLoading" />
 </template>

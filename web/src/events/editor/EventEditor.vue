@@ -17,6 +17,7 @@ import { useSaving, type EditorData } from "@/events/editor/saving/saving";
 import ScheduleFields from "@/events/editor/schedule/ScheduleFields.vue";
 import TagFields from "@/events/editor/TagFields.vue";
 import TextFields from "@/events/editor/TextFields.vue";
+import ApprovalNotice from "@/events/editor/tickets/ApprovalNotice.vue";
 import PayoutNotice from "@/events/editor/tickets/PayoutNotice.vue";
 import TicketList from "@/events/editor/tickets/TicketList.vue";
 import { isPaidTicket, rescheduleTicket } from "@/events/editor/tickets/tickets";
@@ -24,6 +25,8 @@ import VenueFields from "@/events/editor/venue/VenueFields.vue";
 import VisibilityFields from "@/events/editor/VisibilityFields.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { moderationError } from "@/moderation/errors";
+import MeasureNotice from "@/moderation/MeasureNotice.vue";
 import { organizerId } from "@/teams/acting";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
@@ -50,9 +53,10 @@ const showsRefundPolicy = computed(
     (hasPaidTickets.value && paymentSettings.value?.payoutMode !== "none"),
 );
 const needsPayoutAccount = computed(() => failure.value?.code === "payout-account-required");
+const needsApproval = computed(() => failure.value?.code === "seller-approval-required");
 
 function saveRejectedDraft(): void {
-  if (isDraft.value && needsPayoutAccount.value) void save();
+  if (isDraft.value && (needsPayoutAccount.value || needsApproval.value)) void save();
 }
 
 function selectPoster(image: Blob): void {
@@ -75,6 +79,8 @@ async function publish(): Promise<void> {
   if (!isSaved) {
     if (failure.value?.code === "event-has-orders") return showToast(t("editor.hasOrders"), "bad");
     if (needsPayoutAccount.value) return showToast(t("editor.payoutRequired"), "bad");
+    const restriction = moderationError(failure.value);
+    if (restriction) return showToast(restriction, "bad");
     const isInUse = failure.value?.status === 409;
     return showToast(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
   }
@@ -91,6 +97,11 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
   <div class="editor">
     <form class="stack large" @submit.prevent>
       <SaveState :state="state" :failure="failure" class="state" />
+      <MeasureNotice
+        v-if="start.event.isHidden"
+        kind="hidden"
+        :owner-id="start.event.creatorId ?? ''"
+      />
       <TextFields
         id="event-title"
         v-model:title="form.title"
@@ -114,6 +125,7 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
           :is-public="!isDraft"
           :stored-types="start.types"
         >
+          <ApprovalNotice :is-rejected="needsApproval" @approved="saveRejectedDraft" />
           <PayoutNotice
             v-if="hasPaidTickets"
             :is-rejected="needsPayoutAccount"

@@ -3,6 +3,7 @@ import { useInfiniteQuery, useMutation, useQueryCache } from "@pinia/colada";
 import { body, events } from "@/api/client";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { canForAllEvents, organizerId } from "@/teams/acting";
 
 export function useInvitations() {
@@ -29,7 +30,7 @@ export function useCollaboration(outcome: "accepted" | "declined" | "left") {
         : body(events.DELETE(path, options));
     },
     onSuccess: () => showToast(t(`invitations.${outcome}`)),
-    onError: () => showToast(t("problem.notSaved"), "bad"),
+    onError: (error) => showSaveError(error),
     onSettled: () => cache.invalidateQueries({ key: ["events"] }).catch(() => undefined),
   });
 }

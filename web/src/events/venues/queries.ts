@@ -5,6 +5,7 @@ import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/events";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { moderationError, showSaveError } from "@/moderation/errors";
 import { organizerId } from "@/teams/acting";
 
 export type Venue = components["schemas"]["VenueView"];
@@ -35,7 +36,7 @@ export function useSaveVenue() {
 
 export function saveErrorMessage(error: Error): string {
   const isFull = error instanceof ApiError && error.status === 409;
-  return t(isFull ? "venues.limit" : "problem.notSaved");
+  return moderationError(error) || t(isFull ? "venues.limit" : "problem.notSaved");
 }
 
 export function useDeleteVenue() {
@@ -44,7 +45,7 @@ export function useDeleteVenue() {
     mutation: (venueId: string) =>
       body(events.DELETE("/venues/{venue_id}", { params: { path: { venue_id: venueId } } })),
     onSuccess: () => showToast(t("venues.deleted")),
-    onError: () => showToast(t("problem.generic"), "bad"),
+    onError: (error) => showSaveError(error, "problem.generic"),
     onSettled: () => cache.invalidateQueries({ key: ["venues"] }).catch(() => undefined),
   });
 }

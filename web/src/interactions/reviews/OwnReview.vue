@@ -10,6 +10,7 @@ import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { userId } from "@/users/session";
 
 const { eventId } = defineProps<{ eventId: string }>();
@@ -29,7 +30,7 @@ async function remove(): Promise<void> {
   isRemoving.value = false;
   await mutateAsync().then(
     () => showToast(t("interactions.reviewRemoved")),
-    () => showToast(t("problem.notSaved"), "bad"),
+    (error) => showSaveError(error),
   );
 }
 </script>

@@ -6,6 +6,7 @@ import { useReviewChange, type Review } from "@/interactions/reviews/reviews";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 
 const { review } = defineProps<{ review: Review }>();
 const emit = defineEmits<{ done: [] }>();
@@ -31,8 +32,8 @@ async function submit(): Promise<void> {
     await mutateAsync();
     showToast(t("interactions.replySaved"));
     emit("done");
-  } catch {
-    showToast(t("problem.notSaved"), "bad");
+  } catch (failure) {
+    showSaveError(failure);
   }
 }
 

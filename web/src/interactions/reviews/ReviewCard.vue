@@ -6,6 +6,8 @@ import type { Review } from "@/interactions/reviews/reviews";
 import StarRating from "@/interactions/StarRating.vue";
 import { t } from "@/kit/language";
 import { formatRelativeTime } from "@/kit/time";
+import ReportButton from "@/moderation/reports/ReportButton.vue";
+import { userId } from "@/users/session";
 import UserName from "@/users/UserName.vue";
 
 /** The API sends this ID instead of the secret ID of an unlisted event. */
@@ -21,11 +23,17 @@ const { data: event } = useEvent(() =>
   <article class="panel stack small">
     <header class="row apart">
       <UserName :id="review.userId" />
-      <span class="quiet small">
+      <span class="row quiet small">
         {{ formatRelativeTime(review.createdAt) }}
         <template v-if="review.updatedAt !== review.createdAt">
           · {{ t("interactions.reviewEdited") }}
         </template>
+        <ReportButton
+          v-if="review.userId !== userId && review.eventId !== HIDDEN_EVENT_ID"
+          target-type="review"
+          :target-id="`${review.eventId}:${review.userId}`"
+          compact
+        />
       </span>
     </header>
     <StarRating :rating="review.rating" />

@@ -9,6 +9,7 @@ import StarInput from "@/interactions/reviews/StarInput.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { userId } from "@/users/session";
 
 const { eventId, review = null } = defineProps<{ eventId: string; review?: Review | null }>();
@@ -57,7 +58,7 @@ async function submit(): Promise<void> {
     } catch (error) {
       if (error instanceof ApiError && error.field in { title: 1, comment: 1 }) {
         errors.value = { [error.field]: t("interactions.reviewInvalid") };
-      } else showToast(t("problem.notSaved"), "bad");
+      } else showSaveError(error);
     }
   }
   await nextTick();

@@ -8,7 +8,8 @@ import { useReviewChange, type Review } from "@/interactions/reviews/reviews";
 import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { formatRelativeTime } from "@/kit/time";
-import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
+import ReportButton from "@/moderation/reports/ReportButton.vue";
 import { canForEvent, organizerId } from "@/teams/acting";
 import UserName from "@/users/UserName.vue";
 
@@ -27,7 +28,7 @@ const { mutate: withdraw } = useReviewChange(async () => {
     interactions.DELETE("/events/{event_id}/reviews/{user_id}/reply", { params: { path } }),
   )
     .catch(ignoreNotFound)
-    .catch(() => showToast(t("problem.notSaved"), "bad"));
+    .catch(showSaveError);
 });
 </script>
 
@@ -37,7 +38,19 @@ const { mutate: withdraw } = useReviewChange(async () => {
     <div v-else-if="review.reply" class="notice stack small">
       <p class="row apart">
         <UserName :id="review.reply.userId" :size="28" />
-        <span class="quiet small">{{ formatRelativeTime(review.reply.createdAt) }}</span>
+        <span class="row quiet small">
+          {{ formatRelativeTime(review.reply.createdAt) }}
+          <ReportButton
+            v-if="review.reply.userId !== organizerId"
+            target-type="profile"
+            :target-id="review.reply.userId"
+            :title="t('reporting.open.reply')"
+            :explanation="
+              t('reporting.replyQuote', { title: review.title, text: review.reply.text })
+            "
+            compact
+          />
+        </span>
       </p>
       <p class="prose">{{ review.reply.text }}</p>
       <p v-if="mayReply" class="row small">

@@ -4,6 +4,7 @@ import { computed } from "vue";
 import type { Event } from "@/events/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import MeasureNotice from "@/moderation/MeasureNotice.vue";
 import BuyButton from "@/ticketing/buying/BuyButton.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 import { heldItems } from "@/ticketing/buying/purchase";
@@ -11,11 +12,13 @@ import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
 import { useOffers, unavailableReason } from "@/ticketing/offers";
 import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
 import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
+import { useSaleTerms } from "@/ticketing/queries";
 import { userId } from "@/users/session";
 
 const { event } = defineProps<{ event: Event }>();
 
 const types = useOffers(() => event.eventId);
+const { data: terms } = useSaleTerms(() => (types.data.value?.length ? event.eventId : ""));
 const isOrganizer = computed(() =>
   [event.creatorId, ...event.collaboratorIds].includes(userId.value),
 );
@@ -28,7 +31,11 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
 <template>
   <section class="panel stack" :aria-label="t('ticketing.title')">
     <h2>{{ t("ticketing.title") }}</h2>
-    <QueryResult v-slot="{ data }" :query="types">
+    <template v-if="terms?.salesStopped">
+      <MeasureNotice v-if="isOrganizer" kind="salesStopped" :owner-id="event.creatorId" />
+      <p v-else class="notice">{{ t("moderation.error.sales-stopped") }}</p>
+    </template>
+    <QueryResult v-else v-slot="{ data }" :query="types">
       <p v-if="!data.length">
         {{ event.isFree ? t("ticketing.freeEntry") : t("ticketing.notSoldOnline") }}
       </p>

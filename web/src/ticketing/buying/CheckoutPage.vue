@@ -8,16 +8,19 @@ import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import SellerDetails from "@/moderation/verification/SellerDetails.vue";
 import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 import UnpaidOrder from "@/ticketing/buying/UnpaidOrder.vue";
 import { useOffers } from "@/ticketing/offers";
+import { useSaleTerms } from "@/ticketing/queries";
 import PurchaseLayout from "@/ticketing/tickets/PurchaseLayout.vue";
 import { restoreSession, userId } from "@/users/session";
 
 const id = String(useRoute().params.id);
 const eventQuery = useEvent(() => id);
 const types = useOffers(() => id);
+const { data: terms } = useSaleTerms(() => id);
 // The stored selection belongs to a user, so the form must know who is signed in.
 const isSessionKnown = ref(false);
 void restoreSession().then(() => (isSessionKnown.value = true));
@@ -28,11 +31,17 @@ void restoreSession().then(() => (isSessionKnown.value = true));
     <QueryResult v-slot="{ data: event }" :query="eventQuery" page>
       <PurchaseLayout :event="event">
         <template #header><PageTitle :title="t('checkout.title')" /></template>
-        <EmptyNotice v-if="event.status !== 'PUBLISHED'" :text="t('ticketing.notOnSale')">
+        <EmptyNotice
+          v-if="event.status !== 'PUBLISHED' || event.isHidden"
+          :text="t('ticketing.notOnSale')"
+        >
           <RouterLink :to="{ name: 'explore' }" class="button main">
             {{ t("ticketing.explore") }}
           </RouterLink>
         </EmptyNotice>
+        <p v-else-if="terms?.salesStopped" class="notice" role="alert">
+          {{ t("moderation.error.sales-stopped") }}
+        </p>
         <div v-else-if="!isSessionKnown" aria-busy="true" />
         <template v-else>
           <UnpaidOrder v-if="userId" :event-id="id" />
@@ -49,6 +58,7 @@ void restoreSession().then(() => (isSessionKnown.value = true));
                 t("ticketing.backToEvent")
               }}</RouterLink>
             </EmptyNotice>
+            <SellerDetails :organization-id="event.creatorId" />
           </QueryResult>
         </template>
       </PurchaseLayout>

@@ -12,6 +12,8 @@ const BY_CODE: Record<string, Key> = {
   "too-many-unpaid": "ticketing.tooManyUnpaid",
   "sale-not-started": "ticketing.availabilityChanged",
   "sale-ended": "ticketing.availabilityChanged",
+  "sales-stopped": "moderation.error.sales-stopped",
+  "account-suspended": "moderation.error.account-suspended",
   "payment-rejected": "ticketing.amountRejected",
 };
 const BY_STATUS: Record<number, Key> = {

@@ -4,6 +4,7 @@ import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import { t, type Key } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import type { Order } from "@/ticketing/types";
 import { userId } from "@/users/session";
 
@@ -35,7 +36,7 @@ export function useTicketingChange(success: Key, mutation: (id: string) => Promi
     onSuccess: () => showToast(t(success)),
     onError: (error) => {
       const isConflict = error instanceof ApiError && error.status === 409;
-      showToast(t(isConflict ? "orders.changedMeanwhile" : "problem.notSaved"), "bad");
+      showSaveError(error, isConflict ? "orders.changedMeanwhile" : "problem.notSaved");
     },
     onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
   });

@@ -2,9 +2,9 @@
 import { watchEffect } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { ApiError } from "@/api/errors";
-import { useEvent } from "@/events/queries";
 import { usePollForDocuments } from "@/ticketing/orders/documents";
 import { useOrder } from "@/ticketing/queries";
+import { useBookedEvent } from "@/ticketing/tickets/bookedEvent";
 import { userId } from "@/users/session";
 
 /** Queries the order and its event. The seller, who gets the same links, goes to the workspace. */
@@ -12,7 +12,7 @@ export function useOwnOrder() {
   const id = String(useRoute().params.id);
   const router = useRouter();
   const query = useOrder(id);
-  const { data: event } = useEvent(() => query.data.value?.eventId ?? "");
+  const { event } = useBookedEvent(() => query.data.value?.eventId ?? "");
 
   usePollForDocuments(() => query.data.value, query.refetch);
   watchEffect(() => {

@@ -1,11 +1,10 @@
 <script setup lang="ts">
 /** The refund policy that applies to new orders for an event. */
-import { useQuery } from "@pinia/colada";
 import { computed } from "vue";
-import { body, ticketing } from "@/api/client";
 import { t } from "@/kit/language";
 import type { RefundTier } from "@/ticketing/prices/refundPolicy";
 import RefundPolicy from "@/ticketing/prices/RefundPolicy.vue";
+import { useSaleTerms } from "@/ticketing/queries";
 
 /** `quotedTiers` is the policy from a quote, which is more recent than the event's cached one. */
 const { eventId, quotedTiers = undefined } = defineProps<{
@@ -13,14 +12,8 @@ const { eventId, quotedTiers = undefined } = defineProps<{
   quotedTiers?: RefundTier[];
 }>();
 
-const { data, error, refetch } = useQuery({
-  key: () => ["ticketing", "buyer refund policy", eventId],
-  query: async () => {
-    const params = { path: { event_id: eventId } };
-    return (await body(ticketing.GET("/events/{event_id}", { params }))).refundPolicy ?? [];
-  },
-});
-const tiers = computed(() => quotedTiers ?? data.value);
+const { data, error, refetch } = useSaleTerms(() => eventId);
+const tiers = computed(() => quotedTiers ?? (data.value && (data.value.refundPolicy ?? [])));
 
 defineExpose({ tiers, refetch });
 </script>

@@ -6,7 +6,9 @@ import { useEvent } from "@/events/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
+import MeasureNotice from "@/moderation/MeasureNotice.vue";
 import { can, organizerId } from "@/teams/acting";
+import { useSaleTerms } from "@/ticketing/queries";
 import SalesReport from "@/ticketing/sales/SalesReport.vue";
 import EventLinks from "@/workspace/events/EventLinks.vue";
 import { usePaymentSettings } from "@/workspace/payouts/queries";
@@ -17,6 +19,7 @@ const eventQuery = useEvent(() => id);
 const isCreator = computed(() => eventQuery.data.value?.creatorId === organizerId.value);
 const query = computed(() => ({ event: eventQuery.data.value?.eventId }));
 const { data: settings } = usePaymentSettings();
+const { data: terms } = useSaleTerms(() => id);
 </script>
 
 <template>
@@ -52,6 +55,11 @@ const { data: settings } = usePaymentSettings();
           </template>
         </EventLinks>
       </div>
+      <MeasureNotice
+        v-if="event.isHidden || terms?.salesStopped"
+        :kind="event.isHidden ? 'hidden' : 'salesStopped'"
+        :owner-id="event.creatorId"
+      />
       <SalesReport v-if="isCreator" :event="event" />
       <p v-else class="notice">{{ t("workspace.creatorOnly") }}</p>
     </QueryResult>

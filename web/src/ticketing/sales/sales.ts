@@ -5,6 +5,7 @@ import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { usePushes } from "@/notifications/realtime";
 
 export type Sales = components["schemas"]["SalesView"];
@@ -72,7 +73,7 @@ export function useRefundAll(eventId: string) {
   const refund = useMutation({
     mutation: () => body(ticketing.POST("/events/{event_id}/refund", { params })),
     onSuccess: () => showToast(t("ticketing.refundAllStarted")),
-    onError: () => showToast(t("problem.notSaved"), "bad"),
+    onError: (error) => showSaveError(error),
   });
   return refund;
 }
@@ -89,6 +90,6 @@ export function useRefund() {
     onSuccess: () => showToast(t("ticketing.refundOneStarted")),
     // Refetch after errors too, because the refund may have succeeded with its response lost.
     onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
-    onError: () => showToast(t("problem.notSaved"), "bad"),
+    onError: (error) => showSaveError(error),
   });
 }

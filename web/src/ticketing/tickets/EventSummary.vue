@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** An event's whole flyer beside its date and venue. The slot holds the heading. */
 import { formatVenue, type Event } from "@/events/queries";
+import { t } from "@/kit/language";
 import { imageSrcset, imageUrl } from "@/kit/pictures";
 import { formatDay, formatTimeRange } from "@/kit/time";
 
@@ -9,7 +10,7 @@ const { event, large = false } = defineProps<{ event: Event; large?: boolean }>(
 </script>
 
 <template>
-  <div class="event-summary" :class="{ large }">
+  <div class="event-summary" :class="{ large, bare: !event.poster }">
     <img
       v-if="event.poster"
       :src="imageUrl(event.poster, 320)"
@@ -21,6 +22,7 @@ const { event, large = false } = defineProps<{ event: Event; large?: boolean }>(
       <slot />
       <p class="date">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
       <p class="quiet small">{{ formatVenue(event) }}</p>
+      <p v-if="event.isHidden" class="quiet small">{{ t("ticketing.eventUnavailable") }}</p>
     </div>
   </div>
 </template>
@@ -33,6 +35,11 @@ const { event, large = false } = defineProps<{ event: Event; large?: boolean }>(
   align-items: center;
   /* Reserve the flyer's height, so that the page does not shift when it loads. */
   min-block-size: 7.5rem;
+}
+
+.bare {
+  display: block;
+  min-block-size: 0;
 }
 
 img {

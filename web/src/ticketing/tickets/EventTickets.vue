@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** An event and the user's tickets for it. */
 import { computed, ref } from "vue";
-import { ApiError } from "@/api/errors";
-import { useEvent } from "@/events/queries";
 import { eventRoute } from "@/events/routes";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { typeName } from "@/ticketing/offers";
 import { useTickets } from "@/ticketing/queries";
+import { useBookedEvent } from "@/ticketing/tickets/bookedEvent";
 import EventSummary from "@/ticketing/tickets/EventSummary.vue";
 import ReturnTicket from "@/ticketing/tickets/ReturnTicket.vue";
 import TicketActions from "@/ticketing/tickets/TicketActions.vue";
@@ -18,29 +17,25 @@ import type { Ticket } from "@/ticketing/types";
 
 const { eventId } = defineProps<{ eventId: string }>();
 
-const eventQuery = useEvent(() => eventId);
+const { query: eventQuery, event, isUnavailable, isDeleted } = useBookedEvent(() => eventId);
 const tickets = useTickets(() => eventId);
 const paidTickets = computed(() => tickets.data.value?.filter(isPaid) ?? []);
-/** Tickets remain valid, and are still shown, after their event is deleted. */
-const isDeleted = computed(
-  () => eventQuery.error.value instanceof ApiError && eventQuery.error.value.status === 404,
-);
 const openTicket = ref<Ticket>();
 </script>
 
 <template>
   <article class="panel stack">
-    <h3 v-if="isDeleted">{{ t("ticketing.deletedEvent") }}</h3>
-    <QueryResult v-else v-slot="{ data: event }" :query="eventQuery">
-      <EventSummary :event="event">
-        <h3>
-          <RouterLink :id="`night-${eventId}`" :to="eventRoute(event)">{{
-            event.title
-          }}</RouterLink>
-        </h3>
-      </EventSummary>
-    </QueryResult>
-    <template v-if="eventQuery.data.value || isDeleted">
+    <EventSummary v-if="event" :event="event">
+      <h3 v-if="event.isHidden">{{ event.title }}</h3>
+      <h3 v-else>
+        <RouterLink :id="`night-${eventId}`" :to="eventRoute(event)">{{ event.title }}</RouterLink>
+      </h3>
+    </EventSummary>
+    <h3 v-else-if="isDeleted">{{ t("ticketing.deletedEvent") }}</h3>
+    <p v-else-if="isUnavailable" class="quiet">{{ t("ticketing.eventUnavailable") }}</p>
+    <QueryResult v-else :query="eventQuery" />
+    <!-- Tickets remain valid after their event is hidden or deleted. -->
+    <template v-if="event || isDeleted || isUnavailable">
       <QueryResult :query="tickets">
         <ul class="tickets stack">
           <li v-for="ticket in paidTickets" :key="ticket.id" class="row apart">
@@ -63,20 +58,14 @@ const openTicket = ref<Ticket>();
               <span class="unseen">{{ ticket.attendeeName }}</span>
             </button>
             <ReturnTicket
-              v-if="
-                ticket.code && !ticket.price.amount && eventQuery.data.value?.status === 'PUBLISHED'
-              "
+              v-if="ticket.code && !ticket.price.amount && event?.status === 'PUBLISHED'"
               :ticket="ticket"
             />
           </li>
         </ul>
-        <TicketActions
-          v-if="paidTickets.length && eventQuery.data.value"
-          :event="eventQuery.data.value"
-          :tickets="paidTickets"
-        />
+        <TicketActions v-if="paidTickets.length && event" :event="event" :tickets="paidTickets" />
       </QueryResult>
-      <TicketDialog v-model="openTicket" :event="eventQuery.data.value" :tickets="paidTickets" />
+      <TicketDialog v-model="openTicket" :event="event" :tickets="paidTickets" />
     </template>
   </article>
 </template>

@@ -30,7 +30,11 @@ function downloadPdf(): Promise<void> {
   <QueryResult :query="query">
     <template v-if="tickets.length">
       <p class="row small actions">
-        <a v-if="event" :href="`/api/events/${event.eventId}/calendar`" class="button">
+        <a
+          v-if="event && !event.isHidden"
+          :href="`/api/events/${event.eventId}/calendar`"
+          class="button"
+        >
           <AppIcon name="calendar" />{{ t("event.calendar") }}
         </a>
         <button type="button" class="button" @click="downloadPdf">{{ t("ticketing.pdf") }}</button>

@@ -1,21 +1,21 @@
 <script setup lang="ts">
 /** A notice that an order's tickets are held until its delayed payment arrives. */
-import { useEvent } from "@/events/queries";
 import { t } from "@/kit/language";
+import { useBookedEvent } from "@/ticketing/tickets/bookedEvent";
 import type { Order } from "@/ticketing/types";
 
 const { order } = defineProps<{ order: Order }>();
 
-const event = useEvent(() => order.eventId);
+const { event } = useBookedEvent(() => order.eventId);
 </script>
 
 <template>
   <div class="notice stack small">
-    <p class="strong">{{ event.data.value?.title }}</p>
+    <p class="strong">{{ event?.title }}</p>
     <p>
       {{
         t(
-          event.data.value?.status === "CANCELLED"
+          event?.status === "CANCELLED"
             ? "confirmation.eventCancelled.text"
             : "confirmation.processing.text",
         )

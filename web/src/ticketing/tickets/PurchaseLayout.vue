@@ -11,7 +11,8 @@ const { event } = defineProps<{ event: Event | undefined }>();
   <div class="purchase">
     <header class="stack"><slot name="header" /></header>
     <EventSummary v-if="event" :event="event" class="event" large>
-      <h2>
+      <h2 v-if="event.isHidden">{{ event.title }}</h2>
+      <h2 v-else>
         <RouterLink :to="eventRoute(event)">{{ event.title }}</RouterLink>
       </h2>
     </EventSummary>

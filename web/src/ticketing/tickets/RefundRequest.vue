@@ -111,7 +111,7 @@ function confirm(): void {
           {{ t("returns.confirm", { count: ticketIds.length }) }}
         </button>
         <RouterLink
-          v-if="event"
+          v-if="event && !event.isHidden"
           :to="{ name: 'chat', query: { with: event.creatorId, event: event.eventId } }"
           class="button"
         >

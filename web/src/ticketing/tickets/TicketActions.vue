@@ -40,7 +40,7 @@ async function downloadPdf(): Promise<void> {
   <div class="row small">
     <template v-if="tickets.some((ticket) => ticket.code)">
       <button type="button" class="button" @click="downloadPdf">{{ t("ticketing.pdf") }}</button>
-      <a :href="`/api/events/${event.eventId}/calendar`" class="button">
+      <a v-if="!event.isHidden" :href="`/api/events/${event.eventId}/calendar`" class="button">
         <AppIcon name="calendar" />{{ t("event.calendar") }}
       </a>
     </template>

@@ -1,6 +1,6 @@
 /** Caches the tickets for ongoing and upcoming events in user storage, for offline use. */
 import { setInfiniteQueryData, useQueryCache, type EntryKey } from "@pinia/colada";
-import { eventKey, fetchEvent } from "@/events/queries";
+import { eventKey } from "@/events/queries";
 import { setUserItem, getUserItem } from "@/kit/userStorage";
 import {
   ticketedEventsKey,
@@ -8,6 +8,7 @@ import {
   ticketsKey,
   fetchTickets,
 } from "@/ticketing/queries";
+import { eventCopyKey, fetchBookedEvent } from "@/ticketing/tickets/bookedEvent";
 import { ongoingKey, fetchOngoingIds } from "@/ticketing/tickets/ongoing";
 import { userId } from "@/users/session";
 
@@ -54,9 +55,10 @@ export async function ensureTicketCached(code: string): Promise<void> {
 }
 
 async function fetchEntries(id: string): Promise<TicketCache["entries"]> {
-  const [event, tickets] = await Promise.all([fetchEvent(id), fetchTickets(id)]);
+  const [event, tickets] = await Promise.all([fetchBookedEvent(id), fetchTickets(id)]);
   return [
-    [eventKey(id), event],
+    // The event page reads `eventKey`, so a hidden event must not be stored under that key.
+    [event && !event.isHidden ? eventKey(id) : eventCopyKey(id), event],
     [ticketsKey(id), tickets],
   ];
 }

@@ -1,9 +1,8 @@
 /** Ongoing events without an end date, which the services already list as completed. */
 import { useQuery } from "@pinia/colada";
 import { computed, type ComputedRef } from "vue";
-import { ApiError } from "@/api/errors";
-import { fetchEvent } from "@/events/queries";
 import { useTicketedEvents } from "@/ticketing/queries";
+import { fetchBookedEvent } from "@/ticketing/tickets/bookedEvent";
 
 /** How many of the latest completed events to check. A user rarely attends more concurrently. */
 const MAX_ONGOING = 3;
@@ -26,13 +25,6 @@ export function ongoingKey(completed: string[]) {
 
 /** Takes completed event IDs, latest first, and returns those of events that are still ongoing. */
 export async function fetchOngoingIds(completed: string[]): Promise<string[]> {
-  const events = await Promise.all(
-    completed.slice(0, MAX_ONGOING).map((id) => fetchEvent(id).catch(ignoreNotFound)),
-  );
+  const events = await Promise.all(completed.slice(0, MAX_ONGOING).map(fetchBookedEvent));
   return events.flatMap((event) => (event?.ongoing ? [event.eventId] : []));
-}
-
-/** Ignores a 404, because tickets remain when an event is deleted after it has started. */
-function ignoreNotFound(error: unknown): undefined {
-  if (!(error instanceof ApiError && error.status === 404)) throw error;
 }

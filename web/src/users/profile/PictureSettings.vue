@@ -6,6 +6,7 @@ import { body, users } from "@/api/client";
 import { t } from "@/kit/language";
 import { bustImageCache } from "@/kit/pictures";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { acting, organizerId } from "@/teams/acting";
 import { selectTeam } from "@/teams/memberships";
 import PictureCrop from "@/users/profile/PictureCrop.vue";
@@ -35,7 +36,7 @@ const { mutate, isLoading } = useMutation({
     void cache.invalidateQueries({ key: ["users"] });
     showToast(t("users.saved"));
   },
-  onError: () => showToast(t("problem.notSaved"), "bad"),
+  onError: (error) => showSaveError(error),
 });
 
 async function open(event: Event): Promise<void> {

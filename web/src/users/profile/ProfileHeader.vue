@@ -8,6 +8,8 @@ import AppIcon from "@/kit/components/AppIcon.vue";
 import ColorBackdrop from "@/kit/components/ColorBackdrop.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
+import ReportButton from "@/moderation/reports/ReportButton.vue";
+import VerifiedBadge from "@/moderation/verification/VerifiedBadge.vue";
 import type { User } from "@/users/queries";
 import { isOrganization, userId } from "@/users/session";
 import UserAvatar from "@/users/UserAvatar.vue";
@@ -34,9 +36,10 @@ function displayUrl(url: string): string {
     <div class="stack">
       <div>
         <PageTitle :title="user.profile.name" />
-        <p class="quiet">
+        <p class="row quiet">
           {{ t(user.role === "organization" ? "organization" : "member") }} ·
           {{ user.handle ? `@${user.handle}` : user.account.username }}
+          <VerifiedBadge v-if="user.role === 'organization'" :organization-id="user.id" />
         </p>
       </div>
       <p v-if="user.profile.bio" class="prose">{{ user.profile.bio }}</p>
@@ -60,6 +63,7 @@ function displayUrl(url: string): string {
             <AppIcon name="chat" />{{ t("users.message") }}
           </RouterLink>
           <BlockButton :user-id="user.id" />
+          <ReportButton target-type="profile" :target-id="user.id" />
         </template>
       </div>
     </div>

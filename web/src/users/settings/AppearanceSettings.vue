@@ -4,7 +4,7 @@ import { useRoute, useRouter } from "vue-router";
 import FormField from "@/kit/components/FormField.vue";
 import { language, LANGUAGES, t } from "@/kit/language";
 import { theme, THEMES } from "@/kit/theme";
-import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { useAccountChange, type Change } from "@/users/account";
 
 const route = useRoute();
@@ -12,7 +12,7 @@ const router = useRouter();
 const { mutateAsync } = useAccountChange();
 
 function saveAccount(account: Change["account"]): void {
-  mutateAsync({ account }).catch(() => showToast(t("problem.notSaved"), "bad"));
+  mutateAsync({ account }).catch(showSaveError);
 }
 
 function changeLanguage(event: Event): void {

@@ -5,6 +5,7 @@ import { body, events } from "@/api/client";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { calendarKey, useCalendarUrl } from "@/users/settings/calendar";
 
 const cache = useQueryCache();
@@ -20,7 +21,7 @@ const { mutate, isLoading } = useMutation({
     cache.setQueryData(calendarKey(), url);
     showToast(t(url ? "users.calendarCreated" : "users.calendarRevoked"));
   },
-  onError: () => showToast(t("problem.notSaved"), "bad"),
+  onError: (error) => showSaveError(error),
 });
 
 async function copy(url: string): Promise<void> {

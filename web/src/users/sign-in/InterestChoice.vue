@@ -5,7 +5,8 @@ import { useTags } from "@/events/queries";
 import { tagName } from "@/events/tags";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { announce, showToast } from "@/kit/toasts";
+import { announce } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { useAccountChange } from "@/users/account";
 import { session } from "@/users/session";
 
@@ -30,8 +31,8 @@ async function save(): Promise<void> {
   try {
     await mutateAsync({ account: { interests: interests.value } });
     emit("saved");
-  } catch {
-    showToast(t("problem.notSaved"), "bad");
+  } catch (failure) {
+    showSaveError(failure);
   }
 }
 </script>

@@ -34,6 +34,7 @@ function manageRoute(event: Event) {
 
 function statusText(event: Event): string {
   const labels = [
+    event.isHidden && t("moderation.hidden"),
     event.ongoing && t("event.ongoing"),
     event.status === "CANCELLED" && t("event.cancelled"),
     event.soldOut && t("ticketing.soldOut"),

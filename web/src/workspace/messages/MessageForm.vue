@@ -10,6 +10,7 @@ import { t } from "@/kit/language";
 import { formatDay } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
 import { getUserItem, removeUserItem, setUserItem } from "@/kit/userStorage";
+import { moderationError } from "@/moderation/errors";
 import type { OrganizedEvent } from "@/workspace/eventFilter";
 import MessageCard from "@/workspace/messages/MessageCard.vue";
 
@@ -88,7 +89,10 @@ function review(): void {
       <textarea v-model.trim="draft.text" v-bind="bind" rows="6" maxlength="2000" required />
     </FormField>
     <p v-if="error && !restriction" class="notice bad" role="alert">
-      {{ t(invalidField === "email" ? "messages.verifyFirst" : "messages.failed") }}
+      {{
+        moderationError(error) ||
+        t(invalidField === "email" ? "messages.verifyFirst" : "messages.failed")
+      }}
     </p>
     <p class="row">
       <button class="button main" :aria-disabled="Boolean(restriction)">

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The orders of all events that the organizer created, with search, filters and export. */
-import { computed, ref, watch } from "vue";
-import { useDebounced } from "@/api/debounce";
+import { computed } from "vue";
 import { uniqueItems } from "@/api/pagination";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import FormField from "@/kit/components/FormField.vue";
@@ -9,7 +8,7 @@ import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { useSalesUpdates } from "@/ticketing/sales/sales";
-import { useOrganizedEvents, useQueryParameter } from "@/workspace/eventFilter";
+import { useOrganizedEvents, useQueryParameter, useSearchText } from "@/workspace/eventFilter";
 import EventSelect from "@/workspace/EventSelect.vue";
 import OrderRow from "@/workspace/orders/OrderRow.vue";
 import { exportOrders, ORDER_STATES, useOrderSearch } from "@/workspace/orders/queries";
@@ -18,13 +17,7 @@ import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 const { events } = useOrganizedEvents();
 const eventId = useQueryParameter("event");
 const status = useQueryParameter("status");
-const query = useQueryParameter("query");
-const searchText = ref(query.value);
-const debouncedText = useDebounced(searchText);
-watch(debouncedText, (text) => (query.value = text));
-watch(query, (text) => {
-  if (text !== debouncedText.value) searchText.value = text;
-});
+const { searchText, query } = useSearchText();
 
 const filters = computed(() => ({
   query: query.value || undefined,

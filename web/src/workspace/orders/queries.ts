@@ -4,6 +4,7 @@ import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import { t, type Key } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { organizerId } from "@/teams/acting";
 import { downloadDocument } from "@/ticketing/files";
 import type { Ticket } from "@/ticketing/types";
@@ -63,7 +64,7 @@ export function useReissueCode() {
     onSuccess: () => showToast(t("orders.reissued")),
     onError: (error) => {
       const key = error instanceof ApiError ? REISSUE_ERRORS[error.status] : undefined;
-      showToast(t(key ?? "problem.generic"), "bad");
+      showSaveError(error, key ?? "problem.generic");
     },
     onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
   });
@@ -78,7 +79,7 @@ export function useResendTickets() {
     onSuccess: () => showToast(t("orders.resent")),
     onError: (error) => {
       const key = error instanceof ApiError ? RESEND_ERRORS[error.status] : undefined;
-      showToast(t(key ?? "problem.generic"), "bad");
+      showSaveError(error, key ?? "problem.generic");
     },
   });
 }

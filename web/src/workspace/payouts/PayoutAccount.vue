@@ -3,7 +3,7 @@
 import { useMutation } from "@pinia/colada";
 import { computed } from "vue";
 import { t } from "@/kit/language";
-import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { can } from "@/teams/acting";
 import { startOnboarding, type Seller } from "@/workspace/payouts/queries";
 import StatusBadge from "@/workspace/StatusBadge.vue";
@@ -22,7 +22,7 @@ const state = computed(() => seller.accountState);
 const { mutate: onboard, isLoading } = useMutation({
   mutation: () => startOnboarding(location.origin + location.pathname),
   onSuccess: (url) => location.assign(url),
-  onError: () => showToast(t("payouts.onboardingFailed"), "bad"),
+  onError: (error) => showSaveError(error, "payouts.onboardingFailed"),
 });
 </script>
 

@@ -24,14 +24,18 @@ const fields = reactive({
 });
 const countries = computed(() => countryOptions(locale.value));
 const cache = useQueryCache();
-const { errors, isSubmitting, submit } = useFormSubmit(useTemplateRef("form"), async () => {
-  const seller = await updateSeller({ ...fields, vatNumber: fields.vatNumber || undefined });
-  // A fetch that started before the update would overwrite it with the old details.
-  cache.cancelQueries({ key: sellerKey() });
-  cache.setQueryData(sellerKey(), seller);
-  showToast(t("users.saved"));
-  emit("saved");
-});
+const { errors, isSubmitting, submit } = useFormSubmit(
+  useTemplateRef("form"),
+  async () => {
+    const seller = await updateSeller({ ...fields, vatNumber: fields.vatNumber || undefined });
+    // A fetch that started before the update would overwrite it with the old details.
+    cache.cancelQueries({ key: sellerKey() });
+    cache.setQueryData(sellerKey(), seller);
+    showToast(t("users.saved"));
+    emit("saved");
+  },
+  ({ field }) => (field === "vatNumber" ? { vatNumber: t("seller.invalidVatNumber") } : undefined),
+);
 </script>
 
 <template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The payout account and the seller details. */
+/** The payout account, the seller details and their verification. */
 import { nextTick, ref, useTemplateRef } from "vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
@@ -7,8 +7,9 @@ import { can } from "@/teams/acting";
 import PayoutAccount from "@/workspace/payouts/PayoutAccount.vue";
 import { useSeller } from "@/workspace/payouts/queries";
 import SellerForm from "@/workspace/payouts/SellerForm.vue";
+import SellerVerification from "@/workspace/payouts/SellerVerification.vue";
 
-const { isManual } = defineProps<{ isManual: boolean }>();
+const { payoutMode } = defineProps<{ payoutMode: string }>();
 
 const seller = useSeller();
 const isEditing = ref(false);
@@ -24,16 +25,22 @@ async function edit(): Promise<void> {
 /** Closes the form and moves focus to the next step. */
 function onSaved(): void {
   isEditing.value = false;
-  const needsAccount = !isManual && seller.data.value?.accountState === "none";
+  const needsAccount = payoutMode === "connect" && seller.data.value?.accountState === "none";
   (needsAccount ? account : details).value?.focus();
 }
 </script>
 
 <template>
   <div class="stack large">
-    <section ref="account" class="stack" tabindex="-1" :aria-label="t('payouts.account')">
+    <section
+      v-if="payoutMode !== 'none'"
+      ref="account"
+      class="stack"
+      tabindex="-1"
+      :aria-label="t('payouts.account')"
+    >
       <h2>{{ t("payouts.account") }}</h2>
-      <p v-if="isManual" class="panel">{{ t("payouts.manual") }}</p>
+      <p v-if="payoutMode === 'manual'" class="panel">{{ t("payouts.manual") }}</p>
       <QueryResult v-else v-slot="{ data }" :query="seller">
         <PayoutAccount :seller="data" class="panel" />
       </QueryResult>
@@ -44,7 +51,7 @@ function onSaved(): void {
         <div v-if="data.details && !isEditing" class="panel stack">
           <div>
             <p class="strong">{{ data.details.legalName }}</p>
-            <p>{{ data.details.address }} ({{ data.details.country }})</p>
+            <p translate="no">{{ data.details.address }} ({{ data.details.country }})</p>
             <p>{{ data.details.email }}</p>
             <p v-if="data.details.vatNumber">{{ data.details.vatNumber }}</p>
           </div>
@@ -56,5 +63,6 @@ function onSaved(): void {
         <SellerForm v-else class="panel" :details="data.details ?? null" @saved="onSaved" />
       </QueryResult>
     </section>
+    <SellerVerification v-if="seller.data.value" :seller="seller.data.value" />
   </div>
 </template>

@@ -12,6 +12,7 @@ import PayoutList from "@/workspace/payouts/PayoutList.vue";
 import PayoutStatus from "@/workspace/payouts/PayoutStatus.vue";
 import { useSettlements } from "@/workspace/payouts/queries";
 import { payoutTotal } from "@/workspace/payouts/statement";
+import StatusBadge from "@/workspace/StatusBadge.vue";
 
 const { delayDays } = defineProps<{ delayDays: number }>();
 
@@ -38,6 +39,9 @@ const settlements = computed(() => uniqueItems(list.data.value, ({ eventId }) =>
             </p>
             <p class="row">
               <PayoutStatus :state="settlement.state" />
+              <StatusBadge v-if="settlement.isOnHold" tone="bad">{{
+                t("payouts.onHold")
+              }}</StatusBadge>
               <span v-if="settlement.dueAt" class="quiet small">{{
                 t("payouts.dueAt", { date: formatDateTime(settlement.dueAt) })
               }}</span>

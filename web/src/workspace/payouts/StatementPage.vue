@@ -6,6 +6,8 @@ import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
+import MeasureNotice from "@/moderation/MeasureNotice.vue";
+import { organizerId } from "@/teams/acting";
 import PayoutList from "@/workspace/payouts/PayoutList.vue";
 import PayoutStatus from "@/workspace/payouts/PayoutStatus.vue";
 import { downloadStatement, usePaymentSettings, useSettlement } from "@/workspace/payouts/queries";
@@ -44,7 +46,8 @@ const hint = computed(() => {
               t("payouts.dueAt", { date: formatDateTime(data.dueAt) })
             }}</span>
           </p>
-          <p v-if="hint" class="notice">{{ hint }}</p>
+          <MeasureNotice v-if="data.isOnHold" kind="payoutHeld" :owner-id="organizerId" />
+          <p v-else-if="hint" class="notice">{{ hint }}</p>
           <div class="panel"><StatementTable :settlement="data" /></div>
           <p class="quiet small">{{ t("statement.vatHint") }}</p>
         </section>

@@ -42,6 +42,11 @@ export function updateSeller(details: SellerDetails): Promise<Seller> {
   return body(ticketing.PUT("/organizations/{user_id}/seller", options));
 }
 
+export function requestVerification(): Promise<Seller> {
+  const options = { params: organization() };
+  return body(ticketing.POST("/organizations/{user_id}/seller/verification", options));
+}
+
 /** Returns the URL of the payment provider's onboarding page. */
 export async function startOnboarding(returnUrl: string): Promise<string> {
   const options = { params: organization(), body: { returnUrl } };

@@ -62,6 +62,9 @@ function onSaved(): void {
 <template>
   <WorkspaceLayout :title="t('teams.team')">
     <template #actions>
+      <RouterLink :to="{ name: 'organizerAuditLog' }" class="button">{{
+        t("audit.title")
+      }}</RouterLink>
       <button type="button" class="button main" @click="isInviting = true">
         <AppIcon name="plus" />{{ t("teams.invite") }}
       </button>

@@ -1,5 +1,5 @@
 /** Requests that read and change the organization's team. */
-import { useQuery } from "@pinia/colada";
+import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { body, users } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/users";
@@ -26,6 +26,19 @@ export function useTeam() {
   return useQuery({
     key: () => ["team", organizerId.value],
     query: () => body(users.GET(`${ORGANIZATION}/team`, { params: withPath({}) })),
+    staleTime: 0,
+  });
+}
+
+export function useTeamAuditLog() {
+  return useInfiniteQuery({
+    key: () => ["team", organizerId.value, "audit log"],
+    query: ({ pageParam }) => {
+      const params = { ...withPath({}), query: { cursor: pageParam || undefined } };
+      return body(users.GET(`${ORGANIZATION}/audit-log`, { params }));
+    },
+    initialPageParam: "",
+    getNextPageParam: (page) => page.nextCursor ?? null,
     staleTime: 0,
   });
 }

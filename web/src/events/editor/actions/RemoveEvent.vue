@@ -6,6 +6,7 @@ import { useRemoveEvent } from "@/events/editor/actions/removal";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { showSaveError } from "@/moderation/errors";
 import { useSoldCount } from "@/ticketing/queries";
 
 const { id, isDraft } = defineProps<{ id: string; isDraft: boolean }>();
@@ -29,7 +30,7 @@ async function remove(): Promise<void> {
     isConfirming.value = !isConflict;
     mayBeCancelled.value ||= !isDraft && error instanceof ApiError && error.isOutcomeUnknown;
     if (mayBeCancelled.value && !isConflict) return showToast(t("editor.maybeCancelled"), "bad");
-    showToast(t(isConflict ? "editor.notRemoved" : "problem.notSaved"), "bad");
+    showSaveError(error, isConflict ? "editor.notRemoved" : "problem.notSaved");
   }
 }
 </script>

@@ -19,6 +19,7 @@ import { t } from "@/kit/language";
 import { imageUrl } from "@/kit/pictures";
 import { showToast } from "@/kit/toasts";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
+import { showSaveError } from "@/moderation/errors";
 
 /** Returns whether an event has a poster other than the default image. */
 export function hasOwnPoster({ poster }: Partial<Event>): boolean {
@@ -52,7 +53,7 @@ export function useDuplicate() {
       await router.push({ name: "editEvent", params: { id } });
       showToast(t("editor.duplicated"));
     },
-    onError: () => showToast(t("problem.notSaved"), "bad"),
+    onError: (error) => showSaveError(error),
   });
 }
 

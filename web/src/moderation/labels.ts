@@ -1,0 +1,40 @@
+/** The translated names of moderation codes. */
+import { tOr } from "@/kit/language";
+
+export const GROUNDS = [
+  "fraud",
+  "impersonation",
+  "intellectual-property",
+  "harassment",
+  "hate-speech",
+  "violence",
+  "child-abuse",
+  "privacy",
+  "spam",
+  "other",
+] as const;
+export type Ground = (typeof GROUNDS)[number];
+export type TargetType = "event" | "profile" | "review" | "message";
+
+type Group =
+  | "action"
+  | "basis"
+  | "ground"
+  | "measure"
+  | "outcome"
+  | "scope"
+  | "status"
+  | "target"
+  | "verification"
+  | "verificationReason";
+
+/** Translates a code. A code from a newer release is returned unchanged. */
+export function moderationLabel(group: Group, code: string): string {
+  return tOr(`moderation.${group}.${code}`, code);
+}
+
+/** Formats a measure and its scope, such as `Stop sales (Entire account)`. */
+export function measureLabel({ type, scope }: { type: string; scope: string }): string {
+  const name = moderationLabel("measure", type);
+  return type === "suspend" ? name : `${name} (${moderationLabel("scope", scope)})`;
+}
