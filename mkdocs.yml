@@ -67,6 +67,7 @@ nav:
       - Platform engineers:
           - install.md
           - guides/go-live-with-stripe.md
+          - guides/administrators.md
           - guides/gitops.md
           - guides/customize-pods.md
           - guides/external-mongodb.md
@@ -80,6 +81,7 @@ nav:
           - guides/after-a-restore.md
           - maps.md
           - guides/consoles.md
+          - guides/moderation.md
           - troubleshoot.md
           - Alert runbooks:
               - alerts/README.md
