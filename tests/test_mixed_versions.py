@@ -171,12 +171,15 @@ async def test_refund_preserves_new_fields_of_earlier_refund_and_receipt(backend
 
     await refund(0)
     added = {"payment.refunds.0.new": 1}
-    await database["orders"].update_one({"_id": order["id"]}, {"$set": added})
+    row = await database["orders"].find_one_and_update({"_id": order["id"]}, {"$set": added})
+    assert row is not None
     change = {"$set": {"new": 1, "seller.new": 1, "lines.0.new": 1}}
     await database["receipts"].update_one({"orderId": order["id"], "kind": "receipt"}, change)
     await refund(1)
 
-    assert await database["orders"].count_documents({"_id": order["id"], **added}) == 1
+    # Refunds of the same second are sorted by their random IDs, so the position can change.
+    earlier = {"$elemMatch": {"id": row["payment"]["refunds"][0]["id"], "new": 1}}
+    assert await database["orders"].find_one({"_id": order["id"], "payment.refunds": earlier})
     assert await database["receipts"].count_documents({"orderId": order["id"], "new": 1}) == 1
 
 
