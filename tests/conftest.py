@@ -14,8 +14,9 @@ import structlog
 from hypothesis import HealthCheck, settings
 from pymongo.errors import PyMongoError
 
-from client import Client, eventually
+from client import Client, Person, eventually
 from in_process.backend import Backend, running
+from moderation.administrators import administrator
 from scene import Scene
 from servers import Servers
 from services import catalogue
@@ -172,3 +173,9 @@ async def product(servers: Servers) -> AsyncIterator[Client]:
 async def scene(product: Client) -> Scene:
     """The users and events that tests need to call every route as each kind of caller."""
     return await Scene.of(product)
+
+
+@pytest.fixture(scope="module")
+async def site_admin(product: Client) -> Person:
+    """An administrator of the full stack, signed in with a one-time code."""
+    return await administrator(product)

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 import routes
-from client import Client
+from client import Client, Person
 from contracts.tables import Endpoint, allowed, endpoints
 from in_process.backend import Backend
 from scene import RouteCase, Scene, build_request
@@ -86,12 +86,14 @@ def query_parameters() -> Iterator[tuple[str, str]]:
 
 @pytest.mark.parametrize(("name", "parameter"), list(query_parameters()))
 async def test_special_characters_in_query_parameter_cause_no_server_error(
-    scene: Scene, name: str, parameter: str
+    scene: Scene, site_admin: Person, name: str, parameter: str
 ) -> None:
     service, method, path = name.split(" ")
-    caller, case = ALLOWED[name]
+    caller, case = ALLOWED.get(name, ("owner", ""))
     call = await build_request(name, scene, RouteCase(path, caller, case, allowed=True))
     headers = {**(call.caller.auth if call.caller else scene.auths[caller]), **call.headers}
+    if path.startswith("/admin/"):
+        headers |= site_admin.auth
     for text in ("a\0b", "\\", "(", "\U0001f389"):
         options = {**call.options, "params": {parameter: text}}
         response = await scene.client.gateway(

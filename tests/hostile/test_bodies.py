@@ -11,7 +11,6 @@ import pytest
 import routes
 from client import Client, Person, picture
 from hostile.raw_http import time_limit
-from moderation.administrators import administrator
 from scene import RouteCase, Scene, build_request
 
 pytestmark = pytest.mark.hostile
@@ -56,17 +55,14 @@ async def timed_request(
     return response
 
 
-@pytest.fixture(scope="module")
-async def admin(product: Client) -> Person:
-    return await administrator(product)
-
-
 @pytest.mark.parametrize("route", JSON_ROUTES, ids=lambda route: route.name)
-async def test_malformed_json_returns_400(scene: Scene, admin: Person, route: routes.Route) -> None:
+async def test_malformed_json_returns_400(
+    scene: Scene, site_admin: Person, route: routes.Route
+) -> None:
     call = await build_request(
         route.name, scene, RouteCase(route.path, "owner", "draft", allowed=False)
     )
-    caller = admin if route.path.startswith("/admin/") else scene.owner
+    caller = site_admin if route.path.startswith("/admin/") else scene.owner
     headers = {"Content-Type": JSON, **caller.auth, **call.headers}
     for kind, body in BODIES.items():
         if route.needs_json or kind not in {"nothing", "null"}:

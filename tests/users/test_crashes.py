@@ -26,6 +26,8 @@ DEVICE = Device("192.0.2.1")
 @pytest.fixture
 async def service(product: Client) -> AsyncIterator[Service]:
     built = build(load(Settings, product.servers.environment("users")))
+    for prepare in built.prepare:
+        await prepare()
     yield built
     for close in built.close:
         await close()
