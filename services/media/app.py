@@ -59,6 +59,7 @@ def build(settings: Settings) -> Service:
             hidden_pictures=hidden_pictures,
         ),
         checks={"s3": store.ping},
+        prepare=[hidden_pictures.preload],
         jobs={
             "defaults": lambda: restore_defaults_periodically(store),
             "erasure": erasure.purge_old_tombstones,

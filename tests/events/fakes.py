@@ -9,7 +9,13 @@ from msgspec.structs import replace
 
 from fakes import Database, Replica, Table, replace_many
 from services.contracts.messages import DELETED_USER_ID
-from services.events.application.models import KeyedRequest, Relation, RelationKind, TicketType
+from services.events.application.models import (
+    KeyedRequest,
+    Relation,
+    RelationKind,
+    SitemapEvent,
+    TicketType,
+)
 from services.events.domain.distance import Position
 from services.events.domain.event import Event, Status, naive
 from services.events.domain.feed import Entry, FeedSignals, Muted
@@ -115,6 +121,17 @@ class Events:
 
     async def has_results(self, criteria: Criteria, now: datetime) -> bool:
         return bool(self._matching(criteria, now))
+
+    async def for_sitemap(
+        self, visibility: Visibility, now: datetime, limit: int
+    ) -> Sequence[SitemapEvent]:
+        criteria = Criteria(statuses=frozenset({Status.PUBLISHED}), visibility=visibility)
+        return [
+            SitemapEvent(
+                event.id, event.creator_id, event.creator_name, event.title, event.slug_code
+            )
+            for event in self._matching(criteria, now)[:limit]
+        ]
 
     async def due_for_completion(self, now: datetime, limit: int) -> Sequence[str]:
         published = [event for event in self._rows.values() if event.status is Status.PUBLISHED]

@@ -126,6 +126,19 @@ async def test_hidden_event_is_on_no_route_until_measure_is_reversed(
     assert not await is_default_picture(backend, party.poster)
 
 
+async def test_sitemap_omits_event_once_it_is_hidden(
+    backend: Backend, party: Party, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # The events of other tests must not displace this one.
+    monkeypatch.setattr("services.events.application.search.MAX_SITEMAP_EVENTS", 100_000)
+    slug = (await get(backend, f"/{party.id}"))["slug"]
+    item = {"eventId": party.id, "slug": slug, "organizerId": party.organizer.id}
+    assert item in (await get(backend, "/sitemap"))["items"]
+    await backend.restrict("event", party.id, "hide")
+    assert item not in (await get(backend, "/sitemap"))["items"]
+    assert (await backend.events("GET", "/sitemap?bypass=1")).status_code == 400
+
+
 async def test_stored_feed_page_omits_event_that_was_hidden_later(
     backend: Backend, party: Party
 ) -> None:

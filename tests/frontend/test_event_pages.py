@@ -9,6 +9,7 @@ from unittest.mock import patch
 import httpx
 import pytest
 
+from services.contracts.errors import UnavailableError
 from services.frontend.application.pages import Pages
 from services.frontend.domain.pages import ROOT, TITLE, File, Scripts
 from services.frontend.gateways.page_data import HttpPageData
@@ -37,8 +38,11 @@ def event() -> dict[str, Any]:
 @pytest.fixture
 async def site(event: dict[str, Any]) -> AsyncIterator[httpx.AsyncClient]:
     def respond(request: httpx.Request) -> httpx.Response:
-        if request.url.path == "/search":
-            return httpx.Response(200, json={"items": [event]})
+        if request.url.path == "/sitemap":
+            item = {"eventId": event["eventId"], "slug": event["slug"]}
+            if event["organizer"]:
+                item["organizerId"] = event["organizer"]["userId"]
+            return httpx.Response(200, json={"items": [item]})
         return httpx.Response(200, json=ORGANIZER if request.url.host == "users" else event)
 
     async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as services:
@@ -128,3 +132,10 @@ async def test_sitemap_drops_event_and_organizer_within_three_seconds(
         sitemap = (await site.get("/sitemap.xml")).text
     assert "full-moon" not in sitemap
     assert "@luna" not in sitemap
+
+
+async def test_sitemap_is_unavailable_if_events_service_lacks_the_route() -> None:
+    transport = httpx.MockTransport(lambda _: httpx.Response(404))
+    async with httpx.AsyncClient(transport=transport) as services:
+        with pytest.raises(UnavailableError):
+            await HttpPageData("http://events", "http://users", services, ORIGIN).sitemap_paths()

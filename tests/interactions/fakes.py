@@ -12,6 +12,7 @@ from services.contracts.errors import ConflictError
 from services.interactions.domain import (
     Day,
     Event,
+    HiddenContent,
     NewEntry,
     Ratings,
     RelationEntry,
@@ -137,6 +138,11 @@ class Relation(Generic[Name]):
             owner_id == user_id and target not in exclude
             for target, owner_id, _, _ in self._rows.values()
         )
+
+    async def hidden_event_ids(self, user_id: str, hidden: HiddenContent) -> set[str]:
+        entries = await self.list_entries(user_id, EVERYTHING)
+        events = await self._targets.get_many([entry.target for entry in entries])
+        return {key for key, event in events.items() if hidden.hides_event(key, event.creator_id)}
 
     async def set_visibility(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
         self._opted_in[user_id] = opted_in

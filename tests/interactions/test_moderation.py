@@ -4,6 +4,7 @@ import json
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
@@ -11,6 +12,7 @@ from client import Person
 from in_process.backend import Backend
 from interactions.seeding import seed_event
 from services.contracts.messages import UserDeleted
+from services.interactions.domain import HiddenContent
 from services.kit.runtime.clock import utc_now
 
 
@@ -101,6 +103,17 @@ async def test_hidden_event_leaves_no_trace_until_reversed(
         assert await event.review(event.anna, 3) == 404
         await backend.restrict(*target)
     assert await event.read() == before
+
+
+async def test_own_likes_are_filtered_without_loading_visible_events(
+    backend: Backend, event: ReviewedEvent
+) -> None:
+    await backend.restrict("profile", event.anna.id, "hide")
+    path = f"/users/{event.bruno.id}/likes"
+    with patch.object(HiddenContent, "hides_event") as hides_event:
+        response = await backend.interactions("GET", path, headers=event.bruno.auth)
+    assert event.id in response.text
+    hides_event.assert_not_called()
 
 
 async def test_suspended_guest_and_cohost_leave_no_trace(

@@ -1,12 +1,13 @@
 """Tests of the lists of pictures that moderation hides."""
 
 from itertools import permutations
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 import pytest
 
 from fakes import Clock, Database
 from media.fakes import ObjectStore
+from services.contracts.errors import UnavailableError
 from services.media.application.hidden_pictures import LISTS, HiddenPictures
 from services.media.domain import Owner
 
@@ -50,3 +51,22 @@ async def test_other_replica_applies_each_change_within_one_second(store: Object
         await HiddenPictures(store).replace_list("list", version, owners)
         timer.return_value += 1.0
         assert await replica.hides(AVATAR) == bool(owners)
+
+
+async def test_preload_reads_only_nonempty_lists_before_first_request(store: ObjectStore) -> None:
+    await HiddenPictures(store).replace_list("hidden", 1, [POSTER])
+    await HiddenPictures(store).replace_list("reversed", 2, [])
+    replica = HiddenPictures(store)
+    with patch.object(store, "get", wraps=store.get) as get:
+        await replica.preload()
+        get.assert_awaited_once()
+        assert await replica.hides(POSTER)
+        get.assert_awaited_once()
+
+
+async def test_first_request_loads_lists_after_outage_during_preload(store: ObjectStore) -> None:
+    await HiddenPictures(store).replace_list("hidden", 1, [POSTER])
+    replica = HiddenPictures(store)
+    with patch.object(store, "get", side_effect=UnavailableError("the store is down")):
+        await replica.preload()
+    assert await replica.hides(POSTER)

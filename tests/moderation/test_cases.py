@@ -143,6 +143,10 @@ async def test_administrator_cannot_handle_case_about_self_or_own_team(
         case = await admin.open("profile", user_id)
         assert await admin.items("/cases", ownerId=user_id)
         assert await involved.items("/cases", ownerId=user_id) == []
+        await backend.drain()
+        for conditions in ({"caseId": case["id"]}, {"targetId": user_id}):
+            assert await admin.items("/audit-log", **conditions)
+            assert await involved.items("/audit-log", **conditions) == []
         for response in (
             await involved.decide(case),
             await involved.get(f"/cases/{case['id']}/reports"),

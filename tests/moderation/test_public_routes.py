@@ -17,7 +17,6 @@ import pytest
 import routes
 from client import Client, Person, eventually, picture, random_ip_header
 from interactions.seeding import seed_event
-from moderation.administrators import administrator
 
 ENFORCEMENT_SECONDS = 5
 WITHOUT_USER_CONTENT = ("/health", "/metrics", "/docs", "/openapi.json", "/schema")
@@ -162,15 +161,16 @@ def with_traces(responses: Responses, traces: list[str]) -> set[tuple[str, str, 
 
 @pytest.mark.parametrize(("measure", "scope"), [("hide", "target"), ("suspend", "owner")])
 async def test_measure_leaves_no_public_trace_and_reversal_restores_every_response(
-    product: Client, club: Club, measure: str, scope: str
+    product: Client, site_admin: Person, club: Club, measure: str, scope: str
 ) -> None:
-    admin = await administrator(product)
     traces = [club.event_id, club.word, club.ticket_type_id]
     if scope == "owner":
         traces += [club.account.id, club.account.username]
 
     async def send(path: str, **body: object) -> httpx.Response:
-        response = await product.users("POST", f"/admin/cases{path}", json=body, headers=admin.auth)
+        response = await product.users(
+            "POST", f"/admin/cases{path}", json=body, headers=site_admin.auth
+        )
         assert response.is_success, response.text
         await asyncio.sleep(ENFORCEMENT_SECONDS)
         return response
@@ -196,5 +196,5 @@ async def test_measure_leaves_no_public_trace_and_reversal_restores_every_respon
     after = await walk(product, club)
     # Site-wide lists also contain the events of other tests, which can end in the meantime.
     for request, response in before.items():
-        if request[1] not in {"/", "/en", "/sitemap.xml"}:
+        if request[1] not in {"/", "/en", "/sitemap", "/sitemap.xml"}:
             assert after[request] == response, request

@@ -25,6 +25,10 @@ from services.notifications.application.order_emails import OrderEmails
 from services.notifications.domain import PUSHED, notification
 from services.notifications.realtime.pushes import PushDispatcher
 from services.notifications.storage.email_queue import MongoEmailQueue
+from services.notifications.storage.hidden_notifications import (
+    MAX_UNFILTERED_EVENTS,
+    HiddenNotifications,
+)
 from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.stores import mongo_stores
 
@@ -130,6 +134,22 @@ async def test_hidden_content_is_omitted_from_every_channel_until_reversed(datab
     await restrictions.apply(restriction("profile", "bruno", "hide"), 2)
     assert len(await store.pushes_after("carla", 0, 99)) == 1
     assert await store.unread_after("carla", 0, PUSHED, 99) == []
+
+
+async def test_query_names_only_the_users_own_among_many_hidden_events(database: Mongo) -> None:
+    restrictions = Restrictions()
+    await restrictions.apply(restriction("profile", "club", "suspend"), 1)
+    await database["events"].insert_many(
+        {"_id": f"spam{number}", "creatorId": "club"} for number in range(MAX_UNFILTERED_EVENTS + 1)
+    )
+    rows = database["notifications"]
+    await rows.insert_many(
+        {"userId": user_id, "type": "new_event", "metadata": {"eventId": event_id}}
+        for user_id, event_id in (("anna", "spam1"), ("anna", "party"), ("bruno", "spam2"))
+    )
+    conditions = await HiddenNotifications(database, rows, restrictions).conditions("anna")
+    assert str(conditions).count("spam") == 1
+    assert await rows.distinct("metadata.eventId", {"$or": conditions}) == ["spam1"]
 
 
 async def test_queued_emails_of_suspended_organizer_are_dropped_except_tickets() -> None:

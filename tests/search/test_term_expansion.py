@@ -12,8 +12,10 @@ from msgspec.structs import replace
 from search.corpus import NOW, handwritten_events
 from search.test_query_plans import query_plans, record_commands
 from services.contracts.errors import InvalidError
+from services.contracts.moderation import ActiveRestrictions
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria, texts
+from services.events.domain.visibility import Visibility
 from services.events.storage.events import INDEXES, MongoEvents
 from services.events.storage.search import buckets, term_index, text_query
 from services.kit.http.cursors import Cursors
@@ -84,6 +86,16 @@ async def test_drafts_do_not_affect_typo_tolerance(database: Mongo, events: Mong
     await store(events, ["Marzipon"] * text_query.TYPOS_BELOW, Status.DRAFT)
     await database[term_index.COLLECTION].update_many({}, {"$set": {"events": OTHERS}})
     assert await search_titles(events, "marzipon") == ["Marzipan"]
+
+
+async def test_hidden_events_do_not_affect_typo_tolerance(
+    database: Mongo, events: MongoEvents
+) -> None:
+    await store(events, ["Marzipan", *["Marzipon"] * text_query.TYPOS_BELOW])
+    await database[term_index.COLLECTION].update_many({}, {"$set": {"events": OTHERS}})
+    hidden_ids = await database["events"].distinct("_id", {"title": "Marzipon"})
+    visibility = Visibility(ActiveRestrictions(hidden_events=frozenset(hidden_ids)))
+    assert await search_titles(events, "marzipon", visibility=visibility) == ["Marzipan"]
 
 
 async def test_draft_words_do_not_affect_public_search(events: MongoEvents) -> None:

@@ -1,13 +1,13 @@
 """VAT numbers, the review of organizations, and the approval of paid sales."""
 
 from typing import Any
-from unittest.mock import AsyncMock, Mock
+from unittest.mock import AsyncMock, Mock, patch
 
 import httpx
 import pytest
 from msgspec.structs import replace
 
-from client import Person
+from client import Person, eventually
 from in_process.backend import Backend
 from services import catalogue
 from services.contracts.errors import ConflictError, InvalidError
@@ -174,6 +174,26 @@ async def test_denial_lasts_until_next_approval(backend: Backend) -> None:
         await shop.json(REQUEST, shop.club)
         await backend.set_seller(shop.club, legalName=f"After {decision}")
         assert await approvals.is_denied(shop.club.id) == (decision != "approve")
+
+
+async def test_guest_sees_denial_in_sale_terms_only_if_approval_is_required(
+    backend: Backend,
+) -> None:
+    shop = await Shop.open(backend)
+    admin = await backend.administrator()
+    await backend.set_seller(shop.club)
+    await shop.json(REQUEST, shop.club)
+
+    async def is_stopped() -> bool:
+        response = await backend.ticketing("GET", f"/events/{shop.event_id}")
+        return bool(response.json().get("paidSalesStopped"))
+
+    types = backend.dependency("ticketing", "types")
+    with patch.dict(vars(types), payment_settings=PaymentSettings(requires_seller_approval=True)):
+        assert not await is_stopped()
+        await decide(shop, admin, await pending_review(shop, admin), "reject", "other")
+        await eventually(is_stopped)
+    assert not (await shop.json("GET /events/{event}", shop.buyer)).get("paidSalesStopped")
 
 
 async def test_administrator_cannot_verify_self_or_own_team(backend: Backend) -> None:

@@ -69,3 +69,13 @@ class KeyedRequest(msgspec.Struct, frozen=True):
 
     key: str
     fingerprint: str
+
+
+class SitemapEvent(msgspec.Struct, frozen=True, rename="camel"):
+    """The fields of an event from which the sitemap's URLs are built."""
+
+    id: str
+    creator_id: str
+    creator_name: str | None = None
+    title: str | None = None
+    slug_code: str | None = None

@@ -8,6 +8,7 @@ from typing import Final
 
 from services.contracts.errors import ForbiddenError, UnauthenticatedError
 from services.contracts.roles import ORGANIZATION
+from services.events.application.models import SitemapEvent
 from services.events.application.ports import Cursors, EventRepository
 from services.events.domain import times
 from services.events.domain.event import Event, Status, naive
@@ -23,6 +24,7 @@ from services.kit.runtime.time_zones import zone_at
 from services.kit.storage.ports import Restrictions
 
 MAX_RELAXATIONS: Final = 8
+MAX_SITEMAP_EVENTS: Final = 1_000
 PUBLISHED_OR_COMPLETED: Final = frozenset({Status.PUBLISHED, Status.COMPLETED})
 
 
@@ -99,6 +101,11 @@ class SearchEvents:
             zone,
             _changes_at(effective, page.items, now) if criteria.is_cacheable(facets) else None,
         )
+
+    async def sitemap(self) -> Sequence[SitemapEvent]:
+        """Return the next public events, up to `MAX_SITEMAP_EVENTS`."""
+        visibility = Visibility(self.restrictions.active)
+        return await self.events.for_sitemap(visibility, self.clock(), MAX_SITEMAP_EVENTS)
 
     async def _zone(self, criteria: Criteria, facets: Sequence[str], now: datetime) -> str | None:
         """Return the time zone for `when` and the date facet, or None if neither is requested.

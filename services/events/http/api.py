@@ -20,6 +20,7 @@ from services.events.http.controllers import EventController, MediaUrl
 from services.events.http.feed import FeedController
 from services.events.http.internal import get_event_details, get_snapshot
 from services.events.http.search import SearchController
+from services.events.http.sitemap import list_sitemap_events
 from services.events.http.venues import VenueController
 from services.kit.http.api_docs.openapi import (
     Parameters,
@@ -204,6 +205,7 @@ API = Api(
         CollaborationController,
         VenueController,
         AdminEventController,
+        list_sitemap_events,
         get_event_details,
         get_snapshot,
     ],

@@ -9,7 +9,7 @@ import pymongo
 from msgspec.structs import replace
 from pymongo import ASCENDING, DESCENDING, IndexModel, ReturnDocument, UpdateOne
 
-from services.events.application.models import KeyedRequest, TicketType
+from services.events.application.models import KeyedRequest, SitemapEvent, TicketType
 from services.events.domain.event import Event, Status
 from services.events.domain.offers import Availability
 from services.events.domain.search.criteria import Criteria
@@ -29,7 +29,7 @@ from services.kit.runtime import write_budget
 from services.kit.runtime.clock import utc, utc_now
 from services.kit.runtime.poller import MAX_SECONDS, Poller
 from services.kit.storage import mongo
-from services.kit.storage.documents import merge_update
+from services.kit.storage.documents import from_document, merge_update
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.replica import MongoReplica
 
@@ -227,6 +227,17 @@ class MongoEvents:
 
     def _search(self, criteria: Criteria, now: datetime) -> Search:
         return Search(self._rows, self._term_index, self._places, criteria, now)
+
+    async def for_sitemap(
+        self, visibility: Visibility, now: datetime, limit: int
+    ) -> Sequence[SitemapEvent]:
+        """Return the listed, visible events that are upcoming or ongoing, earliest first."""
+        query = filters.published(now) | filters.LISTED | filters.not_hidden(visibility)
+        rows = self._rows.find(query, ["creatorId", "creatorName", "title", "slugCode"])
+        rows = rows.hint(["status", "date", "_id"]).sort(["date", "_id"])
+        rows = rows.limit(limit).batch_size(limit)
+        with pymongo.timeout(SEARCH_SECONDS):
+            return [from_document(row, SitemapEvent) async for row in rows]
 
     async def due_for_completion(self, now: datetime, limit: int) -> Sequence[str]:
         """Return the IDs of published events that are due for completion, oldest first."""

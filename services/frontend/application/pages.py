@@ -80,7 +80,7 @@ class Moved(msgspec.Struct, frozen=True):
 
 @dataclass
 class _SitemapCache:
-    """Cached page paths for the public sitemap. Loading them takes up to 150 requests."""
+    """Cached page paths for the public sitemap."""
 
     paths: Sequence[str] | None = None
     expires_at: float = 0.0

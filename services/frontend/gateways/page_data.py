@@ -17,8 +17,6 @@ from services.contracts.errors import NotFoundError, UnavailableError
 from services.frontend.domain.pages import Head, shortened
 
 T = TypeVar("T")
-PAGE_SIZE = 20
-MAX_SITEMAP_EVENTS = 1_000
 MAX_SITEMAP_ORGANIZERS = 100
 # This cache does not delay moderation, because only organizers with a visible event are listed.
 ORGANIZER_PATH_SECONDS = 30.0
@@ -95,7 +93,20 @@ class EventPage(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """A page of events."""
 
     items: list[Event]
-    next_cursor: str | None = None
+
+
+class SitemapEvent(msgspec.Struct, frozen=True, rename="camel"):
+    """The identifiers of an event's page and of its organizer's page."""
+
+    event_id: str
+    slug: str = ""
+    organizer_id: str = ""
+
+
+class Sitemap(msgspec.Struct, frozen=True):
+    """The events service's list of upcoming events."""
+
+    items: list[SitemapEvent]
 
 
 class Profile(msgspec.Struct, frozen=True):
@@ -180,10 +191,8 @@ class HttpPageData:
     async def sitemap_paths(self) -> Sequence[str]:
         """Return the page paths of upcoming events and their organizers."""
         events = await self._upcoming_events()
-        paths = [event.path for event in events]
-        organizer_ids = dict.fromkeys(
-            event.organizer.user_id for event in events if event.organizer
-        )
+        paths = [f"/events/{event.slug or event.event_id}" for event in events]
+        organizer_ids = dict.fromkeys(event.organizer_id for event in events if event.organizer_id)
         for user_id in list(organizer_ids)[:MAX_SITEMAP_ORGANIZERS]:
             with suppress(NotFoundError):
                 paths.append(await self._organizer_path(user_id))
@@ -198,22 +207,16 @@ class HttpPageData:
             self._organizer_paths[user_id] = f"/users/{profile.slug or user_id}"
         return self._organizer_paths[user_id]
 
-    async def _upcoming_events(self) -> Sequence[Event]:
-        """Return the next upcoming events, up to `MAX_SITEMAP_EVENTS`."""
-        events: list[Event] = []
-        params: dict[str, str] = {"other": "upcoming", "limit": str(PAGE_SIZE)}
-        while len(events) < MAX_SITEMAP_EVENTS:
-            content = await self._read(f"{self._events_url}/search", params)
-            page = msgspec.json.decode(content, type=EventPage)
-            events += page.items
-            if page.next_cursor is None:
-                break
-            params["cursor"] = page.next_cursor
-        return events
-
-    async def _read(self, url: str, params: Mapping[str, str] | None = None) -> bytes:
+    async def _upcoming_events(self) -> Sequence[SitemapEvent]:
         try:
-            response = await self._client.get(url, params=params)
+            return _decode(await self._read(f"{self._events_url}/sitemap"), Sitemap).items
+        except NotFoundError as error:
+            # During an upgrade, pods of release 0.1.0 do not have this route.
+            raise UnavailableError("upcoming events are unavailable") from error
+
+    async def _read(self, url: str) -> bytes:
+        try:
+            response = await self._client.get(url)
         except httpx.HTTPError as error:
             raise UnavailableError(f"{url} is unreachable") from error
         if response.status_code in {HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST}:
@@ -224,7 +227,7 @@ class HttpPageData:
 
 
 def _decode(content: bytes, kind: type[T]) -> T:
-    """Decode the JSON response for an event or user.
+    """Decode the JSON response for an event, a user or the sitemap.
 
     Raises:
         NotFoundError: the response has another shape. This happens if the requested ID is the name

@@ -17,13 +17,15 @@ from services.interactions.application.ports import (
 )
 from services.interactions.application.transactions import Transactions
 from services.interactions.application.user_lists import UserPage, is_self, load_users
-from services.interactions.application.visibility import MAX_CHECKED, Visibility
+from services.interactions.application.visibility import Visibility
 from services.interactions.domain import Event, NewEntry, User
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Outbox, Replica
 
+# How many of a user's attended events are checked against filters.
+MAX_CHECKED = Window(5_000, 0)
 # How many of the visitor's follows are read, to list followed participants first.
 MAX_FOLLOWED = Window(1_000, 0)
 
@@ -181,9 +183,7 @@ class AttendanceUseCases:
         user = await self.visibility.require_user(visitor, user_id)
         if filters.organization_id in self.visibility.hidden_from(visitor).user_ids:
             return [], 0, 0
-        excluded = await self.visibility.hidden_event_ids(
-            visitor, self.attendance, user_id, oldest=oldest
-        )
+        excluded = await self.visibility.hidden_event_ids(visitor, self.attendance, user_id)
         if user.hides_attendance and not is_self(visitor, user_id):
             total = await self.attendance.count(user_id, exclude=excluded)
             return [], total, total

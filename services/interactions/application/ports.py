@@ -7,6 +7,7 @@ from typing import Literal, Protocol, TypeVar
 from services.interactions.domain import (
     Day,
     Event,
+    HiddenContent,
     NewEntry,
     Ratings,
     RelationEntry,
@@ -114,6 +115,10 @@ class Relation(Protocol[Name_co]):
 
         Targets in `exclude` are not counted.
         """
+        ...
+
+    async def hidden_event_ids(self, user_id: str, hidden: HiddenContent) -> set[str]:
+        """Return the IDs of the events that a user likes or attends and moderation hides."""
         ...
 
     async def set_visibility(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:

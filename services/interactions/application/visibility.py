@@ -6,12 +6,8 @@ from services.contracts.errors import NotFoundError
 from services.interactions.application.ports import Relation
 from services.interactions.application.user_lists import require_user
 from services.interactions.domain import Event, HiddenContent, User, check_visible
-from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Replica, Restrictions
-
-# How many of a user's likes or attended events are checked against filters and measures.
-MAX_CHECKED = Window(5_000, 0)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -46,20 +42,10 @@ class Visibility:
         return event is not None and hidden.hides_event(event_id, event.creator_id)
 
     async def hidden_event_ids(
-        self,
-        visitor: Identity | None,
-        relation: Relation[str],
-        user_id: str,
-        *,
-        oldest: bool = False,
+        self, visitor: Identity | None, relation: Relation[str], user_id: str
     ) -> set[str]:
-        """Return the IDs of the hidden events that a user likes or attends.
-
-        The newest entries are checked, unless `oldest` is set.
-        """
+        """Return the IDs of the hidden events that a user likes or attends."""
         hidden = self.hidden_from(visitor)
         if not hidden.may_hide_events:
             return set()
-        entries = await relation.list_entries(user_id, MAX_CHECKED, oldest=oldest)
-        events = await self.events.get_many([entry.target for entry in entries])
-        return {key for key, event in events.items() if hidden.hides_event(key, event.creator_id)}
+        return await relation.hidden_event_ids(user_id, hidden)

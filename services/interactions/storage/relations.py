@@ -12,7 +12,7 @@ from pymongo import ASCENDING, DESCENDING, IndexModel, UpdateOne
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts.errors import ConflictError
-from services.interactions.domain import NewEntry, RelationEntry
+from services.interactions.domain import HiddenContent, NewEntry, RelationEntry
 from services.interactions.storage import daily_counts, target_counters
 from services.interactions.storage.daily_counts import DAILY_COUNTS, Change
 from services.kit.http.paging import Window
@@ -210,6 +210,20 @@ class MongoRelation(Generic[Name]):
         """
         query = {"userId": user_id, **_excluding("target", exclude)}
         return await self._rows.count_documents(query, session=mongo.session())
+
+    async def hidden_event_ids(self, user_id: str, hidden: HiddenContent) -> set[str]:
+        """Return the IDs of the events that a user likes or attends and moderation hides."""
+        event_ids = await self._rows.distinct("target", {"userId": user_id})
+        if not event_ids:
+            return set()
+        conditions = [
+            {"_id": {"$in": list(hidden.restrictions.hidden_events.intersection(event_ids))}},
+            {"_id": {"$in": event_ids}, "creatorId": {"$in": list(hidden.user_ids)}},
+        ]
+        rows = self._targets.find({"$or": conditions}, {"creatorId": 1}).limit(len(event_ids))
+        return {
+            row["_id"] async for row in rows if hidden.hides_event(row["_id"], row.get("creatorId"))
+        }
 
     async def set_visibility(self, user_id: str, *, hidden: bool, opted_in: bool = False) -> None:
         """Apply a user's privacy settings to all of their stored likes or attendance."""

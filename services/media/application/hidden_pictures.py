@@ -10,6 +10,7 @@ import hashlib
 import time
 import uuid
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from typing import Final
 
 import msgspec
@@ -24,6 +25,7 @@ LISTS: Final = f"{domain.ACCESS_RULES}/hidden/"
 REVISION: Final = f"{domain.ACCESS_RULES}/hidden-revision"
 MAX_AGE_SECONDS: Final = 1.0
 CONCURRENT_READS: Final = 20
+EMPTY_LIST_BYTES: Final = len(b"[]")
 NEVER: Final = float("-inf")
 
 
@@ -51,6 +53,15 @@ class HiddenPictures:
 
     async def hides(self, owner: Owner) -> bool:
         """Return whether any list contains the owner, as of at most `MAX_AGE_SECONDS` ago."""
+        await self._refresh()
+        return _hash(owner.prefix) in self._hashes
+
+    async def preload(self) -> None:
+        """Load the lists at startup. If the store is down, the first request loads them instead."""
+        with suppress(UnavailableError):
+            await self._refresh()
+
+    async def _refresh(self) -> None:
         now = self._timer()
         if now - self._checked_at >= MAX_AGE_SECONDS:
             revision = await self._store.head(REVISION)
@@ -59,14 +70,15 @@ class HiddenPictures:
                     await self._load()
                     self._revision = revision.etag
             self._checked_at = now
-        return _hash(owner.prefix) in self._hashes
 
     async def _load(self) -> None:
-        latest_keys = {key.rpartition("/")[0]: key for key in await self._sorted_keys(LISTS)}
-        new_keys = [key for key in latest_keys.values() if key not in self._hashes_by_key]
+        sizes = {entry.key: entry.size async for entry in self._store.list_objects(LISTS)}
+        latest_keys = {key.rpartition("/")[0]: key for key in sorted(sizes)}
+        keys = [key for key in latest_keys.values() if sizes[key] > EMPTY_LIST_BYTES]
+        new_keys = [key for key in keys if key not in self._hashes_by_key]
         for start in range(0, len(new_keys), CONCURRENT_READS):
             await asyncio.gather(*map(self._load_list, new_keys[start : start + CONCURRENT_READS]))
-        self._hashes_by_key = {key: self._hashes_by_key[key] for key in latest_keys.values()}
+        self._hashes_by_key = {key: self._hashes_by_key[key] for key in keys}
         self._hashes = frozenset[str]().union(*self._hashes_by_key.values())
 
     async def _load_list(self, key: str) -> None:

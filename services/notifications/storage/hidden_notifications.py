@@ -7,13 +7,15 @@ from collections.abc import Mapping
 from typing import Any
 
 from services.contracts.moderation import ActiveRestrictions, review_target_id
-from services.kit.storage.mongo import Document, Mongo
+from services.kit.storage.mongo import Collection, Document, Mongo
 from services.kit.storage.ports import Restrictions
 from services.notifications.domain import CHAT
 from services.notifications.storage.audience import EVENTS, INTERESTS, MAX_SUBJECTS
 
 # Query limit for the events of all hidden accounts. The latest events come first.
 MAX_HIDDEN_EVENTS = 20_000
+# With more hidden events than this, a query names only those in the user's notifications.
+MAX_UNFILTERED_EVENTS = 100
 # These kinds are hidden together with their event.
 EVENT_KINDS = (
     "new_event",
@@ -30,7 +32,10 @@ CHAT_TEXT_KINDS = ("message", "message-updated")
 class HiddenNotifications:
     """Translates the active restrictions into queries on the `notifications` collection."""
 
-    def __init__(self, database: Mongo, restrictions: Restrictions) -> None:
+    def __init__(
+        self, database: Mongo, notifications: Collection, restrictions: Restrictions
+    ) -> None:
+        self._notifications = notifications
         self._events = database[EVENTS]
         self._interests = database[INTERESTS]
         self._restrictions = restrictions
@@ -50,7 +55,7 @@ class HiddenNotifications:
             # The `about` field of a review notification is [author ID, event ID].
             pairs = [review_id.split(":")[::-1] for review_id in active.hidden_reviews]
             conditions.append({"type": "review", "about": {"$in": pairs}})
-        if event_ids := await self._event_ids():
+        if event_ids := await self._event_ids_for(user_id):
             liked_ids = await self._liked_without_order(user_id, event_ids)
             conditions += [
                 {"type": {"$in": EVENT_KINDS}, "metadata.eventId": {"$in": list(event_ids)}},
@@ -70,6 +75,14 @@ class HiddenNotifications:
             await self._event_ids(),
         )
         return any(ids & hidden_ids for hidden_ids in hidden_sets)
+
+    async def _event_ids_for(self, user_id: str) -> frozenset[str]:
+        """Return the hidden event IDs that a query of a user's notifications must exclude."""
+        event_ids = await self._event_ids()
+        if len(event_ids) <= MAX_UNFILTERED_EVENTS:
+            return event_ids
+        notified_ids = await self._notifications.distinct("metadata.eventId", {"userId": user_id})
+        return event_ids.intersection(notified_ids)
 
     async def _event_ids(self) -> frozenset[str]:
         """Return the IDs of hidden events and of hidden accounts' events.

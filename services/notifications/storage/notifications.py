@@ -96,7 +96,7 @@ class MongoNotifications:
     ) -> None:
         self._channels = channels
         self._restrictions = restrictions
-        self._hidden = HiddenNotifications(database, restrictions)
+        self._hidden = HiddenNotifications(database, database[COLLECTION], restrictions)
         self._rows = database[COLLECTION]
         self._recipients = database[RECIPIENTS]
         self._pending_deletions = database[PENDING_DELETIONS]

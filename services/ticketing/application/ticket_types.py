@@ -412,6 +412,12 @@ class TicketTypeUseCases:
         """Return whether an administrator has stopped an event's sales."""
         return self.restrictions.active.stops_sales(event_id, event.creator_id)
 
+    async def is_paid_sale_stopped(self, event: Event) -> bool:
+        """Return whether a rejected or revoked verification stops an event's paid orders."""
+        if not self.payment_settings.requires_seller_approval:
+            return False
+        return await self.seller_approvals.is_denied(event.creator_id)
+
     def _is_visible(self, visitor: Identity | None, event_id: str, event: Event) -> bool:
         return is_visible(event_id, event, _user_id(visitor), self.restrictions.active)
 

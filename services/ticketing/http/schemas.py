@@ -383,6 +383,9 @@ class EventView(View, frozen=True, kw_only=True):
     ] = None
     refund_policy: RefundPolicyView = ()
     sales_stopped: Annotated[bool, about("True if an administrator has stopped the sale.")] = False
+    paid_sales_stopped: Annotated[
+        bool, about("True if paid tickets cannot be ordered until the organizer is verified.")
+    ] = False
 
 
 class AdmissionInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -593,7 +596,9 @@ def ticket_view(
     )
 
 
-def event_view(event_id: str, event: Event, *, sales_stopped: bool = False) -> EventView:
+def event_view(
+    event_id: str, event: Event, *, sales_stopped: bool = False, paid_sales_stopped: bool = False
+) -> EventView:
     """Convert an event to its response schema."""
     return EventView(
         id=event_id,
@@ -604,6 +609,7 @@ def event_view(event_id: str, event: Event, *, sales_stopped: bool = False) -> E
         buyer_limit=event.buyer_limit,
         refund_policy=policy_view(event.refund_policy),
         sales_stopped=sales_stopped,
+        paid_sales_stopped=paid_sales_stopped,
     )
 
 

@@ -1,7 +1,7 @@
 """Routes for ticket types and for the sale settings of events."""
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
 
 from litestar import Controller, Request, delete, get, post, put
@@ -40,7 +40,7 @@ from services.ticketing.http.schemas import (
 
 
 def _mark_cacheable(event_id: str, types: Sequence[TicketType], now: datetime) -> None:
-    """Mark an event or its ticket types as cacheable for guests until the next price change."""
+    """Mark an event's ticket types as cacheable for guests until the next price change."""
     changes = [ticket_type.reprices_at(now) for ticket_type in types]
     mark_public(
         Public(
@@ -173,9 +173,16 @@ class EventController(Controller):
     async def event(self, event_id: FromPath[str], visitor: Visitor, types: Types) -> EventView:
         """Return ticketing's copy of an event, including its refund policy and buyer limit."""
         event = await types.visible_event(visitor, event_id)
-        _mark_cacheable(event_id, (), utc_now())
+        expires_at = None
+        if types.payment_settings.requires_seller_approval:
+            # No change stream follows the sellers, so a decision cannot invalidate this response.
+            expires_at = utc_now() + timedelta(seconds=1)
+        mark_public(Public(source_ids=(event_id,), until=expires_at, is_writer=lambda _: True))
         return schemas.event_view(
-            event_id, event, sales_stopped=types.is_sale_stopped(event_id, event)
+            event_id,
+            event,
+            sales_stopped=types.is_sale_stopped(event_id, event),
+            paid_sales_stopped=await types.is_paid_sale_stopped(event),
         )
 
     @get(

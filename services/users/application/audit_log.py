@@ -1,6 +1,6 @@
 """Stores and lists the audit entries that all services publish (ADR 76)."""
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Collection
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
@@ -43,7 +43,9 @@ class AuditEntries(Protocol):
         """Store an entry, unless its ID exists."""
         ...
 
-    async def search(self, conditions: AuditFilter, window: Window) -> Page[AuditEntry]:
+    async def search(
+        self, conditions: AuditFilter, window: Window, *, excluded_case_ids: Collection[str] = ()
+    ) -> Page[AuditEntry]:
         """Return matching entries, newest first."""
         ...
 
@@ -76,9 +78,11 @@ class AuditLog:
         )
         await self.entries.append(entry)
 
-    async def search(self, conditions: AuditFilter, window: Window) -> Page[AuditEntry]:
+    async def search(
+        self, conditions: AuditFilter, window: Window, *, excluded_case_ids: Collection[str]
+    ) -> Page[AuditEntry]:
         """Return entries for an administrator, newest first."""
-        return await self.entries.search(conditions, window)
+        return await self.entries.search(conditions, window, excluded_case_ids=excluded_case_ids)
 
     async def of_team(
         self, caller: Identity, organization_id: str, window: Window

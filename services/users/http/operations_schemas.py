@@ -73,7 +73,7 @@ class DeadLetterList(View, frozen=True):
     items: Annotated[list[DeadLetterView], about(f"At most {MAX_DEAD_LETTERS}, oldest first.")]
 
 
-class ReplayInput(Input, frozen=True):
+class ReplayInput(Input, frozen=True, forbid_unknown_fields=True):
     """How many dead letters to replay."""
 
     limit: Annotated[

@@ -1,6 +1,6 @@
 """The MongoDB repository of audit entries. It has no way to change or delete one."""
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Collection
 from datetime import timedelta
 
 import msgspec
@@ -39,9 +39,13 @@ class MongoAuditEntries:
         row = to_document(entry) | {"expiresAt": entry.occurred_at + RETENTION}
         await self._rows.update_one({"_id": entry.id}, {"$setOnInsert": row}, upsert=True)
 
-    async def search(self, conditions: AuditFilter, window: Window) -> Page[AuditEntry]:
+    async def search(
+        self, conditions: AuditFilter, window: Window, *, excluded_case_ids: Collection[str] = ()
+    ) -> Page[AuditEntry]:
         """Return matching entries, newest first."""
         query = {field: value for field, value in msgspec.to_builtins(conditions).items() if value}
+        if excluded_case_ids:
+            query["$nor"] = [{"caseId": {"$in": list(excluded_case_ids)}}]
         return await read_page(self._rows.find(query).sort(NEWEST_FIRST), AuditEntry, window)
 
     async def all_of_actor(self, user_id: str) -> AsyncIterator[AuditEntry]:

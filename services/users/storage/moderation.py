@@ -84,6 +84,10 @@ class MongoCases:
         """Return up to `MAX_CASES_PER_ACCOUNT` cases about an account or its content."""
         return await self._find({"accountIds": user_id})
 
+    async def ids_by_accounts(self, user_ids: Collection[str]) -> Sequence[str]:
+        """Return the IDs of all cases about these accounts or their content."""
+        return await self._rows.distinct("_id", {"accountIds": {"$in": list(user_ids)}})
+
     async def find_by_address(self, digest: str) -> Sequence[Case]:
         """Return up to `MAX_CASES_PER_ACCOUNT` cases whose owner had a hashed email address."""
         return await self._find({"addressDigests": digest})

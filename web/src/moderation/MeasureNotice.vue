@@ -4,7 +4,7 @@ import { t } from "@/kit/language";
 import { userId } from "@/users/session";
 
 const { kind, ownerId } = defineProps<{
-  kind: "hidden" | "salesStopped" | "payoutsHeld" | "payoutHeld";
+  kind: "hidden" | "salesStopped" | "paidSalesStopped" | "payoutsHeld" | "payoutHeld";
   ownerId: string;
 }>();
 </script>
@@ -12,8 +12,13 @@ const { kind, ownerId } = defineProps<{
 <template>
   <p class="notice bad">
     {{ t(`moderation.notice.${kind}`) }}
-    <RouterLink v-if="ownerId === userId" :to="{ name: 'moderation' }">{{
-      t("moderation.title")
-    }}</RouterLink>
+    <template v-if="ownerId === userId">
+      <RouterLink
+        v-if="kind === 'paidSalesStopped'"
+        :to="{ name: 'organizerPayouts', hash: '#verification' }"
+        >{{ t("verification.title") }}</RouterLink
+      >
+      <RouterLink v-else :to="{ name: 'moderation' }">{{ t("moderation.title") }}</RouterLink>
+    </template>
   </p>
 </template>

@@ -73,6 +73,14 @@ export function unavailableReason(type: TicketType, now = clock.value()): string
   );
 }
 
+/** Omits the paid ticket types while the organizer's paid sales are stopped. */
+export function permittedTypes(
+  types: TicketType[],
+  terms?: { paidSalesStopped?: boolean },
+): TicketType[] {
+  return terms?.paidSalesStopped ? types.filter(({ price }) => price === 0) : types;
+}
+
 /** Returns how many tickets of a type one order may have. */
 export function maxQuantity(type: TicketType): number {
   if (unavailableReason(type)) return 0;

@@ -136,7 +136,9 @@ class TextQuery:
         index = buckets.index_of(exact)
         if index is None:  # Every query word is a substring of hundreds of indexed words.
             return False
-        public = filters.all_of([exact, filters.PUBLIC])
+        public = filters.all_of(
+            [exact, filters.PUBLIC, filters.not_hidden(self.criteria.visibility)]
+        )
         # A hinted find with `skip` is cheaper than a count, which runs as an aggregation.
         last = self.rows.find_one(public, {"_id": 1}, skip=TYPOS_BELOW - 1, hint=index)
         return await last is None

@@ -1,6 +1,6 @@
 """The use cases of administrators: finding accounts, and reading and deciding cases."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from msgspec.structs import replace
@@ -96,6 +96,10 @@ class CaseReader:
             raise NotFoundError("no such case")
         await self.check_impartial(caller, case.account_ids)
         return case
+
+    async def own_case_ids(self, caller: Identity) -> Sequence[str]:
+        """Return the IDs of the cases about the caller or the caller's teams."""
+        return await self.cases.ids_by_accounts(await self._own_ids(caller))
 
     async def check_impartial(self, caller: Identity, account_ids: Iterable[str]) -> None:
         """Raise `ForbiddenError` if the caller is one of the accounts, or in the team of one."""

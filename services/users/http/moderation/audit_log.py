@@ -14,7 +14,7 @@ from services.kit.http.paging import Page
 from services.kit.http.schemas import CursorPage, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
 from services.users.application.audit_log import AuditEntry, AuditFilter, AuditLog
-from services.users.application.moderation.administration import AccountDirectory
+from services.users.application.moderation.administration import AccountDirectory, CaseReader
 from services.users.http.moderation.admin_schemas import (
     AccountReference,
     UsersById,
@@ -82,6 +82,8 @@ class AuditLogController(AdminController):
     async def list_entries(  # noqa: PLR0913 - each filter is a parameter
         self,
         *,
+        caller: Caller,
+        case_reader: NamedDependency[CaseReader],
         audit_log: NamedDependency[AuditLog],
         directory: NamedDependency[AccountDirectory],
         action: FromQuery[str | None] = None,
@@ -92,7 +94,10 @@ class AuditLogController(AdminController):
         limit: FromQuery[str | None] = None,
         cursor: FromQuery[str | None] = None,
     ) -> AuditPage:
-        """Return the actions of administrators and teams from the last two years."""
+        """Return the actions of administrators and teams from the last two years.
+
+        Entries of cases about the caller or the caller's teams are omitted.
+        """
         conditions = AuditFilter(
             action=action,
             target_id=target_id,
@@ -100,7 +105,11 @@ class AuditLogController(AdminController):
             organization_id=organization_id,
             case_id=case_id,
         )
-        page = await audit_log.search(conditions, paging.cursor_window(limit, cursor))
+        page = await audit_log.search(
+            conditions,
+            paging.cursor_window(limit, cursor),
+            excluded_case_ids=await case_reader.own_case_ids(caller),
+        )
         return await _with_names(page, directory)
 
 

@@ -4,6 +4,7 @@ from litestar import Controller, get, post
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, JSONBody
 
+from services.contracts.languages import LANGUAGES
 from services.contracts.moderation import NOTICE_EMAIL_PATH, NoticeEmail
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
@@ -21,6 +22,7 @@ from services.users.application.moderation.appeals import Appeals
 from services.users.application.moderation.notice_emails import NoticeEmails
 from services.users.application.moderation.reporting import Reporting
 from services.users.http.controllers import CLIENT_ADDRESS
+from services.users.http.moderation.parameters import one_of
 from services.users.http.moderation.schemas import (
     AppealInput,
     ModerationStatusView,
@@ -153,6 +155,7 @@ class AppealController(Controller):
     ) -> StatementPage:
         """Return the decisions with measures against the caller's account or content."""
         window = paging.cursor_window(limit, cursor)
+        language = one_of("language", language, LANGUAGES)
         statements = await appeals.statements(caller.as_user(), language)
         page = paging.page_from_lookahead(statements[window.offset :], window)
         return StatementPage.of(page, statement_view)
@@ -171,6 +174,7 @@ class AppealController(Controller):
         language: FromQuery[str | None] = None,
     ) -> StatementView:
         """Return a decision. One about an earlier account requires a verified email address."""
+        language = one_of("language", language, LANGUAGES)
         return statement_view(await appeals.statement(caller.as_user(), decision_id, language))
 
     @post(

@@ -6,6 +6,7 @@ from typing import Annotated, get_args
 from litestar.params import QueryParameter
 
 from services.contracts.errors import InvalidError
+from services.contracts.languages import LANGUAGES
 from services.contracts.moderation import TargetType
 from services.kit.http.api_docs.openapi import Parameters, described
 from services.users.application.moderation.models import CaseStatus
@@ -22,7 +23,9 @@ MODERATION_PARAMETERS: Parameters = {
     "case_id": described("The case's ID.", _UUID, format="id"),
     "report_id": described("The report's ID.", _HEX_ID, format="id"),
     "decision_id": described("The decision's ID.", _HEX_ID, format="id"),
-    "language": described("Language of the statement. The default is the account's.", "en"),
+    "language": described(
+        "Language of the statement. The default is the account's.", "en", enum=[*LANGUAGES, ""]
+    ),
     "query": described(
         "An ID, `@handle` or email address, or the start of a name or username.",
         "ali",
@@ -32,12 +35,14 @@ MODERATION_PARAMETERS: Parameters = {
         "Status of the case. `waiting` means open or appealed.", "waiting", enum=[*STATUSES, ""]
     ),
     "targetType": described("Type of the content.", "event", enum=[*TARGET_TYPES, ""]),
-    "targetId": described("ID of the content or the changed record.", _UUID),
-    "ownerId": described("ID of the account that is responsible for the content.", _UUID),
-    "actorId": described("ID of the user who acted.", _UUID),
-    "organizationId": described("ID of the organization whose team acted.", _UUID),
-    "caseId": described("ID of the moderation case.", _UUID),
-    "action": described("Name of the action.", "case.decide"),
+    "targetId": described("ID of the content or the changed record.", _UUID, format="id"),
+    "ownerId": described(
+        "ID of the account that is responsible for the content.", _UUID, format="id"
+    ),
+    "actorId": described("ID of the user who acted.", _UUID, format="id"),
+    "organizationId": described("ID of the organization whose team acted.", _UUID, format="id"),
+    "caseId": described("ID of the moderation case.", _UUID, format="id"),
+    "action": described("Name of the action.", "case.decide", format="id"),
 }
 
 

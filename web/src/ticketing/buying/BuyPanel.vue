@@ -9,7 +9,7 @@ import BuyButton from "@/ticketing/buying/BuyButton.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 import { heldItems } from "@/ticketing/buying/purchase";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
-import { useOffers, unavailableReason } from "@/ticketing/offers";
+import { permittedTypes, useOffers, unavailableReason } from "@/ticketing/offers";
 import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
 import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
 import { useSaleTerms } from "@/ticketing/queries";
@@ -22,7 +22,9 @@ const { data: terms } = useSaleTerms(() => (types.data.value?.length ? event.eve
 const isOrganizer = computed(() =>
   [event.creatorId, ...event.collaboratorIds].includes(userId.value),
 );
-const onSale = computed(() => types.data.value?.filter((type) => !unavailableReason(type)) ?? []);
+const onSale = computed(() =>
+  permittedTypes(types.data.value ?? [], terms.value).filter((type) => !unavailableReason(type)),
+);
 const paidType = computed(() => types.data.value?.find(({ price }) => price > 0));
 // The event may be sold out only because this user holds the last tickets.
 const hasHold = computed(() => heldItems(event.eventId).length > 0);
@@ -42,6 +44,10 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
       <ul v-else class="offers">
         <TicketOffer v-for="type in data" :key="type.id" :type="type" />
       </ul>
+      <template v-if="paidType && terms?.paidSalesStopped">
+        <MeasureNotice v-if="isOrganizer" kind="paidSalesStopped" :owner-id="event.creatorId" />
+        <p v-else class="notice">{{ t("ticketing.paidSalesStopped") }}</p>
+      </template>
       <p v-if="isOrganizer && data.length" class="quiet small">{{ t("ticketing.ownEvent") }}</p>
       <BuyButton v-else-if="onSale.length" :event-id="event.eventId" :types="onSale" />
       <p v-else-if="hasHold">

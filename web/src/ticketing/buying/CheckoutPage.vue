@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The checkout page of an event. */
-import { ref } from "vue";
+import { computed, ref } from "vue";
 import { useRoute } from "vue-router";
 import { useEvent } from "@/events/queries";
 import { eventRoute } from "@/events/routes";
@@ -11,8 +11,9 @@ import { t } from "@/kit/language";
 import SellerDetails from "@/moderation/verification/SellerDetails.vue";
 import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
+import { heldItems } from "@/ticketing/buying/purchase";
 import UnpaidOrder from "@/ticketing/buying/UnpaidOrder.vue";
-import { useOffers } from "@/ticketing/offers";
+import { permittedTypes, useOffers } from "@/ticketing/offers";
 import { useSaleTerms } from "@/ticketing/queries";
 import PurchaseLayout from "@/ticketing/tickets/PurchaseLayout.vue";
 import { restoreSession, userId } from "@/users/session";
@@ -21,6 +22,11 @@ const id = String(useRoute().params.id);
 const eventQuery = useEvent(() => id);
 const types = useOffers(() => id);
 const { data: terms } = useSaleTerms(() => id);
+const offered = computed(() => {
+  const allTypes = types.data.value ?? [];
+  // A buyer can still pay for tickets that were reserved before paid sales stopped.
+  return heldItems(id).length ? allTypes : permittedTypes(allTypes, terms.value);
+});
 // The stored selection belongs to a user, so the form must know who is signed in.
 const isSessionKnown = ref(false);
 void restoreSession().then(() => (isSessionKnown.value = true));
@@ -47,13 +53,16 @@ void restoreSession().then(() => (isSessionKnown.value = true));
           <UnpaidOrder v-if="userId" :event-id="id" />
           <QueryResult v-slot="{ data }" :query="types">
             <OtherHolds :event-id="id" :types="data" />
+            <p v-if="offered.length < data.length" class="notice" role="alert">
+              {{ t("ticketing.paidSalesStopped") }}
+            </p>
             <CheckoutForm
-              v-if="data.length"
+              v-if="offered.length"
               :event-id="id"
-              :types="data"
+              :types="offered"
               @changed="types.refetch()"
             />
-            <EmptyNotice v-else :text="t('ticketing.notSoldOnline')">
+            <EmptyNotice v-else-if="!data.length" :text="t('ticketing.notSoldOnline')">
               <RouterLink :to="eventRoute(event)" class="button">{{
                 t("ticketing.backToEvent")
               }}</RouterLink>

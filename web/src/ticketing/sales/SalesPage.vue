@@ -60,6 +60,11 @@ const { data: terms } = useSaleTerms(() => id);
         :kind="event.isHidden ? 'hidden' : 'salesStopped'"
         :owner-id="event.creatorId"
       />
+      <MeasureNotice
+        v-if="terms?.paidSalesStopped"
+        kind="paidSalesStopped"
+        :owner-id="event.creatorId"
+      />
       <SalesReport v-if="isCreator" :event="event" />
       <p v-else class="notice">{{ t("workspace.creatorOnly") }}</p>
     </QueryResult>
