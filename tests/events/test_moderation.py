@@ -327,6 +327,7 @@ async def test_each_team_write_appends_one_audit_entry(backend: Backend, party: 
     }
     for method, path, options in requests.values():
         (await backend.events(method, path, headers=headers, **options)).raise_for_status()
-    await backend.events("DELETE", "/venues/free-text", headers=headers)
+    rejected = await backend.events("DELETE", "/venues/free-text", headers=headers)
+    assert rejected.status_code == 400
     entries = await sent(backend, ActionAudited, actorId=manager.id)
     assert sorted(entry["action"] for entry in entries) == sorted(requests)

@@ -11,6 +11,7 @@ from services.contracts import texts
 from services.contracts.errors import (
     ConflictError,
     ForbiddenError,
+    InvalidError,
     TooManyRequestsError,
     UnavailableError,
 )
@@ -91,10 +92,14 @@ class VenueUseCases:
         return venue
 
     async def delete(self, caller: Identity, venue_id: str) -> None:
-        """Delete one of the caller's venues, if it exists."""
+        """Delete one of the caller's venues, if it exists.
+
+        Raises:
+            InvalidError: the ID is not a UUID.
+        """
         user_id = _require_organization(caller)
         if not VENUE_ID.fullmatch(venue_id):
-            return  # No such venue can exist, and arbitrary text must not reach the audit log.
+            raise InvalidError("venue_id: expected a UUID", field="venue_id")
 
         async def work() -> None:
             await self.venues.delete(user_id, venue_id)

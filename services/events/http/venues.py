@@ -112,7 +112,7 @@ class VenueController(Controller):
 
     @delete(
         "/venues/{venue_id:str}",
-        responses=documented(401, 403, 503),
+        responses=documented(400, 401, 403, 503),
         summary="Delete a saved venue",
         opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="deleteVenue",

@@ -77,6 +77,8 @@ def simplified(node: Any) -> Any:
         for key, value in node.items()
         if key != "default" or value is not None
     }
+    # msgspec declares this for a set, but accepts duplicates when it decodes one.
+    result.pop("uniqueItems", None)
     if len(result.get("allOf", ())) == 1:
         result |= result.pop("allOf")[0]
     if "enum" in result and all(isinstance(value, str) for value in result["enum"]):
