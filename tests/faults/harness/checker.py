@@ -78,7 +78,8 @@ class Checker:
         try:
             await eventually(is_idle, seconds=seconds, every=0.2)
         except AssertionError:
-            return [f"not settled within {seconds} s: {await self._pending_counts()}"]
+            pending = {name: n for name, n in (await self._pending_counts()).items() if n}
+            return [f"not settled within {seconds} s: {pending}"]
         return []
 
     async def _wait_for_erasures(self) -> list[str]:
@@ -114,7 +115,8 @@ class Checker:
             counts[f"{service} intents"] = await database["intents"].count_documents({})
         users = self._stack.database("users")
         events = self._stack.database("events")
-        sent = {row["messageId"] async for row in users["outbox"].find({}, {"messageId": 1})}
+        # The events service does not consume audit entries, notices and invitations.
+        sent = set(await users["outbox"].distinct("messageId", {"routingKey": {"$regex": "^user"}}))
         received = {row["_id"] async for row in events["inbox"].find({}, {"_id": 1})}
         counts["not received"] = len(sent - received)
         return counts | await self._observer.depths(*QUEUES)
