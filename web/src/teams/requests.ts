@@ -7,7 +7,7 @@ const HEADER = "X-Organization-Id";
 // with `x-team-permissions` in the OpenAPI documents.
 const TEAM_PATHS = [
   /^events\/(venues\/[^/]+)?$/,
-  /^events\/(?!(calendar|feed|health|tags)\b)[^/]+(\/(poster|collaboration|calendar))?$/,
+  /^events\/(?!(calendar|feed|health|sitemap|tags)\b)[^/]+(\/(poster|collaboration|calendar))?$/,
   /^ticketing\/(admission$|(events|receipts)\/|ticket-types\/(?!values$))/,
   /^ticketing\/organizations\/[^/]+\/(?!verification$)/,
   /^ticketing\/orders\/[^/]+(\/(cancellation|refund|refund\/retry|resend))?$/,
