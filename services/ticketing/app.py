@@ -290,6 +290,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         wallet=_build_wallet(settings, simulated=is_simulated),
         keys=ticket_keys,
         ticket_urls=SignedTicketUrls(app_url, ticket_keys),
+        restrictions=context.restrictions,
         transaction=database.transaction,
     )
     guest_orders = MongoGuestOrders(database)
@@ -307,7 +308,11 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         require_verified_email=settings.require_verified_email,
     )
     sales = SalesUseCases(
-        events=events, ticket_types=ticket_types, orders=orders, sales_queries=sales_queries
+        events=events,
+        ticket_types=ticket_types,
+        orders=orders,
+        sales_queries=sales_queries,
+        restrictions=context.restrictions,
     )
     statements = StatementUseCases(
         ticket_types=ticket_types, orders=orders, ledger=ledger, snapshot=database.snapshot
@@ -612,6 +617,7 @@ def build_door(  # noqa: PLR0913 - one named argument per dependency
         settings=settings,
         devices=devices,
         app_url=app_url,
+        restrictions=restrictions,
         outbox=outbox,
         transaction=database.transaction,
     )

@@ -162,6 +162,18 @@ async def test_edited_hidden_event_stays_hidden_from_invitee(
     assert response.status_code == 404
 
 
+async def test_hidden_invitee_cannot_accept_until_reversal(backend: Backend, party: Party) -> None:
+    invitee = await backend.register("organization")
+    assert await edit(backend, party, party.organizer, collaboratorIds=[invitee.id]) == 200
+
+    await backend.restrict("profile", invitee.id, "hide")
+    response = await backend.events("PUT", f"/{party.id}/collaboration", headers=invitee.auth)
+    assert response.status_code == 404
+
+    await backend.restrict("profile", invitee.id)
+    await backend.accept_invitation(invitee, party.id)
+
+
 async def test_hidden_event_can_be_cancelled_but_not_renamed_or_moved(
     backend: Backend, party: Party
 ) -> None:

@@ -89,6 +89,43 @@ async def test_lead_device_is_revoked_when_its_member_is_suspended(door: Door) -
     await scanner.sync()
 
 
+async def test_suspended_cohost_loses_door_and_attendees_until_reversal(backend: Backend) -> None:
+    cohost = await backend.register("organization")
+    door = await Door.open(backend, collaboratorIds=[cohost.id])
+    event_path = f"/events/{door.sale.event_id}"
+    await backend.accept_invitation(cohost, door.sale.event_id)
+    await backend.drain()
+    device = {"name": "Phone", "kind": "scanner", "gateId": "main"}
+    added = await backend.ticketing(
+        "POST", f"{event_path}/door/devices", json=device, headers=cohost.auth
+    )
+    paired = (await door.pair(added.json()["pairingUrl"].partition("#")[2])).json()
+    phone = Phone(backend, paired["token"], paired["config"], {})
+    ticket = await door.ticket()
+    requests = [
+        ("GET", f"{event_path}/attendees"),
+        ("GET", f"{event_path}/attendees/csv"),
+        ("GET", f"{event_path}/door/devices"),
+        ("POST", f"/tickets/{ticket.id}/admission"),
+        ("DELETE", f"/tickets/{ticket.id}/admission"),
+    ]
+
+    async def allowed_requests(caller: Person) -> list[tuple[str, str]]:
+        return [
+            (method, path)
+            for method, path in requests
+            if (await backend.ticketing(method, path, headers=caller.auth)).is_success
+        ]
+
+    await backend.restrict("profile", cohost.id, "suspend")
+    assert await allowed_requests(cohost) == []
+    assert (await phone.post("sync")).json()["code"] == "device-revoked"
+
+    await backend.restrict("profile", cohost.id)
+    assert await allowed_requests(cohost) == requests
+    await phone.sync()
+
+
 async def test_member_is_recorded_on_scans_until_erased(door: Door) -> None:
     member = await join(door.backend, door.sale.club, "door-lead")
     lead = await add_phone(door, member, "lead")

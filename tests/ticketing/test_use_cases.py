@@ -133,6 +133,7 @@ class Context(UseCases):
             wallet=None,
             keys=Keys(),
             ticket_urls=Keys(),
+            restrictions=self.restrictions,
             transaction=self.transaction,
             clock=self.clock,
         )

@@ -41,15 +41,16 @@ class CollaborationUseCases:
 
         Raises:
             ForbiddenError: the caller is a service.
-            NotFoundError: there is no invitation, the event is over, cancelled or hidden, or the
-                caller and the creator have blocked each other in either direction.
+            NotFoundError: there is no invitation, the event is over, cancelled or hidden, the
+                caller is hidden, or the caller or the creator has blocked the other.
         """
         user_id = caller.as_user()
         blocked_ids = await self.relations.blocked_ids(user_id)
 
         async def work() -> None:
             event = await self._get(event_id, user_id)
-            if Visibility(self.restrictions.active).is_hidden(event):
+            restrictions = self.restrictions.active
+            if Visibility(restrictions).is_hidden(event) or user_id in restrictions.hidden_users:
                 raise NotFoundError("no such invitation")
             await audit.record_team_action(self.outbox, caller, "event.accept-invitation", event.id)
             if user_id in event.collaborator_ids:

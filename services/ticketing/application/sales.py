@@ -8,6 +8,7 @@ import msgspec
 
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
+from services.kit.storage.ports import Restrictions
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.ports import Events, Orders, TicketTypes
 from services.ticketing.domain import buyer_limits
@@ -91,6 +92,7 @@ class SalesUseCases:
     ticket_types: TicketTypes
     orders: Orders
     sales_queries: SalesQueries
+    restrictions: Restrictions
 
     async def get_report(self, caller: Identity, event_id: str) -> Sales:
         """Return the sales report of an event.
@@ -123,7 +125,7 @@ class SalesUseCases:
             NotFoundError: no such event.
         """
         event = await get_event(self.events, event_id, caller.user_id)
-        event.check_organizer(caller.user_id)
+        event.check_organizer(caller.user_id, self.restrictions.active)
         if name.strip():
             return await self.sales_queries.search_attendees(event_id, name, window)
         return await self.sales_queries.attendees(event_id, window)
@@ -136,5 +138,5 @@ class SalesUseCases:
             NotFoundError: the event is unknown, or is another user's draft.
         """
         event = await get_event(self.events, event_id, caller.user_id)
-        event.check_organizer(caller.user_id)
+        event.check_organizer(caller.user_id, self.restrictions.active)
         return self.sales_queries.iter_attendees(event_id)

@@ -12,7 +12,7 @@ from services.contracts.errors import ConflictError, ForbiddenError, NotFoundErr
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Replica, Transaction
+from services.kit.storage.ports import Replica, Restrictions, Transaction
 from services.ticketing.application.door.account_check_in import AccountCheckIn
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.ports import Events, Orders
@@ -150,6 +150,7 @@ class TicketUseCases:
     wallet: Wallet | None
     keys: Keys
     ticket_urls: TicketUrls
+    restrictions: Restrictions
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -273,15 +274,15 @@ class TicketUseCases:
         event = await self.events.get(order.event_id) or Event()
         if event_id is not None and event_id != order.event_id:
             current_event = await get_event(self.events, event_id, caller.user_id)
-            current_event.check_organizer(caller.user_id)
+            current_event.check_organizer(caller.user_id, self.restrictions.active)
             caller.check_event(event_id)
             if isinstance(presented, UnsignedTicket):
-                event.check_organizer(caller.user_id)
+                event.check_organizer(caller.user_id, self.restrictions.active)
                 caller.check_event(order.event_id)
             return Admission(
                 order=order, ticket=ticket, event=event, rejection_reason="other-event"
             )
-        event.check_organizer(caller.user_id)
+        event.check_organizer(caller.user_id, self.restrictions.active)
         caller.check_event(order.event_id)
         # Only a signature proves that a generation above the stored one was issued.
         is_unproven = (
@@ -313,7 +314,8 @@ class TicketUseCases:
 
         async def work() -> None:
             order = await self._order_of_ticket(ticket_id)
-            (await self.events.get(order.event_id) or Event()).check_organizer(caller.user_id)
+            event = await self.events.get(order.event_id) or Event()
+            event.check_organizer(caller.user_id, self.restrictions.active)
             caller.check_event(order.event_id)
             await self.check_in.undo(order, ticket_id, caller.actor_id)
 

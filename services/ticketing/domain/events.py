@@ -137,14 +137,23 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         if not user_id or user_id != self.creator_id:
             raise ForbiddenError("eventId: you do not have permission for this event")
 
-    def check_organizer(self, user_id: str | None) -> None:
+    def check_organizer(self, user_id: str | None, restrictions: ActiveRestrictions) -> None:
         """Check that a user may check attendees in and see the attendee list.
 
         Raises:
-            ForbiddenError: the user is neither the creator nor a collaborator.
+            ForbiddenError: the user is neither the creator nor a visible collaborator.
         """
-        if not self.is_organizer(user_id):
+        if not self.allows_door_access(user_id, restrictions):
             raise ForbiddenError("eventId: you do not have permission for this event")
+
+    def allows_door_access(self, user_id: str | None, restrictions: ActiveRestrictions) -> bool:
+        """Return whether a user is the creator, or a collaborator who is not hidden.
+
+        A hidden creator has access because sold tickets stay valid. A hidden collaborator has none,
+        because the creator can neither see nor remove that collaborator.
+        """
+        is_hidden_collaborator = user_id != self.creator_id and user_id in restrictions.hidden_users
+        return self.is_organizer(user_id) and not is_hidden_collaborator
 
     def is_organizer(self, user_id: str | None) -> bool:
         """Return whether a user is the event's creator or a collaborator."""

@@ -11,7 +11,7 @@ from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox, Transaction
+from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.ticketing.application.door.ports import Devices, SettingsStore
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.ports import Events, Orders, TicketTypes
@@ -53,6 +53,7 @@ class DoorManagement:
     settings: SettingsStore
     devices: Devices
     app_url: str
+    restrictions: Restrictions
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -157,14 +158,16 @@ class DoorManagement:
 
     async def _event(self, caller: Identity, event_id: str) -> Event:
         event = await get_event(self.events, event_id, caller.user_id)
-        event.check_organizer(caller.user_id)
+        event.check_organizer(caller.user_id, self.restrictions.active)
         return event
 
     async def _list(self, event: Event, settings: DoorSettings) -> Sequence[ListedDevice]:
         now = self.clock()
         listed = []
         for device in await self.devices.list_by_event(settings.id):
-            is_authorized = event.is_organizer(device.organization_id)
+            is_authorized = event.allows_door_access(
+                device.organization_id, self.restrictions.active
+            )
             status = device.status(now, settings.closes_at(event)) if is_authorized else "revoked"
             listed.append(
                 ListedDevice(device, status, status == "active" and device.is_silent(now))

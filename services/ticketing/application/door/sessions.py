@@ -121,8 +121,8 @@ class DeviceSessions:
         if event is None:
             event = Event(status="CANCELLED")
         expires_at = settings.closes_at(event)
-        # A collaborator who leaves the event loses its devices too.
-        is_authorized = event.is_organizer(device.organization_id)
+        # A collaborator who leaves the event or is hidden loses its devices too.
+        is_authorized = event.allows_door_access(device.organization_id, self.restrictions.active)
         return DeviceSession(
             device=device,
             status=device.status(now, expires_at) if is_authorized else "revoked",
