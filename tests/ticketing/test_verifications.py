@@ -67,6 +67,21 @@ def test_badge_is_off_as_soon_as_a_reviewed_value_differs(field: str) -> None:
     assert verification.with_identity(seller.identity(user), utc_now()).state == "pending"
 
 
+def test_receipt_shows_approved_details_while_an_edit_is_pending() -> None:
+    user = User(name="Notte", username="notte")
+    seller = Seller(id="seller", details=SellerDetails(legal_name="Notte Srl", country="IT"))
+    approved = seller.identity(user)
+    verification = Verification(
+        state="pending", fingerprint="edited", changed_at=utc_now(), approved=approved
+    )
+    edited = SellerDetails(legal_name="Rival GmbH", country="DE", email="new@example.org")
+
+    assert replace(seller, details=edited).receipt_details(user) == edited
+    assert replace(seller, details=edited, verification=verification).receipt_details(
+        user
+    ) == SellerDetails(legal_name="Notte Srl", country="IT", email="new@example.org")
+
+
 @pytest.mark.parametrize(("provider", "expected"), [("stripe", True), ("none", False)])
 def test_approval_setting_applies_only_with_a_provider(provider: str, *, expected: bool) -> None:
     variables = {"PAYMENTS_PROVIDER": provider, "REQUIRE_SELLER_APPROVAL": "true"}

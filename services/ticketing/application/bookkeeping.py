@@ -27,7 +27,6 @@ from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.fees import PaymentSettings
 from services.ticketing.domain.orders import Order, balances
 from services.ticketing.domain.receipts import Receipt
-from services.ticketing.domain.sellers import SellerDetails
 from services.ticketing.domain.settlements import Settlement
 from services.ticketing.domain.totals import Booking, ReceiptLink, Totals, add_taxes
 
@@ -161,16 +160,12 @@ class Bookkeeping:
 
     async def _new_receipt(self, order: Order, event: Event, seller_id: str) -> Receipt:
         seller = await self.sellers.get(seller_id)
-        details = seller.details
-        if details is None:
-            details = SellerDetails(
-                legal_name=(await self.users.get(seller.user_id) or User()).name
-            )
+        user = await self.users.get(seller.user_id) or User()
         return receipts.for_order(
             order,
             event,
             seller_id=seller_id,
-            seller=details,
+            seller=seller.receipt_details(user),
             number=await self.receipts.next_number(seller_id),
             now=self.clock(),
         )

@@ -83,6 +83,20 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         """Whether the verification was rejected or revoked, and has not been approved since."""
         return self.verification is not None and self.verification.is_denied
 
+    def receipt_details(self, user: User) -> SellerDetails:
+        """Return the details for a receipt. Approved values take precedence over later edits."""
+        details = self.details or SellerDetails(legal_name=user.name)
+        approved = self.verification and self.verification.approved
+        if not approved:
+            return details
+        return replace(
+            details,
+            legal_name=approved.legal_name,
+            address=approved.address,
+            country=approved.country,
+            vat_number=approved.vat_number,
+        )
+
     def identity(self, user: User) -> SellerIdentity:
         """Return the current values that a verification covers, given the seller's profile."""
         details = self.details or SellerDetails(legal_name="")
