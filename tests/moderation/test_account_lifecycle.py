@@ -90,6 +90,23 @@ async def test_deletion_before_decision_does_not_evade_it(
     assert (await admin.case_of(user.id))["successors"] == [{"id": successor.id}]
 
 
+async def test_suspending_deleted_owner_hides_the_reported_event(
+    backend: Backend, admin: Administrator
+) -> None:
+    club = await backend.register("organization")
+    event_id = await backend.create_event(club, unlisted=True)
+    await backend.drain()
+    await backend.buy(await backend.register(), await backend.sell(club, event_id))
+    body_of(await report(backend, "event", event_id))
+    await delete(backend, club)
+    await backend.drain()
+    assert (await backend.events("GET", f"/{event_id}")).status_code == 200
+
+    body_of(await admin.decide(await admin.case_of(event_id), "suspend"))
+    await backend.enforce_restrictions()
+    assert (await backend.events("GET", f"/{event_id}")).status_code == 404
+
+
 async def test_deleted_successor_beyond_limit_retains_payout_hold(
     backend: Backend, admin: Administrator, monkeypatch: pytest.MonkeyPatch
 ) -> None:

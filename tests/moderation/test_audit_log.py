@@ -48,3 +48,18 @@ async def test_redelivery_neither_repeats_nor_changes_an_entry(
         await backend.dependency("users", "audit_log").record(message, message_id, utc_now())
     (entry,) = await admin.items("/audit-log", targetId=message_id)
     assert entry["action"] == "order.refund"
+
+
+async def test_cancellation_cannot_be_hidden_behind_case_about_the_viewer(
+    backend: Backend, admin: Administrator
+) -> None:
+    colleague = Administrator(backend, await backend.administrator())
+    case = await admin.open("profile", colleague.person.id)
+    event_id = await backend.create_event(await backend.register("organization"), unlisted=True)
+    body = {"reason": "fraud", "caseId": case["id"]}
+    path = f"/admin/events/{event_id}/cancellation"
+    body_of(await backend.events("POST", path, json=body, headers=admin.person.auth))
+    await backend.drain()
+
+    entries = await colleague.items("/audit-log", caseId=case["id"])
+    assert [entry["action"] for entry in entries] == ["event.cancel"]

@@ -84,6 +84,7 @@ async def test_report_leads_to_suspension_appeal_and_reversal(
         ("decision.uphold", admin.person.id),
         ("decision.reverse", admin.person.id),
     ]
+    assert [entry["reason"] for entry in entries[:2]] == ["fraud", "fraud"]
 
 
 async def test_concurrent_decisions_combine_across_cases_and_conflict_within_one(

@@ -46,7 +46,7 @@ class AuditEntries(Protocol):
     async def search(
         self, conditions: AuditFilter, window: Window, *, excluded_case_ids: Collection[str] = ()
     ) -> Page[AuditEntry]:
-        """Return matching entries, newest first."""
+        """Return matching entries, newest first, without the steps of the excluded cases."""
         ...
 
     def all_of_actor(self, user_id: str) -> AsyncIterator[AuditEntry]:

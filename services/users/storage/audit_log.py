@@ -15,6 +15,8 @@ from services.users.storage.pages import read_page
 AUDIT_LOG = "audit_log"
 RETENTION = timedelta(days=730)
 NEWEST_FIRST = [("occurredAt", DESCENDING), ("_id", DESCENDING)]
+# Other actions take their case ID from the request, so an administrator could use it to hide them.
+CASE_STEP = {"$regex": r"^(case|decision|report)\."}
 
 AUDIT_INDEXES: Indexes = {
     AUDIT_LOG: [
@@ -42,10 +44,10 @@ class MongoAuditEntries:
     async def search(
         self, conditions: AuditFilter, window: Window, *, excluded_case_ids: Collection[str] = ()
     ) -> Page[AuditEntry]:
-        """Return matching entries, newest first."""
+        """Return matching entries, newest first, without the steps of the excluded cases."""
         query = {field: value for field, value in msgspec.to_builtins(conditions).items() if value}
         if excluded_case_ids:
-            query["$nor"] = [{"caseId": {"$in": list(excluded_case_ids)}}]
+            query["$nor"] = [{"caseId": {"$in": list(excluded_case_ids)}, "action": CASE_STEP}]
         return await read_page(self._rows.find(query).sort(NEWEST_FIRST), AuditEntry, window)
 
     async def all_of_actor(self, user_id: str) -> AsyncIterator[AuditEntry]:

@@ -166,10 +166,12 @@ class Deciding:
 
         async def work() -> Case:
             before = await self.reader.get(caller, case_id)
-            case = before.decided(version, ruling, caller.as_user(), self.clock())
+            owner = await self.users.get(before.owner_id)
+            effective = ruling if owner else ruling.for_deleted_owner(before.target.type)
+            case = before.decided(version, effective, caller.as_user(), self.clock())
             decision = case.decisions[-1]
             if decision.is_in_force:
-                if owner := await self.users.get(case.owner_id):
+                if owner:
                     case = case.with_address(self.digests.address(owner.account.email))
                 await self.writer.notify_owner("statement", case, decision.id)
             await self.writer.save(before, case)
@@ -200,7 +202,8 @@ class Deciding:
             before = await self.reader.get(caller, case_id)
             case = before.resolved(version, decision_id, verdict, note)
             await self.writer.save(before, case)
-            await self.writer.audit(case, action, actor_id=caller.as_user())
+            ground = case.decision(decision_id).ruling.ground
+            await self.writer.audit(case, action, actor_id=caller.as_user(), reason=ground)
             await self.writer.notify_owner(verdict, case, decision_id)
             return case
 

@@ -101,6 +101,16 @@ class Ruling(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             reference=texts.line("reference", self.reference or "", MAX_REFERENCE),
         )
 
+    def for_deleted_owner(self, target_type: TargetType) -> "Ruling":
+        """Return a ruling that also hides the reported event if it hides the event's owner.
+
+        Erasure removes the creator's ID from an event, so hiding that account has no effect on it.
+        """
+        hiding = {Measure(MeasureType.HIDE, "owner"), Measure(MeasureType.SUSPEND, "owner")}
+        if target_type is not TargetType.EVENT or hiding.isdisjoint(self.measures):
+            return self
+        return replace(self, measures=(*self.measures, Measure(MeasureType.HIDE, "target")))
+
 
 def _valid_measure(measure: Measure, target_type: TargetType) -> Measure:
     if measure.scope == "owner" or target_type is TargetType.PROFILE:

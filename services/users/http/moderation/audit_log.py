@@ -96,7 +96,7 @@ class AuditLogController(AdminController):
     ) -> AuditPage:
         """Return the actions of administrators and teams from the last two years.
 
-        Entries of cases about the caller or the caller's teams are omitted.
+        The steps of cases about the caller or the caller's teams are omitted.
         """
         conditions = AuditFilter(
             action=action,
