@@ -4710,7 +4710,7 @@ spec:
                     - clientId
                   administrators:
                     description: Email addresses of the platform's administrators. An account gets the
-                      admin role once its address is verified and it has OTP. All others lose it.
+                      admin role once its address is verified and it has OTP. Removal revokes it.
                     type: array
                     items:
                       type: string

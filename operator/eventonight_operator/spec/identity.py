@@ -259,7 +259,7 @@ class Identity(Camel, frozen=True, kw_only=True, rename="camel"):
             Meta(
                 max_length=MAX_ADMINISTRATORS,
                 description="Email addresses of the platform's administrators. An account gets the "
-                "admin role once its address is verified and it has OTP. All others lose it.",
+                "admin role once its address is verified and it has OTP. Removal revokes it.",
             ),
         ]
         | None
