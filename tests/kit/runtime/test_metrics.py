@@ -6,7 +6,9 @@ from prometheus_client.parser import text_string_to_metric_families
 from client import Client
 from services import catalogue
 
-MAX_SERIES = 2_000
+# The limit that docs/metrics.md gives for the `route` label.
+MAX_ROUTES = 100
+MAX_SERIES_WITHOUT_ROUTE = 1_000
 
 
 async def scrape(product: Client, service: str) -> dict[str, list[float]]:
@@ -20,11 +22,26 @@ async def scrape(product: Client, service: str) -> dict[str, list[float]]:
 
 
 @pytest.mark.parametrize("service", catalogue.SERVICES)
-async def test_service_exports_a_bounded_number_of_series(product: Client, service: str) -> None:
+async def test_service_exports_build_info_and_health(product: Client, service: str) -> None:
     samples = await scrape(product, service)
     assert len(samples["eventonight_build_info"]) == 1
     assert min(samples.get("eventonight_dependency_up", []), default=1) == 1
-    assert sum(map(len, samples.values())) <= MAX_SERIES
+
+
+@pytest.mark.parametrize("service", catalogue.SERVICES)
+async def test_service_exports_a_bounded_number_of_series(product: Client, service: str) -> None:
+    # The number of series per route depends on the requests of earlier tests, so count the routes.
+    url = product.servers.url(service)
+    for number in range(MAX_ROUTES + 1):
+        await product.http.get(f"{url}/no/such/route/{number}")
+    response = await product.http.get(f"{url}/metrics")
+    routes = [
+        sample.labels.get("route")
+        for family in text_string_to_metric_families(response.text)
+        for sample in family.samples
+    ]
+    assert len(set(routes) - {None}) <= MAX_ROUTES
+    assert routes.count(None) <= MAX_SERIES_WITHOUT_ROUTE
 
 
 async def test_service_exports_dead_letter_and_free_disk_metrics(product: Client) -> None:
