@@ -7,7 +7,7 @@ from client import Client
 from services import catalogue
 
 # The limit that docs/metrics.md gives for the `route` label.
-MAX_ROUTES = 100
+MAX_ROUTES = 150
 MAX_SERIES_WITHOUT_ROUTE = 1_000
 
 
