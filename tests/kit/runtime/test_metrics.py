@@ -1,5 +1,7 @@
 """The metrics that each running service exports."""
 
+from collections import Counter
+
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
@@ -8,6 +10,8 @@ from services import catalogue
 
 # The limit that docs/metrics.md gives for the `route` label.
 MAX_ROUTES = 150
+# The latency histogram has 15 series, and the request counter has one for each of 20 status codes.
+MAX_SERIES_PER_OPERATION = 35
 MAX_SERIES_WITHOUT_ROUTE = 1_000
 
 
@@ -30,18 +34,19 @@ async def test_service_exports_build_info_and_health(product: Client, service: s
 
 @pytest.mark.parametrize("service", catalogue.SERVICES)
 async def test_service_exports_a_bounded_number_of_series(product: Client, service: str) -> None:
-    # The number of series per route depends on the requests of earlier tests, so count the routes.
+    # The total depends on the requests of earlier tests, so limit each factor instead.
     url = product.servers.url(service)
     for number in range(MAX_ROUTES + 1):
         await product.http.get(f"{url}/no/such/route/{number}")
     response = await product.http.get(f"{url}/metrics")
-    routes = [
-        sample.labels.get("route")
+    series = Counter(
+        (sample.labels.get("route"), sample.labels.get("method"))
         for family in text_string_to_metric_families(response.text)
         for sample in family.samples
-    ]
-    assert len(set(routes) - {None}) <= MAX_ROUTES
-    assert routes.count(None) <= MAX_SERIES_WITHOUT_ROUTE
+    )
+    assert series.pop((None, None)) <= MAX_SERIES_WITHOUT_ROUTE
+    assert len({route for route, _ in series}) <= MAX_ROUTES
+    assert max(series.values()) <= MAX_SERIES_PER_OPERATION
 
 
 async def test_service_exports_dead_letter_and_free_disk_metrics(product: Client) -> None:
