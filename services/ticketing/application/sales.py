@@ -121,7 +121,7 @@ class SalesUseCases:
         A non-empty `name` selects the tickets whose attendee or buyer matches each of its words.
 
         Raises:
-            ForbiddenError: the caller is neither the creator nor a collaborator.
+            ForbiddenError: the caller is neither the creator nor a visible collaborator.
             NotFoundError: no such event.
         """
         event = await get_event(self.events, event_id, caller.user_id)
@@ -134,7 +134,7 @@ class SalesUseCases:
         """Return an iterator over all attendees of an event, in purchase order.
 
         Raises:
-            ForbiddenError: the caller is neither the creator nor a collaborator.
+            ForbiddenError: the caller is neither the creator nor a visible collaborator.
             NotFoundError: the event is unknown, or is another user's draft.
         """
         event = await get_event(self.events, event_id, caller.user_id)

@@ -15,7 +15,8 @@ from services.users.storage.pages import read_page
 AUDIT_LOG = "audit_log"
 RETENTION = timedelta(days=730)
 NEWEST_FIRST = [("occurredAt", DESCENDING), ("_id", DESCENDING)]
-# Other actions take their case ID from the request, so an administrator could use it to hide them.
+# Only these actions are hidden with their case. For a cancellation or refund, the caller supplies
+# the case ID, and could choose one that hides the entry from another administrator.
 CASE_STEP = {"$regex": r"^(case|decision|report)\."}
 
 AUDIT_INDEXES: Indexes = {

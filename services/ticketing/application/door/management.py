@@ -44,7 +44,7 @@ class DoorManagement:
     """Manages an event's door. `app_url` is the web app's origin.
 
     Except for `gate_of`, each method raises `NotFoundError` for an unknown event, and
-    `ForbiddenError` unless the caller is the event's creator or a collaborator.
+    `ForbiddenError` unless the caller is the event's creator or a visible collaborator.
     """
 
     events: Events
