@@ -20,6 +20,7 @@ from services.ticketing.domain.money import major
 from services.ticketing.domain.reconciliation import Mismatch
 from services.ticketing.domain.sellers import Seller
 from services.ticketing.domain.settlements import ON_HOLD, Settlement
+from services.ticketing.storage.allotments import MongoAllotments
 from services.ticketing.storage.ledger import MongoJournal, MongoLedger
 from services.ticketing.storage.lost_orders import MongoLostOrders
 from services.ticketing.storage.orders import MongoOrders
@@ -36,6 +37,7 @@ async def statement(mongo_url: str, event_id: str) -> Statement:
     try:
         statements = StatementUseCases(
             ticket_types=MongoTicketTypes(database),
+            allotments=MongoAllotments(database),
             orders=MongoOrders(database),
             ledger=MongoLedger(database),
             snapshot=database.snapshot,

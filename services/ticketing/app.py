@@ -60,6 +60,7 @@ from services.ticketing.application.seller_data import SellerData
 from services.ticketing.application.sellers import SellerUseCases
 from services.ticketing.application.settlement_writer import SettlementWriter
 from services.ticketing.application.statement import StatementUseCases
+from services.ticketing.application.stock import Stock
 from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.tickets import TicketUseCases, Wallet
@@ -80,6 +81,7 @@ from services.ticketing.http.api import API, RouteDependencies
 from services.ticketing.http.urls import SameSiteReturnUrls, SignedCancelLinks, SignedTicketUrls
 from services.ticketing.storage.activity import MongoActivity
 from services.ticketing.storage.administration import MongoAdminQueries
+from services.ticketing.storage.allotments import MongoAllotments
 from services.ticketing.storage.bookings import MongoBookings
 from services.ticketing.storage.door.devices import MongoDevices
 from services.ticketing.storage.door.feed import MongoFeed
@@ -140,9 +142,9 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
     sales_commit = LoadSheddingCommit(database)
     management_commit = LoadSheddingCommit(database)
 
-    order_writer = OrderWriter(
-        orders=orders, ticket_types=ticket_types, ledger=ledger, outbox=context.outbox
-    )
+    allotments = MongoAllotments(database)
+    stock = Stock(ticket_types=ticket_types, allotments=allotments)
+    order_writer = OrderWriter(orders=orders, stock=stock, ledger=ledger, outbox=context.outbox)
     ticket_type_writer = TicketTypeWriter(ticket_types=ticket_types, outbox=context.outbox)
     payments = PaymentUseCases(
         events=events,
@@ -174,6 +176,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         events=events,
         users=users,
         ticket_types=ticket_types,
+        allotments=allotments,
         orders=orders,
         order_writer=order_writer,
         restrictions=context.restrictions,
@@ -315,7 +318,11 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         restrictions=context.restrictions,
     )
     statements = StatementUseCases(
-        ticket_types=ticket_types, orders=orders, ledger=ledger, snapshot=database.snapshot
+        ticket_types=ticket_types,
+        allotments=allotments,
+        orders=orders,
+        ledger=ledger,
+        snapshot=database.snapshot,
     )
     monitor = SalesMonitor(
         statements=statements, ticket_types=ticket_types, orders=orders, ledger=ledger

@@ -22,14 +22,14 @@ from services.ticketing.domain.orders import (
     Due,
     Order,
     Payment,
-    StockChange,
     Ticket,
     TicketStatus,
     WebhookEvent,
 )
 from services.ticketing.domain.organizer_messages import OrganizerMessage
 from services.ticketing.domain.refund_policies import RefundPolicy
-from services.ticketing.domain.ticket_types import TicketType
+from services.ticketing.domain.stock import Allotment, StockChange
+from services.ticketing.domain.ticket_types import TicketType, with_event_capacity
 
 CLAIM_TIMEOUT = timedelta(seconds=30)
 
@@ -96,10 +96,12 @@ class TicketTypes:
         ]
 
     async def insert(self, ticket_type: TicketType) -> None:
-        self.rows[ticket_type.id] = ticket_type
+        await self.save(ticket_type)
 
     async def save(self, ticket_type: TicketType) -> None:
         self.rows[ticket_type.id] = ticket_type
+        if ticket_type.event_capacity is not None:
+            await self.set_event_capacity(ticket_type.event_id, ticket_type.event_capacity)
 
     async def next_outdated(self, now: datetime) -> TicketType | None:
         for ticket_type in self.rows.values():
@@ -112,22 +114,22 @@ class TicketTypes:
                 return ticket_type
         return None
 
+    async def current(self, type_id: str) -> TicketType | None:
+        return await self.get(type_id)
+
     async def change_stock(self, change: StockChange) -> bool:
         ticket_type = self.rows[change.type_id]
-        is_on_sale = (
-            (ticket_type.is_open or change.is_given_away)
-            and not ticket_type.is_withdrawn
-            and change.version in {None, ticket_type.version}
-        )
-        if change.taken > 0 and (ticket_type.free < change.taken or not is_on_sale):
-            return False
-        self.rows[ticket_type.id] = replace(
-            ticket_type,
-            free=ticket_type.free - change.taken,
-            held=ticket_type.held + change.held,
-            sold=ticket_type.sold + change.sold,
-        )
-        return True
+        is_allowed = ticket_type.allows(change)
+        if is_allowed:
+            await self.save(ticket_type.with_change(change))
+        return is_allowed
+
+    async def revert_stock(self, change: StockChange) -> None:
+        await self.save(self.rows[change.type_id].with_change(change.reversed()))
+
+    async def set_event_capacity(self, event_id: str, capacity: int | None) -> None:
+        for ticket_type in with_event_capacity(await self.list_all_by_event(event_id), capacity):
+            self.rows[ticket_type.id] = ticket_type
 
     async def set_open(self, event_id: str, *, is_open: bool, is_unlisted: bool) -> None:
         for ticket_type in await self.list_by_event(event_id):
@@ -174,8 +176,40 @@ class TicketTypes:
         ]
         return {
             state: sum(getattr(ticket_type, state) for ticket_type in on_sale)
-            for state in ("free", "held", "sold")
+            for state in ("free", "held", "allotted", "sold")
         }
+
+
+class Allotments:
+    def __init__(self, database: Database) -> None:
+        self.resale_poller = Poller()
+        self.rows: Table[Allotment] = Table(database)
+
+    async def get_many(self, allotment_ids: Collection[str]) -> Sequence[Allotment]:
+        return [row for row in self.rows.values() if row.id in allotment_ids]
+
+    async def list_by_owners(
+        self, owner_ids: Collection[str], type_ids: Collection[str]
+    ) -> Sequence[Allotment]:
+        rows = self.rows.values()
+        return [row for row in rows if row.owner_id in owner_ids and row.type_id in type_ids]
+
+    async def oldest_listed(self, type_id: str, limit: int) -> Sequence[Allotment]:
+        return [row for row in self.rows.values() if row.type_id == type_id and row.listed][:limit]
+
+    async def totals(self, event_id: str) -> Sequence[tuple[str, int, int]]:
+        allotted: Counter[str] = Counter()
+        listed: Counter[str] = Counter()
+        for row in self.rows.values():
+            if row.event_id == event_id:
+                allotted[row.type_id] += row.remaining
+                listed[row.type_id] += row.listed
+        return [(type_id, count, listed[type_id]) for type_id, count in allotted.items()]
+
+    async def save(self, allotment: Allotment) -> None:
+        self.rows[allotment.id] = allotment
+        if allotment.is_closed and not allotment.is_resold:
+            del self.rows[allotment.id]
 
 
 def _fits(ticket_type: TicketType, price_range: PriceRange) -> bool:

@@ -43,6 +43,7 @@ from services.ticketing.domain.purchases import Item, Purchase
 from services.ticketing.domain.sellers import Seller, SellerDetails
 from services.ticketing.domain.settlements import Settlement
 from services.ticketing.gateways.stripe import StripePayments
+from services.ticketing.storage.allotments import MongoAllotments
 from services.ticketing.storage.events import MongoEvents
 from services.ticketing.storage.indexes import INDEXES
 from services.ticketing.storage.ledger import MongoJournal, MongoLedger
@@ -159,6 +160,7 @@ class Pod(UseCases):
         self.event_store = MongoEvents(database)
         self.users = MongoReplica(database, USERS_COLLECTION, User)
         self.types = MongoTicketTypes(database, clock=clock)
+        self.allotments = MongoAllotments(database)
         self.orders = orders
         self.ledger = MongoLedger(database)
         self.lost_orders = MongoLostOrders(database)

@@ -10,7 +10,7 @@ from hypothesis.stateful import Bundle, RuleBasedStateMachine, consumes, invaria
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, InvalidError
-from services.ticketing.domain import money, orders, ticket_types
+from services.ticketing.domain import money, orders, stock, ticket_types
 from services.ticketing.domain.orders import (
     HELD,
     SOLD,
@@ -18,9 +18,9 @@ from services.ticketing.domain.orders import (
     Dispute,
     Order,
     Payment,
-    StockChange,
     Ticket,
 )
+from services.ticketing.domain.stock import StockChange
 
 NOW = datetime(2026, 5, 1, 20, tzinfo=UTC)
 
@@ -152,7 +152,9 @@ class Sale(RuleBasedStateMachine):
         self.ledger: Counter[str] = Counter()
 
     def store(self, before: Order | None, changed: Order) -> bool:
-        for change in orders.stock_changes(before, changed):
+        plan = stock.plan(before, changed, [], {})
+        assert plan is not None
+        for change in plan.changes:
             if not self.take(change):
                 return False
         self.ledger.update(orders.ledger_changes(before, changed))

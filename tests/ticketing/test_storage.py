@@ -35,9 +35,11 @@ from services.ticketing.application.statement import Statement, StatementUseCase
 from services.ticketing.application.ticket_types import PhaseTerms, Terms
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.money import PriceRange
-from services.ticketing.domain.orders import Due, Order, Payment, StockChange, WebhookEvent
+from services.ticketing.domain.orders import Due, Order, Payment, WebhookEvent
 from services.ticketing.domain.purchases import Item, Purchase
+from services.ticketing.domain.stock import StockChange
 from services.ticketing.domain.ticket_types import TicketType
+from services.ticketing.storage.allotments import MongoAllotments
 from services.ticketing.storage.door.scans import MongoScanLog
 from services.ticketing.storage.door.settings import MongoDoorSettings
 from services.ticketing.storage.events import MongoEvents
@@ -86,6 +88,7 @@ class Replica(UseCases):
         self.event_store = MongoEvents(self.database)
         self.users = MongoReplica(self.database, USERS_COLLECTION, User)
         self.types = MongoTicketTypes(self.database)
+        self.allotments = MongoAllotments(self.database)
         self.orders = MongoOrders(self.database)
         self.ledger = MongoLedger(self.database)
         self.webhook_events = MongoWebhookEvents(self.database)
@@ -96,6 +99,7 @@ class Replica(UseCases):
         self.wire(StandaloneProvider())
         self.statements = StatementUseCases(
             ticket_types=self.types,
+            allotments=self.allotments,
             orders=self.orders,
             ledger=self.ledger,
             snapshot=self.database.snapshot,
@@ -167,14 +171,9 @@ async def test_concurrent_purchases_on_three_replicas_do_not_oversell(
 async def test_overselling_is_detected_when_stock_guard_is_disabled(
     replicas: list[Replica], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Negative control: without the conditional stock update, concurrent purchases oversell."""
-
-    async def unguarded(self: MongoTicketTypes, change: StockChange) -> bool:
-        return await guarded(self, change) or await guarded(self, replace(change, held=0, sold=0))
-
-    guarded = MongoTicketTypes.change_stock
+    """Negative control: without the stock check, concurrent purchases oversell."""
     ticket_type = await sell(replicas[0])
-    monkeypatch.setattr(MongoTicketTypes, "change_stock", unguarded)
+    monkeypatch.setattr(TicketType, "allows", lambda *_: True)
     outcomes = await buy_concurrently(replicas, ticket_type.id, 300)
     assert outcomes["held"] > 50
     assert (await replicas[0].statement()).problems

@@ -52,6 +52,7 @@ from services.ticketing.gateways.rates import CentralBankRates
 from services.ticketing.gateways.ticket_text import format_location
 from ticketing.door_fakes import NoPersonalData, ScanLog, SettingsStore
 from ticketing.fakes import (
+    Allotments,
     Events,
     Ledger,
     Orders,
@@ -115,6 +116,7 @@ class Context(UseCases):
         self.restrictions = Restrictions()
         self.intents = Intents(self.database)
         self.types = TicketTypes(self.database)
+        self.allotments = Allotments(self.database)
         self.orders = Orders(self.database)
         self.ledger = Ledger(self.database)
         self.webhook_events = WebhookEvents(self.database)
@@ -202,7 +204,7 @@ class Context(UseCases):
         tickets = [ticket for order in self.orders.rows.values() for ticket in order.tickets]
         for ticket_type in self.types.rows.values():
             statuses = [ticket.status for ticket in tickets if ticket.type_id == ticket_type.id]
-            assert ticket_type.capacity == ticket_type.free + ticket_type.held + ticket_type.sold
+            assert ticket_type.capacity == ticket_type.free + ticket_type.taken
             assert ticket_type.free >= -ticket_type.overbooked
             assert ticket_type.held == statuses.count("PENDING_PAYMENT")
             checked_in = sum(

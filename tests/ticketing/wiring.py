@@ -17,6 +17,7 @@ from services.ticketing.application.payment_sessions import PaymentSessions
 from services.ticketing.application.payments import PaymentUseCases
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.reservations import Reservations
+from services.ticketing.application.stock import Stock
 from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.webhooks import WebhookUseCases
@@ -32,6 +33,7 @@ class UseCases:
     event_store: ports.Events
     users: Replica[User]
     types: ports.TicketTypes
+    allotments: ports.Allotments
     orders: ports.Orders
     ledger: ports.Ledger
     webhook_events: ports.WebhookEvents
@@ -50,9 +52,10 @@ class UseCases:
 
     def wire(self, provider: ports.PaymentProvider | None) -> None:
         """Build the use cases. Call this again to switch the provider or a repository."""
+        self.stock = Stock(ticket_types=self.types, allotments=self.allotments)
         self.order_writer = OrderWriter(
             orders=self.orders,
-            ticket_types=self.types,
+            stock=self.stock,
             ledger=self.ledger,
             outbox=self.outbox,
             clock=self.clock,
@@ -88,6 +91,7 @@ class UseCases:
             events=self.event_store,
             users=self.users,
             ticket_types=self.types,
+            allotments=self.allotments,
             orders=self.orders,
             order_writer=self.order_writer,
             restrictions=self.restrictions,

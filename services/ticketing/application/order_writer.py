@@ -3,13 +3,12 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from msgspec.structs import replace
-
 from services.contracts.messages import Message
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox
-from services.ticketing.application.ports import Ledger, Orders, TicketTypes
-from services.ticketing.domain.orders import Order, StockChange, ledger_changes, stock_changes
+from services.ticketing.application.ports import Ledger, Orders
+from services.ticketing.application.stock import Stock
+from services.ticketing.domain.orders import Order, ledger_changes
 from services.ticketing.domain.ticket_types import TicketType
 
 
@@ -18,7 +17,7 @@ class OrderWriter:
     """Stores orders, and derives the stock and ledger changes from their old and new state."""
 
     orders: Orders
-    ticket_types: TicketTypes
+    stock: Stock
     ledger: Ledger
     outbox: Outbox
     clock: Clock = utc_now
@@ -34,7 +33,7 @@ class OrderWriter:
 
         Args:
             before: the stored order, or None for a new order.
-            after: the order to store.
+            after: the order to store. The stored tickets also record their allotments.
             messages: the messages to publish.
             expected_types: the ticket types that a new order was priced with. Their `version` is
                 an optimistic lock.
@@ -42,17 +41,10 @@ class OrderWriter:
         Returns:
             False if the stock is insufficient or a ticket type has changed. Nothing is stored then.
         """
-        versions = {ticket_type.id: ticket_type.version for ticket_type in expected_types}
-        applied_changes: list[StockChange] = []
-        for change in stock_changes(before, after):
-            version = versions.get(change.type_id)
-            if not await self.ticket_types.change_stock(replace(change, version=version)):
-                # Other orders share the transaction, so revert the changes instead of aborting.
-                for applied in applied_changes:
-                    reversal = replace(applied, held=-applied.held, sold=-applied.sold)
-                    await self.ticket_types.change_stock(reversal)
-                return False
-            applied_changes.append(change)
+        plan = await self.stock.apply_order(before, after, expected_types)
+        if plan is None:
+            return False
+        after = plan.order
         if before is None:
             await self.orders.insert(after)
         else:

@@ -16,13 +16,13 @@ from services.ticketing.domain.orders import (
     Due,
     Order,
     Payment,
-    StockChange,
     Ticket,
     TicketStatus,
     WebhookEvent,
 )
 from services.ticketing.domain.organizer_messages import OrganizerMessage
 from services.ticketing.domain.refund_policies import RefundPolicy
+from services.ticketing.domain.stock import Allotment, StockChange
 from services.ticketing.domain.ticket_types import TicketType
 
 
@@ -134,13 +134,20 @@ class TicketTypes(Protocol):
         """Return a ticket type whose price or availability has changed since it was saved."""
         ...
 
-    async def change_stock(self, change: StockChange) -> bool:
-        """Atomically update the held, sold and available counts of a ticket type.
+    async def current(self, type_id: str) -> TicketType | None:
+        """Return a ticket type, including the stock changes of the current transaction."""
+        ...
 
-        Returns:
-            False if the change needs tickets, and the ticket type has too few, is not on sale, or
-                does not have the expected version.
-        """
+    async def change_stock(self, change: StockChange) -> bool:
+        """Update a ticket type's counters. Return False if `TicketType.allows` rejects that."""
+        ...
+
+    async def revert_stock(self, change: StockChange) -> None:
+        """Undo a stock change of the current transaction."""
+        ...
+
+    async def set_event_capacity(self, event_id: str, capacity: int | None) -> None:
+        """Derive the event-wide counts of an event's ticket types, and lock all of these types."""
         ...
 
     async def set_open(self, event_id: str, *, is_open: bool, is_unlisted: bool) -> None:
@@ -181,7 +188,35 @@ class TicketTypes(Protocol):
         ...
 
     async def stock_totals(self) -> Mapping[str, int]:
-        """Return the available (`free`), held and sold ticket counts over all types on sale."""
+        """Return the free, held, allotted and sold ticket counts over all types on sale."""
+        ...
+
+
+class Allotments(Protocol):
+    """The repository of allotments. Only `Stock` may save them."""
+
+    resale_poller: Poller
+
+    async def get_many(self, allotment_ids: Collection[str]) -> Sequence[Allotment]:
+        """Return the allotments with these IDs, omitting deleted ones."""
+        ...
+
+    async def list_by_owners(
+        self, owner_ids: Collection[str], type_ids: Collection[str]
+    ) -> Sequence[Allotment]:
+        """Return these owners' allotments of these ticket types, oldest first."""
+        ...
+
+    async def oldest_listed(self, type_id: str, limit: int) -> Sequence[Allotment]:
+        """Return the tickets that are listed for resale and are neither offered nor ordered."""
+        ...
+
+    async def totals(self, event_id: str) -> Sequence[tuple[str, int, int]]:
+        """Return the ID, the allotted count and the listed count of an event's ticket types."""
+        ...
+
+    async def save(self, allotment: Allotment) -> None:
+        """Store an allotment, or delete it if it is closed and no refund depends on it."""
         ...
 
 

@@ -1,5 +1,6 @@
 """Reserves tickets for a purchase by storing a new order and deducting its tickets from stock."""
 
+from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import dataclass
 
@@ -11,6 +12,7 @@ from services.kit.storage.ports import Replica, Restrictions, Transaction
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import (
+    Allotments,
     Events,
     LoginCheck,
     Orders,
@@ -28,6 +30,7 @@ from services.ticketing.domain.orders import (
     type_ids_of,
 )
 from services.ticketing.domain.purchases import Purchase, too_many_unpaid_error
+from services.ticketing.domain.stock import StockChange, offer_owner
 from services.ticketing.domain.ticket_types import TicketType
 
 HELD_ORDERS = Counter(
@@ -52,6 +55,7 @@ class Reservations:
     events: Events
     users: Replica[User]
     ticket_types: TicketTypes
+    allotments: Allotments
     orders: Orders
     order_writer: OrderWriter
     restrictions: Restrictions
@@ -75,13 +79,25 @@ class Reservations:
                 event = await self.events.get(ticket_type.event_id)
                 if event is None or event.is_hidden_from(purchase.user_id):
                     raise NotFoundError("ticketTypeId: no such ticket type")
+        allotted = await self._count_allotted(purchase, ticket_types)
         try:
-            purchase.check_availability(ticket_types, self.clock())
+            purchase.check_availability(ticket_types, self.clock(), allotted)
         except ConflictError:
             # A sold-out response must not reveal a hidden event.
             for event_id in {ticket_type.event_id for ticket_type in ticket_types.values()}:
                 await self.check_measures(event_id, purchase.user_id)
             raise
+
+    async def _count_allotted(
+        self, purchase: Purchase, ticket_types: Mapping[str, TicketType]
+    ) -> Mapping[str, int]:
+        """Return how many tickets of each type are set aside for the buyer."""
+        counts: dict[str, int] = defaultdict(int)
+        if type_ids := [item.id for item in ticket_types.values() if item.allotted]:
+            owner_ids = [offer_owner(purchase.user_id)]
+            for allotment in await self.allotments.list_by_owners(owner_ids, type_ids):
+                counts[allotment.type_id] += allotment.remaining
+        return counts
 
     async def check_measures(self, event_id: str, buyer_id: str) -> None:
         """Check that no moderation measure prevents a purchase.
@@ -172,7 +188,8 @@ class Reservations:
         unpaid = [order for order in orders if order.status == "PENDING"]
         held, _ = count_held_and_sold([ticket for order in unpaid for ticket in order.tickets])
         if all(
-            ticket_types[type_id].free + held[type_id] >= quantity
+            ticket_types[type_id].with_change(StockChange(type_id, held=-held[type_id])).available
+            >= quantity
             for type_id, quantity in purchase.quantities.items()
         ):
             order_ids = ", ".join(order.id for order in unpaid)

@@ -32,7 +32,7 @@ OVERDUE = Gauge(
 )
 STOCK = Gauge(
     "eventonight_places",
-    "Tickets of all ticket types on sale, by state: free, held (awaiting payment) or sold.",
+    "Tickets of all ticket types on sale, by state: free, held (unpaid), allotted or sold.",
     ["state"],
 )
 UNPAID = Gauge("eventonight_unpaid_orders", "Orders awaiting payment.")

@@ -7,10 +7,10 @@ from dataclasses import dataclass, field
 import msgspec
 
 from services.kit.storage.ports import Transaction
-from services.ticketing.application.ports import Ledger, Orders, TicketTypes
+from services.ticketing.application.ports import Allotments, Ledger, Orders, TicketTypes
 from services.ticketing.domain.money import DIGITS, major
 from services.ticketing.domain.orders import SOLD, Order, count_held_and_sold
-from services.ticketing.domain.ticket_types import TicketType, currency_of
+from services.ticketing.domain.ticket_types import TicketType, currency_of, with_event_capacity
 
 
 class Statement(msgspec.Struct, frozen=True, kw_only=True):
@@ -50,9 +50,13 @@ class Statement(msgspec.Struct, frozen=True, kw_only=True):
 
         stock_lines = [
             f"{ticket_type.name}: {ticket_type.capacity} tickets = "
-            f"{ticket_type.free} free + {ticket_type.held} held + {ticket_type.sold} sold"
+            f"{ticket_type.free} free + {ticket_type.held} held + "
+            f"{ticket_type.allotted} allotted + {ticket_type.sold} sold"
             for ticket_type in self.types
         ]
+        if capacity := _event_capacity(self.types):
+            taken = sum(ticket_type.taken for ticket_type in self.types)
+            stock_lines.append(f"event capacity: {taken} of {capacity} tickets are taken")
         revenue = amount(self.received - self.refunded - self.lost - self.owed)
         money_line = (
             f"{amount(self.received)} received = {revenue} for tickets + {amount(self.refunded)} "
@@ -68,6 +72,7 @@ class StatementUseCases:
     """Builds the sales statement of an event from a consistent database snapshot."""
 
     ticket_types: TicketTypes
+    allotments: Allotments
     orders: Orders
     ledger: Ledger
     snapshot: Transaction
@@ -80,6 +85,9 @@ class StatementUseCases:
             tally = _Tally()
             async for order in self.orders.iter_by_event(event_id):
                 tally.add(order)
+            for type_id, allotted, listed in await self.allotments.totals(event_id):
+                tally.allotted[type_id] = allotted
+                tally.listed[type_id] = listed
             return _statement(event_id, types, tally, await self.ledger.balances(event_id))
 
         return await self.snapshot(work)
@@ -91,6 +99,8 @@ class _Tally:
 
     held: Counter[str] = field(default_factory=Counter)
     sold: Counter[str] = field(default_factory=Counter)
+    allotted: Counter[str] = field(default_factory=Counter)
+    listed: Counter[str] = field(default_factory=Counter)
     currencies: set[str] = field(default_factory=set)
     underpaid: list[str] = field(default_factory=list)
     received: int = 0
@@ -135,6 +145,8 @@ def _statement(
         unpaid=tally.unpaid,
         stock_problems=[
             *_stock_problems(types, tally.held, tally.sold),
+            *_allotment_problems(types, tally.allotted, tally.listed),
+            *_capacity_problems(types),
             *_missing_types(types, tally.held + tally.sold),
         ],
         money_problems=[
@@ -153,9 +165,34 @@ def _stock_problems(
         f"(orders contain {held[ticket_type.id]} held and {sold[ticket_type.id]} sold tickets)"
         for ticket_type in types
         if (ticket_type.held, ticket_type.sold) != (held[ticket_type.id], sold[ticket_type.id])
-        or ticket_type.capacity != ticket_type.free + ticket_type.held + ticket_type.sold
+        or ticket_type.capacity != ticket_type.free + ticket_type.taken
         or ticket_type.free < -ticket_type.overbooked
     ]
+
+
+def _allotment_problems(
+    types: Sequence[TicketType], allotted: Counter[str], listed: Counter[str]
+) -> Sequence[str]:
+    return [
+        f"PROBLEM {item.name}: the stock counters are inconsistent (allotments contain "
+        f"{allotted[item.id]} tickets, of which {listed[item.id]} are listed for resale)"
+        for item in types
+        if (item.allotted, item.listed) != (allotted[item.id], listed[item.id])
+    ]
+
+
+def _event_capacity(types: Sequence[TicketType]) -> int | None:
+    return next((item.event_capacity for item in types if item.event_capacity), None)
+
+
+def _capacity_problems(types: Sequence[TicketType]) -> Sequence[str]:
+    capacity = _event_capacity(types)
+    taken = sum(ticket_type.taken for ticket_type in types)
+    if capacity is not None and taken > capacity:
+        return [f"PROBLEM {taken} tickets are taken, but the event's capacity is {capacity}"]
+    if with_event_capacity(types, capacity) != list(types):
+        return ["PROBLEM the event-wide counts are outdated: set the event's capacity again"]
+    return []
 
 
 def _missing_types(types: Sequence[TicketType], tickets: Counter[str]) -> Sequence[str]:

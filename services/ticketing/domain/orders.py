@@ -6,7 +6,7 @@ state. Stock and ledger changes are computed by comparing an order before and af
 """
 
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping
 from datetime import datetime, timedelta
 from enum import StrEnum
 from operator import attrgetter
@@ -74,6 +74,11 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         admission_key: the digest of the check-in request's idempotency key, if it had one.
         generation: how often the ticket's code was replaced. Earlier generations are rejected.
         reissued_at: when the organizer last reissued the code, most recent first.
+        discount: the ticket's share of the promo code's discount. `price` is the reduced price.
+        allotment_id: the allotment that the ticket returns to when it is released.
+        listed_at: when the holder listed the ticket for resale. A listed ticket is CANCELLED,
+            retains its whole price, and has its listing as `allotment_id`.
+        holder_id: the user who received the ticket by transfer. None means the order's payer.
     """
 
     id: str
@@ -91,6 +96,10 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     vat_rate: int = 0
     retained: int = 0
     door: DoorState | None = None
+    discount: int = 0
+    allotment_id: str | None = None
+    listed_at: datetime | None = None
+    holder_id: str | None = None
 
     @property
     def booking_fee(self) -> int:
@@ -277,6 +286,13 @@ class Guest(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     email: str = ""
 
 
+class AppliedCode(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The promo code of an order. `text` is the code that the buyer entered, normalized."""
+
+    id: str
+    text: str
+
+
 class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """Tickets that were bought together; each change increments ``version``.
 
@@ -295,6 +311,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         guest: set if the organizer gave the tickets away. No account owns such an order.
         valid_until: the cut-off time of a guest list entry, after which its guests cannot enter.
         dispute_history: when disputes were opened and closed. Release 0.1.0 does not record this.
+        code: the promo code that the order was placed with.
     """
 
     id: str
@@ -320,6 +337,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     guest: Guest | None = None
     valid_until: datetime | None = None
     dispute_history: tuple[DisputeChange, ...] = ()
+    code: AppliedCode | None = None
 
     @property
     def has_failed_refund(self) -> bool:
@@ -400,6 +418,10 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def ticket(self, ticket_id: str) -> Ticket:
         """Return one of the order's tickets."""
         return next(ticket for ticket in self.tickets if ticket.id == ticket_id)
+
+    def holder_of(self, ticket: Ticket) -> str:
+        """Return the ID of the user who may use a ticket. `user_id` is always the payer."""
+        return ticket.holder_id or self.user_id
 
     def has_tickets(self, *statuses: TicketStatus) -> bool:
         """Return whether any ticket has one of these statuses."""
@@ -648,39 +670,6 @@ def without_check_in(order: Order, ticket_id: str) -> Order:
     status: TicketStatus = "DISPUTED" if order.payment.disputed else "ACTIVE"
     unused = replace(ticket, status=status, used_at=None, admission_key=None)
     return order.with_ticket(unused)
-
-
-class StockChange(msgspec.Struct, frozen=True):
-    """A change to the held and sold counts of a ticket type.
-
-    If `version` is set, tickets are taken only if the ticket type still has that version.
-    If `is_given_away` is set, tickets are also taken after the event's sale has closed.
-    """
-
-    type_id: str
-    held: int
-    sold: int
-    version: int | None = None
-    is_given_away: bool = False
-
-    @property
-    def taken(self) -> int:
-        """The number of tickets taken from the available stock. Negative for a release."""
-        return self.held + self.sold
-
-
-def stock_changes(before: Order | None, changed: Order) -> Sequence[StockChange]:
-    """Return the stock changes between two states of an order, sorted by ticket type ID."""
-    held, sold = count_held_and_sold(changed.tickets)
-    if before is not None:
-        were_held, were_sold = count_held_and_sold(before.tickets)
-        held.subtract(were_held)
-        sold.subtract(were_sold)
-    changes = [
-        StockChange(key, held[key], sold[key], is_given_away=changed.guest is not None)
-        for key in sorted({*held, *sold})
-    ]
-    return [change for change in changes if change.held or change.sold]
 
 
 def type_ids_of(*orders: Order) -> set[str]:

@@ -22,6 +22,7 @@ from services.ticketing.domain.orders import (
     Ticket,
 )
 from services.ticketing.domain.refund_policies import RefundPolicy
+from services.ticketing.domain.stock import StockChange
 from services.ticketing.domain.ticket_types import TicketType
 
 MAX_ATTENDEE_NAME = 200
@@ -80,10 +81,13 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             cancel_url=texts.web_url("cancelUrl", self.cancel_url),
         )
 
-    def check_availability(self, ticket_types: Mapping[str, TicketType], now: datetime) -> None:
+    def check_availability(
+        self, ticket_types: Mapping[str, TicketType], now: datetime, allotted: Mapping[str, int]
+    ) -> None:
         """Check that each requested ticket type is on sale and has enough tickets left.
 
-        This check only saves work. The conditional write in `OrderWriter` prevents overselling.
+        This check only saves work. `TicketType.allows` prevents overselling. `allotted` is the
+        number of tickets that are set aside for this buyer, by ticket type ID.
 
         Raises:
             NotFoundError: a ticket type does not exist.
@@ -94,11 +98,14 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         for type_id, quantity in self.quantities.items():
             ticket_type = ticket_types[type_id]
             ticket_type.check_sale(now)
-            if ticket_type.free + ticket_type.held < quantity:
+            needed = quantity - allotted.get(type_id, 0)
+            if needed <= ticket_type.available:
+                continue
+            released = StockChange(type_id, held=-ticket_type.held)
+            if ticket_type.with_change(released).available < needed:
                 raise sold_out_error()
-            if ticket_type.free < quantity:
-                message = "the remaining tickets are in other people's carts: try again later"
-                raise ConflictError(message, code="in-carts")
+            message = "the remaining tickets are in other people's carts: try again later"
+            raise ConflictError(message, code="in-carts")
 
     def check_total(self, order: Order) -> None:
         """Check that an order has the total and the refund policy that the buyer expects.

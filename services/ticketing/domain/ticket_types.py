@@ -11,6 +11,7 @@ from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError
 from services.ticketing.domain.fees import Fee
 from services.ticketing.domain.money import DEFAULT_CURRENCY
+from services.ticketing.domain.stock import StockChange
 
 # The ticket type names that existing clients suggest. Other names are allowed too.
 KNOWN_NAMES: Final = ("STANDARD", "VIP")
@@ -33,16 +34,23 @@ class Phase(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """One kind of ticket of an event.
 
-    ``capacity`` always equals ``free + held + sold``. Held tickets are awaiting payment. Each
-    published change increments ``version``. Holding or selling tickets does not.
+    ``capacity`` always equals ``free + held + allotted + sold``. Held tickets are awaiting payment.
+    Each published change increments ``version``. Holding or selling tickets does not.
 
     Args:
         price: the price after the last phase, in minor units.
+        allotted: the remaining tickets of all allotments.
+        listed: the allotted tickets that are for resale and are not part of an offer.
+        waiting: how many tickets the people on the waiting list want, not counting offers.
+        given_away: the sold tickets that went to guests.
+        event_capacity: the event's limit across all ticket types, if it has one.
+        event_free: the event's capacity minus its held, allotted and sold tickets.
+        event_waiting: the part of `event_free` that the other types' waiting lists can use.
         phases: the earlier prices, in chronological order.
         buyer_limit: the maximum number of tickets per buyer, across all orders.
         is_open: whether the event is published and the ticket type is not withdrawn.
         is_unlisted: whether the event is unlisted, and so left out of the search by price.
-        overbooked: by how many tickets the capacity was set below the held and sold ones. ``free``
+        overbooked: by how many tickets the capacity was set below the taken ones. ``free``
             can be negative by this much, so that released tickets are not sold again.
         event_start: the event start (UTC) that the sale end and the phases are relative to.
         fee: the platform fee when the event's first ticket type was created.
@@ -74,6 +82,13 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     fee: Fee = Fee()
     passes_fee: bool = False
     vat_rate: int = 0
+    allotted: int = 0
+    listed: int = 0
+    waiting: int = 0
+    given_away: int = 0
+    event_capacity: int | None = None
+    event_free: int | None = None
+    event_waiting: int = 0
 
     @property
     def is_paid(self) -> bool:
@@ -82,18 +97,63 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     @property
     def available(self) -> int:
-        """The number of tickets that are left to buy."""
-        return max(self.free, 0)
+        """The number of tickets that anyone can buy, after the waiting list is served."""
+        return max(self.free_for_sale + self.listed - self.waiting, 0)
+
+    @property
+    def free_for_allotment(self) -> int:
+        """The free tickets within the event's capacity. Negative if the type is overbooked."""
+        return self.free if self.event_free is None else min(self.free, self.event_free)
+
+    @property
+    def free_for_sale(self) -> int:
+        """`free_for_allotment`, less the places that the other types' waiting lists can use."""
+        if self.event_free is None:
+            return self.free
+        return min(self.free, max(self.event_free - self.event_waiting, 0))
+
+    @property
+    def taken(self) -> int:
+        """The number of held, allotted and sold tickets."""
+        return self.held + self.allotted + self.sold
 
     @property
     def total(self) -> int:
-        """The number of available, held and sold tickets."""
-        return self.available + self.held + self.sold
+        """The number of free, held, allotted and sold tickets."""
+        return max(self.free, 0) + self.taken
+
+    def allows(self, change: StockChange) -> bool:
+        """Return whether a stock change is possible. This check prevents overselling."""
+        issued = change.held + change.sold
+        # The quantity can be lowered after tickets were allotted.
+        exceeds_quantity = issued > 0 and self.held + self.sold + issued > self.capacity
+        if exceeds_quantity or change.taken > max(self.free_for_allotment, 0):
+            return False
+        if change.public > self.available or (change.needs_open_sale and not self.is_open):
+            return False
+        if issued <= 0 and change.taken <= 0:
+            return True
+        return not self.is_withdrawn and change.version in {None, self.version}
+
+    def with_change(self, change: StockChange) -> "TicketType":
+        """Return a copy with a stock change applied. See also `with_event_capacity`."""
+        return replace(
+            self,
+            free=self.free - change.taken,
+            held=self.held + change.held,
+            sold=self.sold + change.sold,
+            allotted=self.allotted + change.allotted,
+            listed=self.listed + change.listed,
+            waiting=self.waiting + change.waiting,
+            given_away=self.given_away + change.given_away,
+            event_free=None if self.event_free is None else self.event_free - change.taken,
+        )
 
     def is_available_at(self, now: datetime) -> bool:
         """Return whether tickets are left and the sale period includes an instant."""
         has_started = self.sale_start is None or self.sale_start <= now
-        return self.free > 0 and has_started and (self.sale_end is None or now < self.sale_end)
+        has_ended = self.sale_end is not None and self.sale_end <= now
+        return self.available > 0 and has_started and not has_ended
 
     def offer_changes_at(self, now: datetime) -> datetime | None:
         """Return when the price next changes or the sale starts or ends, or None for never."""
@@ -165,8 +225,25 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     def resized(self, quantity: int) -> "TicketType":
         """Return a copy with another capacity. Held and sold tickets stay valid."""
-        free = quantity - self.held - self.sold
+        free = quantity - self.taken
         return replace(self, capacity=quantity, free=free, overbooked=max(-free, 0))
+
+
+def with_event_capacity(types: Sequence[TicketType], capacity: int | None) -> list[TicketType]:
+    """Return all ticket types of an event, with their event-wide counts derived from their stock.
+
+    Withdrawn types must be included, because their tickets count until they are refunded.
+    """
+    if capacity is None:
+        return [
+            replace(item, event_capacity=None, event_free=None, event_waiting=0) for item in types
+        ]
+    free = capacity - sum(item.taken for item in types)
+    claims = [max(min(item.waiting - item.listed, item.free), 0) for item in types]
+    return [
+        replace(item, event_capacity=capacity, event_free=free, event_waiting=sum(claims) - claim)
+        for item, claim in zip(types, claims, strict=True)
+    ]
 
 
 def currency_of(types: Sequence[TicketType]) -> str:

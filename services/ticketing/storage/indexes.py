@@ -3,6 +3,7 @@
 from services.kit.storage import revocations
 from services.kit.storage.mongo import Indexes
 from services.ticketing.storage import (
+    allotments,
     events,
     ledger,
     lost_orders,
@@ -20,6 +21,7 @@ from services.ticketing.storage.door import devices, feed, scans
 INDEXES: Indexes = {
     **events.INDEXES,
     **ticket_types.INDEXES,
+    **allotments.INDEXES,
     **orders.INDEXES,
     orders.COLLECTION: [*orders.INDEXES[orders.COLLECTION], *feed.INDEXES],
     **devices.INDEXES,

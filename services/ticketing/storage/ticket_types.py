@@ -1,8 +1,11 @@
 """Stores ticket types and their stock counters.
 
-Tickets are taken by a conditional update that matches only if enough are available. This prevents
-overselling across pods. When concurrent requests share a transaction (a group commit), the first
-update locks the ticket type. Further changes are checked in memory and written together.
+A stock change locks the ticket type's document, and is checked against the locked counters. This
+prevents overselling across pods. When concurrent requests share a transaction (a group commit),
+further changes are checked in memory and written together.
+
+If the event has a capacity, each change also writes the event's other ticket types, so that the
+sales of different types conflict. Such changes are not buffered.
 
 ``currentPrice`` and ``hasStock`` are the values last published to other services. ``repriceAt`` is
 when the price next changes or the sale starts or ends. A background job uses these fields to find
@@ -10,9 +13,9 @@ ticket types whose changes it must publish.
 """
 
 from collections.abc import Collection, Mapping, Sequence
-from datetime import datetime
+from datetime import UTC, datetime
 
-from pymongo import ASCENDING, IndexModel, ReturnDocument
+from pymongo import ASCENDING, IndexModel, UpdateOne
 
 from services.kit.http.paging import Window
 from services.kit.runtime.batching import Batcher
@@ -22,8 +25,9 @@ from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.domain.money import PriceRange
-from services.ticketing.domain.orders import StockChange, TicketStatus
-from services.ticketing.domain.ticket_types import MAX_TYPES, TicketType
+from services.ticketing.domain.orders import TicketStatus
+from services.ticketing.domain.stock import StockChange
+from services.ticketing.domain.ticket_types import MAX_TYPES, TicketType, with_event_capacity
 
 COLLECTION = "ticket_types"
 MAX_SCHEDULED_REFUNDS = 100
@@ -45,6 +49,12 @@ INDEXES: mongo.Indexes = {
     ]
 }
 OPEN: Document = {"isOpen": True, "isWithdrawn": False}
+IMMEDIATELY = datetime(1970, 1, 1, tzinfo=UTC)
+# The equivalent of `TicketType.available`. `$min` ignores the null of an event without a capacity.
+_FREE_FOR_SALE: Document = {"$min": ["$free", {"$subtract": ["$eventFree", "$eventWaiting"]}]}
+_AVAILABLE: Document = {
+    "$subtract": [{"$sum": [_FREE_FOR_SALE, "$listed"]}, {"$ifNull": ["$waiting", 0]}]
+}
 
 
 class GroupConflictError(Exception):
@@ -111,6 +121,7 @@ class MongoTicketTypes:
     async def insert(self, ticket_type: TicketType) -> None:
         """Store a new ticket type."""
         await self._rows.insert_one(self._document(ticket_type), session=mongo.session())
+        await self._refresh_event_counts(ticket_type)
 
     async def save(self, ticket_type: TicketType) -> None:
         """Store a ticket type. Read it in the same transaction, or stock changes can be lost.
@@ -123,6 +134,11 @@ class MongoTicketTypes:
             raise GroupConflictError(ticket_type.id)
         update = merge_update(ticket_type, self._document(ticket_type))
         await self._rows.update_one({"_id": ticket_type.id}, update, session=mongo.session())
+        await self._refresh_event_counts(ticket_type)
+
+    async def _refresh_event_counts(self, ticket_type: TicketType) -> None:
+        if ticket_type.event_capacity is not None:
+            await self.set_event_capacity(ticket_type.event_id, ticket_type.event_capacity)
 
     def _document(self, ticket_type: TicketType) -> Document:
         now = self._clock()
@@ -144,46 +160,70 @@ class MongoTicketTypes:
         row = await self._rows.find_one(query, session=mongo.session())
         return None if row is None else from_document(row, TicketType)
 
+    async def current(self, type_id: str) -> TicketType | None:
+        """Return a ticket type, including the stock changes that a group commit has buffered."""
+        cached: TicketType | None = (mongo.group_state() or {}).get(type_id)
+        return cached or await self.get(type_id)
+
     async def change_stock(self, change: StockChange) -> bool:
-        """Atomically update the held, sold and available counts of a ticket type.
+        """Update a ticket type's counters in the caller's transaction.
 
         Returns:
-            False if the change needs tickets, and the ticket type has too few, is not on sale, or
-                does not have the expected version.
+            False if `TicketType.allows` rejects the change. The counters are unchanged then.
         """
+        return await self._change_stock(change, is_checked=True)
+
+    async def revert_stock(self, change: StockChange) -> None:
+        """Undo a stock change of the current transaction."""
+        await self._change_stock(change.reversed(), is_checked=False)
+
+    async def _change_stock(self, change: StockChange, *, is_checked: bool) -> bool:
         group_cache = mongo.group_state()
-        if group_cache is not None and change.type_id in group_cache:
-            return await self._change_cached_stock(change, group_cache[change.type_id])
-        query: Document = {"_id": change.type_id}
-        if change.taken > 0:
-            query |= {**_on_sale(change), "free": {"$gte": change.taken}}
-        row = await self._rows.find_one_and_update(
-            query,
-            {"$inc": _increments(change)},
-            return_document=ReturnDocument.AFTER,
-            session=mongo.session(),
-        )
-        if group_cache is not None:
-            by_id = {"_id": change.type_id}
-            group_cache[change.type_id] = row or await self._rows.find_one(
-                by_id, session=mongo.session()
-            )
-        return row is not None
-
-    async def _change_cached_stock(self, change: StockChange, row: Document | None) -> bool:
-        """Check a stock change against the transaction's cached ticket type, and queue the write.
-
-        Return False if the required tickets are unavailable.
-        """
-        if row is None:
+        cached: TicketType | None = (group_cache or {}).get(change.type_id)
+        before = cached or await self._increment(change)
+        if before is None:
             return False
-        if change.taken > 0:
-            is_on_sale = all(row[name] == expected for name, expected in _on_sale(change).items())
-            if not is_on_sale or row["free"] < change.taken:
-                return False
-        row["free"] -= change.taken
-        await mongo.increment(self._rows, {change.type_id: _increments(change)})
-        return True
+        is_allowed = not is_checked or before.allows(change)
+        if cached and is_allowed:
+            await mongo.increment(self._rows, {change.type_id: change.increments})
+        elif not cached and not is_allowed:
+            await self._increment(change.reversed())
+        after = before.with_change(change) if is_allowed else before
+        if group_cache is not None and before.event_capacity is None:
+            group_cache[change.type_id] = after
+        # `next_outdated` notices by itself when the last free ticket is taken or released.
+        if (before.free > 0) == (after.free > 0) and self._offer(before) != self._offer(after):
+            outdated = {"$set": {"repriceAt": IMMEDIATELY}}
+            await self._rows.update_one({"_id": after.id}, outdated, session=mongo.session())
+        if is_allowed and before.event_capacity is not None:
+            await self.set_event_capacity(before.event_id, before.event_capacity)
+        return is_allowed
+
+    async def _increment(self, change: StockChange) -> TicketType | None:
+        """Apply a change without a check, and return the ticket type as it was before."""
+        row = await self._rows.find_one_and_update(
+            {"_id": change.type_id}, {"$inc": change.increments}, session=mongo.session()
+        )
+        return None if row is None else from_document(row, TicketType)
+
+    def _offer(self, ticket_type: TicketType) -> tuple[bool, int]:
+        return ticket_type.available > 0, ticket_type.price_at(self._clock())
+
+    async def set_event_capacity(self, event_id: str, capacity: int | None) -> None:
+        """Derive the event-wide counts of an event's ticket types, and lock all of these types."""
+        stored = await self.list_all_by_event(event_id)
+        updates = []
+        for before, after in zip(stored, with_event_capacity(stored, capacity), strict=True):
+            fields: Document = {
+                "eventCapacity": capacity,
+                "eventFree": after.event_free,
+                "eventWaiting": after.event_waiting,
+            }
+            if self._offer(before) != self._offer(after):
+                fields["repriceAt"] = IMMEDIATELY
+            updates.append(UpdateOne({"_id": after.id}, {"$set": fields, **mongo.LOCK}))
+        if updates:
+            await self._rows.bulk_write(updates, session=mongo.session())
 
     async def set_open(self, event_id: str, *, is_open: bool, is_unlisted: bool) -> None:
         """Open or close the sale of an event, and set whether it is left out of public lists."""
@@ -244,22 +284,12 @@ class MongoTicketTypes:
         return rows[0]["count"] if rows else 0
 
     async def stock_totals(self) -> Mapping[str, int]:
-        """Return the available (`free`), held and sold ticket counts over all types on sale."""
-        sums = {state: {"$sum": {"$max": [f"${state}", 0]}} for state in ("free", "held", "sold")}
+        """Return the free, held, allotted and sold ticket counts over all types on sale."""
+        states = ("free", "held", "allotted", "sold")
+        sums = {state: {"$sum": {"$max": [f"${state}", 0]}} for state in states}
         stages = [{"$match": OPEN}, {"$group": {"_id": None, **sums}}]
         rows = await (await self._rows.aggregate(stages)).to_list()
         return {state: rows[0][state] if rows else 0 for state in sums}
-
-
-def _on_sale(change: StockChange) -> Document:
-    """Return the filter for a ticket type that is on sale and has the expected version."""
-    if change.is_given_away:
-        return {"isWithdrawn": False}
-    return OPEN if change.version is None else {**OPEN, "version": change.version}
-
-
-def _increments(change: StockChange) -> Mapping[str, int]:
-    return {"held": change.held, "sold": change.sold, "free": -change.taken}
 
 
 def _event_id_stages(
@@ -276,7 +306,7 @@ def _event_id_stages(
     if prices:
         query |= {
             "$or": prices,
-            "free": {"$gt": 0},
+            "$expr": {"$gt": [_AVAILABLE, 0]},
             "saleStart": {"$not": {"$gt": now}},
             "saleEnd": {"$not": {"$lte": now}},
         }
