@@ -58,12 +58,16 @@ nav:
           - guides/venues.md
           - guides/organizer-workspace.md
           - guides/orders-and-attendees.md
+          - guides/capacity.md
+          - guides/promoters.md
+          - guides/promo-codes.md
           - guides/run-the-door.md
           - guides/get-paid.md
           - guides/teams.md
       - Members:
           - guides/find-events.md
           - guides/buy-tickets.md
+          - guides/transfer-a-ticket.md
       - Platform engineers:
           - install.md
           - guides/go-live-with-stripe.md

@@ -6,6 +6,7 @@ from functools import partial
 
 from services.kit.caching.response_cache import BY_ID, by_id_and_parent
 from services.kit.database_context import DatabaseContext
+from services.kit.http.client_address import TrustedProxies
 from services.kit.http.cursors import Cursors
 from services.kit.identity.memberships import Memberships
 from services.kit.restore_hooks import Hook, Report, Restore, RestoreHooks
@@ -32,6 +33,7 @@ from services.ticketing.application.door.sessions import DeviceSessions
 from services.ticketing.application.door.sync import DeviceSync
 from services.ticketing.application.door.use_cases import DoorUseCases
 from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.guest_secrets import GuestSecrets
 from services.ticketing.application.guests import GuestRetention, GuestUseCases
 from services.ticketing.application.lost_orders import LostOrderUseCases
 from services.ticketing.application.measures import MeasureUseCases
@@ -46,6 +48,7 @@ from services.ticketing.application.payment_sessions import PaymentSessions
 from services.ticketing.application.payments import PaymentUseCases
 from services.ticketing.application.payouts import PayoutUseCases
 from services.ticketing.application.ports import Events, LostOrders, ReturnUrls, TicketTypes
+from services.ticketing.application.promoters import PromoterData, PromoterUseCases
 from services.ticketing.application.quotes import QuoteUseCases
 from services.ticketing.application.reconciliation import Reconciliation
 from services.ticketing.application.recovery import InvariantCheck, PaymentRecovery
@@ -53,6 +56,7 @@ from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.reissues import ReissueUseCases
 from services.ticketing.application.resends import ResendUseCases
 from services.ticketing.application.reservations import Reservations
+from services.ticketing.application.sale_settings import SaleSettings
 from services.ticketing.application.sales import SalesUseCases
 from services.ticketing.application.sales_monitor import SalesMonitor
 from services.ticketing.application.sales_overview import SalesOverviewUseCases
@@ -66,6 +70,7 @@ from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.tickets import TicketUseCases, Wallet
 from services.ticketing.application.user_data import UserData
 from services.ticketing.application.verifications import VerificationUseCases
+from services.ticketing.application.waiting_list.use_cases import build_waiting_list
 from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.domain.events import User
 from services.ticketing.domain.fees import PaymentSettings
@@ -97,6 +102,7 @@ from services.ticketing.storage.lost_orders import MongoLostOrders
 from services.ticketing.storage.orders import MongoOrders
 from services.ticketing.storage.organizer_messages import MongoOrganizerMessages
 from services.ticketing.storage.organizer_orders import MongoOrganizerOrders
+from services.ticketing.storage.promoters import MongoPromoters
 from services.ticketing.storage.receipts import MongoReceipts
 from services.ticketing.storage.reconciliation import MongoMatches
 from services.ticketing.storage.revoked_codes import RevokedCodes
@@ -106,7 +112,11 @@ from services.ticketing.storage.sellers import MongoSellers
 from services.ticketing.storage.settlements import MongoSettlements
 from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
+from services.ticketing.storage.waiting_list import MongoListings, MongoWaitingList
 from services.ticketing.storage.webhook_events import MongoWebhookEvents
+from services.ticketing.wiring.guest_buyers import build_guest_checkout
+from services.ticketing.wiring.promo_codes import build_promo_codes
+from services.ticketing.wiring.ticket_transfers import build_transfers
 
 DOOR_EPOCH = "door-epoch"
 
@@ -126,9 +136,12 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
     ledger = MongoLedger(database)
     organizer_messages = MongoOrganizerMessages(database)
     sales_queries = MongoSales(database)
+    promoters = MongoPromoters(database)
     ticket_keys = TicketKeys(database)
     revoked_codes = RevokedCodes(database, ticket_keys)
     link_key = SharedKey(database, "cancel-links")
+    guest_key = SharedKey(database, "guest-buyers")
+    guest_secrets = GuestSecrets(guest_key)
     cancel_links = SignedCancelLinks(settings.public_url(context.name), Cursors(link_key))
     return_urls = SameSiteReturnUrls(app_url)
     provider = build_provider(settings)
@@ -143,9 +156,26 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
     management_commit = LoadSheddingCommit(database)
 
     allotments = MongoAllotments(database)
+    waiting_entries = MongoWaitingList(database)
     stock = Stock(ticket_types=ticket_types, allotments=allotments)
-    order_writer = OrderWriter(orders=orders, stock=stock, ledger=ledger, outbox=context.outbox)
-    ticket_type_writer = TicketTypeWriter(ticket_types=ticket_types, outbox=context.outbox)
+    promo_codes = build_promo_codes(
+        database, events=events, orders=orders, stock=stock, outbox=context.outbox
+    )
+    min_charge = provider.min_charge if provider else lambda _: 0
+    order_writer = OrderWriter(
+        orders=orders,
+        stock=stock,
+        offers=waiting_entries,
+        ledger=ledger,
+        outbox=context.outbox,
+        code_uses=promo_codes.uses,
+    )
+    ticket_type_writer = TicketTypeWriter(
+        ticket_types=ticket_types,
+        stock=stock,
+        outbox=context.outbox,
+        promo_codes=promo_codes.codes,
+    )
     payments = PaymentUseCases(
         events=events,
         ticket_types=ticket_types,
@@ -184,6 +214,17 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         collects_payment=provider is not None,
         seller_approvals=accounting.verifications,
         requires_seller_approval=payment_settings.requires_seller_approval,
+        code_lookup=promo_codes.lookup,
+        code_uses=promo_codes.uses,
+        min_charge=min_charge,
+    )
+    waiting_list = build_waiting_list(
+        reservations,
+        entries=waiting_entries,
+        listings=MongoListings(database),
+        outbox=context.outbox,
+        transaction=database.transaction,
+        require_verified_email=settings.require_verified_email,
     )
     payment_sessions = PaymentSessions(
         orders=orders, payments=payments, provider=provider, cancel_links=cancel_links
@@ -196,6 +237,20 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         payment_sessions=payment_sessions,
         return_urls=return_urls,
         require_verified_email=settings.require_verified_email,
+        mailbox_id=guest_secrets.mailbox_id,
+    )
+    guest_checkout = build_guest_checkout(
+        database,
+        guest_secrets,
+        checkouts=checkouts,
+        payments=payments,
+        events=events,
+        users=users,
+        orders=orders,
+        order_writer=order_writer,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
+        sends_email=settings.sends_email,
     )
     lost_order_use_cases = LostOrderUseCases(
         lost_orders=lost_orders, provider=provider, transaction=database.transaction
@@ -223,6 +278,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         ticket_type_writer=ticket_type_writer,
         orders=orders,
         settlements=accounting.settlements,
+        promoters=promoters,
         outbox=context.outbox,
         transaction=database.transaction,
     )
@@ -261,6 +317,19 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         record_revocation=revoked_codes.add,
         outbox=context.outbox,
         transaction=database.transaction,
+    )
+    transfers = build_transfers(
+        database,
+        events=events,
+        users=users,
+        ticket_types=ticket_types,
+        orders=orders,
+        order_writer=order_writer,
+        revoked_codes=revoked_codes,
+        tokens=Cursors(link_key),
+        restrictions=context.restrictions,
+        outbox=context.outbox,
+        require_verified_email=settings.require_verified_email,
     )
     message_use_cases = OrganizerMessageUseCases(
         events=events,
@@ -317,9 +386,28 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         sales_queries=sales_queries,
         restrictions=context.restrictions,
     )
+    sale_settings = SaleSettings(
+        events=events,
+        ticket_types=ticket_types,
+        allotments=allotments,
+        stock=stock,
+        outbox=context.outbox,
+        transaction=database.transaction,
+    )
+    promoter_use_cases = PromoterUseCases(
+        events=events,
+        ticket_types=ticket_types,
+        orders=orders,
+        promoters=promoters,
+        app_url=app_url,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
+        transaction=database.transaction,
+    )
     statements = StatementUseCases(
         ticket_types=ticket_types,
         allotments=allotments,
+        waiting_entries=waiting_entries,
         orders=orders,
         ledger=ledger,
         snapshot=database.snapshot,
@@ -336,6 +424,9 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         sent_messages=organizer_messages,
         seller_data=accounting.seller_data,
         door_data=door.personal_data,
+        waiting_list_data=waiting_list.personal_data,
+        transfer_data=transfers.personal_data,
+        promoter_data=PromoterData(promoters=promoters),
         restrictions=context.restrictions,
     )
     consumer_use_cases = messaging.UseCases(
@@ -377,16 +468,29 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
             organizer_orders=organizer_orders,
             resends=resends,
             reissues=reissues,
+            transfers=transfers.use_cases,
             messages=message_use_cases,
             guests=guests,
+            guest_confirmations=guest_checkout.confirmations,
+            guest_buyers=guest_checkout.buyers,
+            guest_buyer_data=guest_checkout.data,
             cursors=Cursors(link_key),
+            sale_settings=sale_settings,
+            promoters=promoter_use_cases,
             sales=sales,
             sales_overview=SalesOverviewUseCases(queries=MongoSalesOverview(database)),
             tickets=tickets,
             door=door.use_cases,
+            waiting_list=waiting_list,
             quotes=QuoteUseCases(
-                ticket_types=ticket_types, ticket_type_use_cases=ticket_type_use_cases
+                ticket_types=ticket_types,
+                ticket_type_use_cases=ticket_type_use_cases,
+                allotments=allotments,
+                code_lookup=promo_codes.lookup,
+                min_charge=min_charge,
             ),
+            promo_codes=promo_codes.management,
+            trusted_proxies=TrustedProxies(settings.trusted_hops),
             sellers=accounting.sellers,
             reports=accounting.reports,
             admin_reports=accounting.admin_reports,
@@ -396,16 +500,26 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         ),
         checks={"payments": provider.ping} if provider else {},
         close=[provider.close] if provider else [],
-        prepare=[link_key.prepare, ticket_keys.prepare, lost_orders.prepare, door.epoch.prepare],
+        prepare=[
+            link_key.prepare,
+            guest_key.prepare,
+            ticket_keys.prepare,
+            lost_orders.prepare,
+            door.epoch.prepare,
+        ],
         jobs={
             "payments": webhooks.run,
             **payments.jobs,
             "refunds": refunds.run,
+            **waiting_list.jobs,
+            "ticket transfers": transfers.use_cases.run,
             **(accounting.workers.jobs if accounting.workers else {}),
             "lost orders": lost_order_use_cases.run,
             "prices": ticket_type_use_cases.run,
+            "code reservations": promo_codes.reserved_tickets.run,
             "activity monitor": ActivityMonitor(queries=MongoActivity(database)).run,
             "guest retention": GuestRetention(events=events, guest_orders=guest_orders).run,
+            "guest buyer retention": guest_checkout.data.run,
             "sales monitor": monitor.run,
             "ticket keys": ticket_keys.renew,
         },
@@ -413,7 +527,14 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
             reconcile_payments=payment_recovery.reconcile if payment_recovery else None,
             replaced_keys=[DOOR_EPOCH],
             reapply_revocations=_in_order(
-                revoked_codes.reapply, door.reapply_revocations, guests.reapply_revocations
+                revoked_codes.reapply,
+                transfers.recovery.reapply,
+                door.reapply_revocations,
+                guests.reapply_revocations,
+                guest_checkout.buyers.reapply_revocations,
+                guest_checkout.data.reapply_erasures,
+                promoters.reapply_revocations,
+                promo_codes.management.reapply_revocations,
             ),
             check_invariants=invariants.check,
         ),

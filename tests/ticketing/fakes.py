@@ -14,6 +14,7 @@ from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
 from services.ticketing.application.tickets import PrintableTicket
+from services.ticketing.domain import holders
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.money import PriceRange
 from services.ticketing.domain.orders import (
@@ -47,6 +48,12 @@ class Events(Replica[Event]):
 
     async def set_buyer_limit(self, event_id: str, limit: int) -> None:
         self.change(event_id, buyer_limit=limit)
+
+    async def set_capacity(self, event_id: str, capacity: int | None) -> None:
+        self.change(event_id, capacity=capacity)
+
+    async def set_blocks_transfers(self, event_id: str, *, blocks_transfers: bool) -> None:
+        self.change(event_id, blocks_transfers=blocks_transfers)
 
     async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None:
         self.change(event_id, refund_policy=policy)
@@ -167,6 +174,10 @@ class TicketTypes:
         self, ranges: Sequence[PriceRange], excluded_ids: Collection[str] = ()
     ) -> int:
         return len(await self.event_ids_by_price(ranges, Window(1_000, 0), excluded_ids))
+
+    async def sample_changed_event_ids(self, since: datetime, limit: int) -> Collection[str]:
+        del since  # The fake does not record when the stock changed.
+        return sorted({ticket_type.event_id for ticket_type in self.rows.values()})[:limit]
 
     async def stock_totals(self) -> Mapping[str, int]:
         on_sale = [
@@ -341,13 +352,11 @@ class Orders:
         ]
         return matches[window.offset : window.offset + window.limit], len(matches)
 
-    async def has_other_tickets(self, order: Order) -> bool:
+    async def has_other_tickets(self, order: Order, user_id: str | None = None) -> bool:
         return any(
-            row.id != order.id
-            and row.event_id == order.event_id
-            and any(ticket.counts_as_sold for ticket in row.tickets)
+            holders.attends(row, user_id or order.user_id)
             for row in self.rows.values()
-            if row.user_id == order.user_id
+            if row.id != order.id and row.event_id == order.event_id
         )
 
     async def event_ids(self, user_id: str) -> Collection[str]:

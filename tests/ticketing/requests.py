@@ -9,6 +9,7 @@ from typing import Any
 
 from client import seller_details
 from scene import Call, RouteCase, Scene, json_request, request
+from ticketing.guest_buyer import Buyer, Link, bearer
 
 TERMS = {"price": 15, "quantity": 100, "buyerLimit": 100}
 
@@ -147,6 +148,44 @@ async def _reissue(scene: Scene, route_case: RouteCase) -> Call:
     return Call(path, {"json": {"generation": 0}})
 
 
+async def _offered_ticket(scene: Scene, *, fresh: bool) -> dict[str, str]:
+    """Return the owner's open transfer of a free ticket. Pass `fresh` if the test closes it."""
+    if fresh or "transfer" not in scene.cached_ids:
+        type_id = await scene.client.sell(scene.owner, await scene.event("", fresh=True), price=0)
+        order_id = (await scene.client.checkout(scene.owner, type_id)).json()["orderId"]
+        order = await scene.client.order(scene.owner, order_id, "COMPLETED")
+        path = f"/tickets/{order['ticketIds'][0]}/transfer"
+        transfer: dict[str, str] = await _call_as_owner(scene, "POST", path, {})
+        if fresh:
+            return transfer
+        scene.cached_ids["transfer"] = json.dumps(transfer)
+    return dict(json.loads(scene.cached_ids["transfer"]))
+
+
+@request("ticketing POST /tickets/{ticket_id}/transfer")
+@request("ticketing DELETE /transfers/{transfer_id}")
+@request("ticketing GET /internal/users/{user_id}/tickets/{ticket_id}/pdf")
+async def _transfer_request(scene: Scene, route_case: RouteCase) -> Call:
+    is_withdrawn = route_case.allowed and route_case.path.startswith("/transfers/")
+    transfer = await _offered_ticket(scene, fresh=is_withdrawn)
+    path = route_case.path.format(
+        user_id=scene.owner.id, ticket_id=transfer["ticketId"], transfer_id=transfer["id"]
+    )
+    return Call(path)
+
+
+@request("ticketing POST /transfer-preview")
+async def _preview_transfer(scene: Scene, route_case: RouteCase) -> Call:
+    transfer = await _offered_ticket(scene, fresh=False)
+    return Call(route_case.path, {"json": {"token": transfer["token"]}})
+
+
+@request("ticketing POST /transfer-acceptance")
+async def _accept_transfer(scene: Scene, route_case: RouteCase) -> Call:
+    transfer = await _offered_ticket(scene, fresh=route_case.allowed)
+    return Call(route_case.path, {"json": {"token": transfer["token"], "attendeeName": "Bea"}})
+
+
 @request("ticketing POST /admission")
 async def _scan(scene: Scene, _: RouteCase) -> Call:
     return Call("/admission", {"json": {"code": await _code(scene)}})
@@ -249,6 +288,51 @@ async def _buyer_limit(scene: Scene, route_case: RouteCase) -> Call:
     return Call(route_case.path.format(event_id=event_id), {"json": {"buyerLimit": 4}})
 
 
+@request("ticketing PUT /events/{event_id}/capacity")
+@request("ticketing PUT /events/{event_id}/transfer-policy")
+@request("ticketing GET /events/{event_id}/guest-reservations")
+@request("ticketing PUT /events/{event_id}/guest-reservations/{type_id}")
+async def _sale_setting(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id = await _type(scene, fresh=route_case.allowed)
+    bodies = {
+        "capacity": {"capacity": 50},
+        "transfer-policy": {"allowsTransfers": False},
+        "{type_id}": {"size": 5},
+    }
+    body = bodies.get(route_case.path.rpartition("/")[2])
+    return Call(route_case.path.format(event_id=event_id, type_id=type_id), {"json": body})
+
+
+def _promoter() -> dict[str, str]:
+    return {"name": "Ada", "ref": uuid.uuid4().hex}
+
+
+@request("ticketing GET /events/{event_id}/promoters")
+@request("ticketing POST /events/{event_id}/promoters")
+async def _promoters(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    return Call(route_case.path.format(event_id=event_id), {"json": _promoter()})
+
+
+@request("ticketing PUT /events/{event_id}/promoters/{promoter_id}")
+@request("ticketing POST /events/{event_id}/promoters/{promoter_id}/secret")
+@request("ticketing DELETE /events/{event_id}/promoters/{promoter_id}")
+async def _change_promoter(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    promoter = await _call_as_owner(scene, "POST", f"/events/{event_id}/promoters", _promoter())
+    path = route_case.path.format(event_id=event_id, promoter_id=promoter["id"])
+    return Call(path, {"json": {"name": "Ada L."}})
+
+
+@request("ticketing GET /promoter/sales")
+async def _promoter_sales(scene: Scene, route_case: RouteCase) -> Call:
+    """Build a request whose promoter token replaces the caller's token."""
+    event_id, _ = await _type(scene)
+    promoter = await _call_as_owner(scene, "POST", f"/events/{event_id}/promoters", _promoter())
+    token = promoter["salesUrl"].partition("#")[2]
+    return Call(route_case.path, headers={"Authorization": f"Bearer {token}"})
+
+
 @request("ticketing POST /tickets/{ticket_id}/return")
 async def _return(scene: Scene, route_case: RouteCase) -> Call:
     if "free ticket" not in scene.cached_ids:
@@ -316,6 +400,37 @@ async def _message(scene: Scene, route_case: RouteCase) -> Call:
 async def _quote(scene: Scene, route_case: RouteCase) -> Call:
     event_id, type_id = await _type(scene, route_case.case)
     return Call(route_case.path.format(event_id=event_id), {"params": {"tickets": f"{type_id}:2"}})
+
+
+def _promo_code() -> dict[str, Any]:
+    return {"code": uuid.uuid4().hex, "percentOff": 20}
+
+
+@request("ticketing GET /events/{event_id}/promo-codes")
+@request("ticketing GET /events/{event_id}/promo-codes/csv")
+async def _list_promo_codes(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    return Call(route_case.path.format(event_id=event_id))
+
+
+@request("ticketing POST /events/{event_id}/promo-codes")
+@request("ticketing POST /events/{event_id}/promo-codes/batches")
+async def _add_promo_codes(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    body = {"count": 2, "percentOff": 20} if "batches" in route_case.path else _promo_code()
+    return Call(route_case.path.format(event_id=event_id), {"json": body})
+
+
+@request("ticketing GET /events/{event_id}/promo-code")
+@request("ticketing PUT /events/{event_id}/promo-codes/{code_id}")
+@request("ticketing DELETE /events/{event_id}/promo-codes/{code_id}")
+async def _promo_code_request(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene, route_case.case)
+    code = await _call_as_owner(scene, "POST", f"/events/{event_id}/promo-codes", _promo_code())
+    path = route_case.path.format(event_id=event_id, code_id=code["id"])
+    if path.endswith("promo-code"):
+        return Call(path, {"params": {"code": code["code"]}})
+    return Call(path, {"json": {"percentOff": 10}})
 
 
 @request("ticketing PUT /events/{event_id}/refund-policy")
@@ -395,3 +510,110 @@ async def _refund_as_administrator(scene: Scene, route_case: RouteCase) -> Call:
 async def _decide_verification(scene: Scene, route_case: RouteCase) -> Call:
     body = {"decision": "approve", "fingerprint": "0" * 64}
     return Call(route_case.path.format(organization_id=scene.owner.id), {"json": body})
+
+
+async def _sold_out(scene: Scene, name: str, *, fresh: bool = False) -> tuple[str, str, str]:
+    """Return the IDs of an event, of its sold-out ticket type and of the owner's ticket."""
+    key = f"sold out for {name}"
+    if fresh or key not in scene.cached_ids:
+        event_id = await scene.event("", fresh=True)
+        type_id = await scene.client.sell(scene.owner, event_id, quantity=1)
+        order = await scene.client.buy(scene.owner, type_id)
+        scene.cached_ids[key] = f"{event_id} {type_id} {order['ticketIds'][0]}"
+    event_id, type_id, ticket_id = scene.cached_ids[key].split()
+    return event_id, type_id, ticket_id
+
+
+@request("ticketing PUT /ticket-types/{type_id}/waiting-list-entry")
+@request("ticketing DELETE /ticket-types/{type_id}/waiting-list-entry")
+@request("ticketing GET /events/{event_id}/waiting-list")
+async def _waiting_list_request(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id, _ = await _sold_out(scene, "waiting")
+    path = route_case.path.format(event_id=event_id, type_id=type_id)
+    return Call(path, {"json": {"quantity": 1}} if "{type_id}" in route_case.path else {})
+
+
+@request("ticketing DELETE /events/{event_id}/waiting-list/{entry_id}")
+async def _remove_entry(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, type_id, _ = await _sold_out(scene, "removal")
+    path = f"/ticket-types/{type_id}/waiting-list-entry"
+    entry = await _call_as_owner(scene, "PUT", path, {"quantity": 1})
+    return Call(route_case.path.format(event_id=event_id, entry_id=entry["id"]))
+
+
+@request("ticketing PUT /tickets/{ticket_id}/resale")
+@request("ticketing DELETE /tickets/{ticket_id}/resale")
+async def _resale(scene: Scene, route_case: RouteCase) -> Call:
+    # A ticket can be listed only a few times.
+    _, _, ticket_id = await _sold_out(scene, "resale", fresh=route_case.allowed)
+    return Call(route_case.path.format(ticket_id=ticket_id))
+
+
+@request("ticketing POST /guest-checkout/codes")
+async def _request_guest_code(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path, {"json": {"email": Buyer(scene.client).email}})
+
+
+@request("ticketing POST /guest-checkout/tokens")
+async def _enter_guest_code(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path, {"json": await Buyer(scene.client).receive_code()})
+
+
+@request("ticketing POST /guest-checkout/sessions")
+@request("ticketing GET /guest-checkout/orders")
+async def _guest_checkout_request(scene: Scene, route_case: RouteCase) -> Call:
+    """Build a request whose guest token replaces the caller's token."""
+    buyer = Buyer(scene.client)
+    _event_id, type_id = await _type(scene)
+    options = {"json": buyer.purchase(type_id)} if route_case.path.endswith("sessions") else {}
+    headers = {} if route_case.case == "without token" else await buyer.auth()
+    return Call(route_case.path, options, headers=headers)
+
+
+async def _guest_order_link(scene: Scene, *, is_free: bool, fresh: bool) -> Link:
+    """Return the link to a guest buyer's confirmed order. Pass `fresh` to modify the order."""
+    if "guest order types" not in scene.cached_ids:
+        event_id, paid_id = await _type(scene, fresh=True)
+        await scene.client.set_refund_policy(scene.owner, event_id, 100)
+        free_id = await scene.client.sell(scene.owner, event_id, type="FREE", price=0)
+        scene.cached_ids["guest order types"] = f"{paid_id} {free_id}"
+    paid_id, free_id = scene.cached_ids["guest order types"].split()
+    type_id = free_id if is_free else paid_id
+    key = f"guest order of {type_id}"
+    if fresh or key not in scene.cached_ids:
+        link = await Buyer(scene.client).buy(type_id, pays=not is_free)
+        if fresh:
+            return link
+        scene.cached_ids[key] = f"{link.order_id} {link.token}"
+    return Link(scene.client, *scene.cached_ids[key].split())
+
+
+@request("ticketing GET /guest-orders/{order_id}")
+@request("ticketing GET /guest-orders/{order_id}/pdf")
+@request("ticketing GET /guest-orders/{order_id}/tickets/{ticket_id}/pkpass")
+@request("ticketing GET /guest-orders/{order_id}/receipts/{receipt_id}/pdf")
+@request("ticketing POST /guest-orders/{order_id}/cancellation")
+@request("ticketing GET /guest-orders/{order_id}/return-quote")
+@request("ticketing POST /guest-orders/{order_id}/return")
+@request("ticketing POST /guest-orders/{order_id}/tickets/{ticket_id}/return")
+@request("ticketing POST /guest-orders/{order_id}/refund/retry")
+@request("ticketing GET /guest-orders/{order_id}/personal-data")
+@request("ticketing DELETE /guest-orders/{order_id}/personal-data")
+async def _guest_order_request(scene: Scene, route_case: RouteCase) -> Call:
+    """Build a request whose order token replaces the caller's token."""
+    is_return = route_case.path.endswith("{order_id}/return")
+    is_erasure = route_case.path.endswith("personal-data")
+    link = await _guest_order_link(
+        scene,
+        is_free=is_erasure or route_case.path.endswith("{ticket_id}/return"),
+        fresh=route_case.allowed and (is_return or is_erasure),
+    )
+    order = await link.order()
+    path = route_case.path.format(
+        order_id=link.order_id,
+        ticket_id=order["ticketIds"][0],
+        receipt_id=next((receipt["id"] for receipt in order["receipts"]), ""),
+    )
+    body = {"ticketIds": order["ticketIds"], "expectedAmount": order["total"]["amount"]}
+    headers = {} if route_case.case == "without token" else bearer(link.token)
+    return Call(path, {"json": body} if is_return else {}, headers=headers)

@@ -148,6 +148,9 @@ class Context(UseCases):
             sent_messages=SentMessages(self.database),
             seller_data=NoPersonalData(),
             door_data=NoPersonalData(),
+            waiting_list_data=NoPersonalData(),
+            transfer_data=NoPersonalData(),
+            promoter_data=NoPersonalData(),
             restrictions=self.restrictions,
         )
         erasure = Erasure(

@@ -15,11 +15,16 @@ from services.ticketing.application.lost_orders import LostOrderUseCases
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.payment_sessions import PaymentSessions
 from services.ticketing.application.payments import PaymentUseCases
+from services.ticketing.application.promo_codes.lookup import CodeLookup
+from services.ticketing.application.promo_codes.ports import FailedGuesses, PromoCodes
+from services.ticketing.application.promo_codes.uses import CodeUses
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.reservations import Reservations
+from services.ticketing.application.sale_settings import SaleSettings
 from services.ticketing.application.stock import Stock
 from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.application.ticket_types import TicketTypeUseCases
+from services.ticketing.application.waiting_list.ports import Offers
 from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.domain.events import User
 from services.ticketing.domain.fees import PaymentSettings
@@ -43,22 +48,30 @@ class UseCases:
     clock: Clock
     # Only a restored database has lost orders.
     lost_orders: ports.LostOrders = Mock(find=AsyncMock(return_value=None))
+    # Promo codes are tested on MongoDB only.
+    promo_codes: PromoCodes = Mock(schedule_release=AsyncMock())
+    failed_guesses: FailedGuesses = Mock()
     cancel_links: ports.CancelLinks = fakes.CancelLinks()
     payment_settings = PaymentSettings()
     payout_accounts: ports.PayoutAccounts = Mock(may_charge=AsyncMock(return_value=True))
     seller_approvals: ports.SellerApprovals = Mock(is_verified=AsyncMock(return_value=False))
     restrictions: Restrictions = Mock(active=ActiveRestrictions())
     settlements: ports.SettlementSchedule = Mock(wake=AsyncMock())
+    waiting_entries: Offers = Mock(mark_bought=AsyncMock())
+    promoters: ports.EventPromoters = Mock(delete_by_event=AsyncMock())
 
     def wire(self, provider: ports.PaymentProvider | None) -> None:
         """Build the use cases. Call this again to switch the provider or a repository."""
         self.stock = Stock(ticket_types=self.types, allotments=self.allotments)
+        self.code_uses = CodeUses(codes=self.promo_codes, orders=self.orders)
         self.order_writer = OrderWriter(
             orders=self.orders,
             stock=self.stock,
+            offers=self.waiting_entries,
             ledger=self.ledger,
             outbox=self.outbox,
             clock=self.clock,
+            code_uses=self.code_uses,
         )
         self._wire_purchase(provider)
         self._wire_management(provider)
@@ -100,6 +113,11 @@ class UseCases:
             seller_approvals=self.seller_approvals,
             requires_seller_approval=self.payment_settings.requires_seller_approval,
             clock=self.clock,
+            code_lookup=CodeLookup(
+                codes=self.promo_codes, failed_guesses=self.failed_guesses, clock=self.clock
+            ),
+            code_uses=self.code_uses,
+            min_charge=provider.min_charge if provider else lambda _: 0,
         )
         payment_sessions = PaymentSessions(
             orders=self.orders,
@@ -131,7 +149,13 @@ class UseCases:
         )
 
     def _wire_management(self, provider: ports.PaymentProvider | None) -> None:
-        writer = TicketTypeWriter(ticket_types=self.types, outbox=self.outbox, clock=self.clock)
+        writer = TicketTypeWriter(
+            ticket_types=self.types,
+            stock=self.stock,
+            outbox=self.outbox,
+            clock=self.clock,
+            promo_codes=self.promo_codes,
+        )
         self.events_client = fakes.EventsClient()
         self.selling = TicketTypeUseCases(
             events=self.event_store,
@@ -151,6 +175,15 @@ class UseCases:
             require_verified_email=False,
             clock=self.clock,
         )
+        self.sale_settings = SaleSettings(
+            events=self.event_store,
+            ticket_types=self.types,
+            allotments=self.allotments,
+            stock=self.stock,
+            outbox=self.outbox,
+            transaction=self.transaction,
+            clock=self.clock,
+        )
         self.refunds = RefundUseCases(
             events=self.event_store,
             ticket_types=self.types,
@@ -167,6 +200,7 @@ class UseCases:
             ticket_type_writer=writer,
             orders=self.orders,
             settlements=self.settlements,
+            promoters=self.promoters,
             outbox=self.outbox,
             transaction=self.transaction,
             clock=self.clock,

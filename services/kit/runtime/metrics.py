@@ -27,7 +27,7 @@ LABELS = {
     "routing_key": "message type: at most 40",
     "service": "service name: 8",
     "currency": "ISO 4217 currency code",
-    "state": "tickets: free, held, sold; payouts: failed, unknown; cases: open, appealed",
+    "state": "tickets: free, held, allotted, sold; payouts: failed, unknown; cases: open, appealed",
     "status": "HTTP status code: at most 20",
     "version": "EvenToNight version: 1",
 }

@@ -18,6 +18,20 @@ async def get_event(events: Events, event_id: str, user_id: str | None) -> Event
     return event
 
 
+async def lock_own_event(events: Events, event_id: str, user_id: str | None) -> Event:
+    """Lock an event for the current transaction, and check that the user created it.
+
+    Raises:
+        NotFoundError: the event is unknown, or is a draft that the user cannot see.
+        ForbiddenError: the user did not create the event.
+    """
+    event = await events.lock(event_id)
+    if event is None or event.is_hidden_from(user_id):
+        raise NotFoundError("no such event")
+    event.check_seller(user_id)
+    return event
+
+
 async def store_event(
     events: Events, users: Replica[User], event_id: str, event: Event, version: int
 ) -> Event | None:

@@ -11,7 +11,13 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.ticketing.application.event_replica import get_event, store_event
-from services.ticketing.application.ports import Events, Orders, SettlementSchedule, TicketTypes
+from services.ticketing.application.ports import (
+    EventPromoters,
+    Events,
+    Orders,
+    SettlementSchedule,
+    TicketTypes,
+)
 from services.ticketing.application.refunds import schedule_event_refunds
 from services.ticketing.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.domain import refund_policies
@@ -29,6 +35,7 @@ class EventUseCases:
     ticket_type_writer: TicketTypeWriter
     orders: Orders
     settlements: SettlementSchedule
+    promoters: EventPromoters
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -141,6 +148,7 @@ class EventUseCases:
             await schedule_event_refunds(self.ticket_types, event_id, "CANCELLED")
         for ticket_type in await self.ticket_types.list_by_event(event_id):
             await self.ticket_type_writer.withdraw(ticket_type)
+        await self.promoters.delete_by_event(event_id)
         if not has_begun or await self.orders.currency(event_id) is None:
             await self.events.delete(event_id)
 

@@ -38,6 +38,8 @@ class Events(Replica[Event], Protocol):
         ...
 
     async def set_buyer_limit(self, event_id: str, limit: int) -> None: ...
+    async def set_capacity(self, event_id: str, capacity: int | None) -> None: ...
+    async def set_blocks_transfers(self, event_id: str, *, blocks_transfers: bool) -> None: ...
     async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None: ...
     async def set_moved_at(self, event_id: str, moved_at: datetime) -> None: ...
 
@@ -85,6 +87,12 @@ class SellerApprovals(Protocol):
 
     async def is_verified(self, user_id: str) -> bool: ...
     async def is_denied(self, user_id: str) -> bool: ...
+
+
+class EventPromoters(Protocol):
+    """Deletes the promoters of a deleted event."""
+
+    async def delete_by_event(self, event_id: str) -> None: ...
 
 
 class SettlementSchedule(Protocol):
@@ -187,6 +195,10 @@ class TicketTypes(Protocol):
         """Count the events on sale that have a ticket type in one of the price ranges."""
         ...
 
+    async def sample_changed_event_ids(self, since: datetime, limit: int) -> Collection[str]:
+        """Return a random sample of the events on sale whose stock has changed since a time."""
+        ...
+
     async def stock_totals(self) -> Mapping[str, int]:
         """Return the free, held, allotted and sold ticket counts over all types on sale."""
         ...
@@ -283,25 +295,31 @@ class Orders(Protocol):
     async def list_by_buyer_and_event(self, user_id: str, event_id: str) -> Sequence[Order]:
         """Return a buyer's pending, completed and abandoned orders for an event.
 
+        The result also has the other users' orders from which the buyer has received tickets,
+        reduced to those tickets. Such a partial order must not be stored.
+
         Concurrent transactions that call this for the same event conflict, and one is retried.
         """
         ...
 
     async def list_with_zero_price_tickets(self, user_id: str) -> Sequence[Order]:
-        """Return a buyer's orders that contain unused zero-price tickets."""
+        """Return the orders in which a user holds unused zero-price tickets."""
         ...
 
     async def tickets(
         self, user_id: str, event_id: str | None, window: Window
     ) -> tuple[Sequence[tuple[Order, Ticket]], int]:
-        """Return a page of a user's tickets with their orders, newest first, and the total count.
+        """Return a page of the tickets that a user holds, newest order first, and the total count.
 
         If `event_id` is set, only tickets for that event are included.
         """
         ...
 
-    async def has_other_tickets(self, order: Order) -> bool:
-        """Return whether the buyer has valid or used tickets for the event in other orders."""
+    async def has_other_tickets(self, order: Order, user_id: str | None = None) -> bool:
+        """Return whether a user, by default the payer, holds tickets in the event's other orders.
+
+        Used tickets and tickets that are listed for resale count too.
+        """
         ...
 
     async def event_ids(self, user_id: str) -> Collection[str]:

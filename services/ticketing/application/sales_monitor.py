@@ -6,7 +6,7 @@ from datetime import timedelta
 
 from prometheus_client import Gauge
 
-from services.contracts.messages import OrderConfirmed
+from services.contracts.messages import GuestOrderConfirmed, OrderConfirmed
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.outages import is_outage
@@ -15,7 +15,7 @@ from services.ticketing.application.statement import Statement, StatementUseCase
 from services.ticketing.domain.orders import HOLD_DURATION
 
 INTERVAL_SECONDS = 30.0
-# Only events with ledger entries within this period are checked.
+# Only events with ledger entries or stock changes within this period are checked.
 RECENT = timedelta(minutes=5)
 MAX_EVENTS = 20
 # Releasing an expired hold needs a call to the payment provider, so allow some delay.
@@ -43,6 +43,7 @@ LAST_CHECKED = Gauge(
 
 # Initialize the counter to zero, or Prometheus would not see the first sale as an increase.
 metrics.PUBLISHED.labels("ticketing", OrderConfirmed.routing_key)
+metrics.PUBLISHED.labels("ticketing", GuestOrderConfirmed.routing_key)
 
 log = logs.get(__name__)
 
@@ -68,13 +69,15 @@ class SalesMonitor:
     async def check(self) -> int:
         """Check stock and ledger consistency, update the metrics and return the problem count.
 
-        The check covers a sample of events with recent payments, and events that were inconsistent
-        before.
+        The check covers a sample of events with recent payments or stock changes, and events that
+        were inconsistent before.
         """
         now = self.clock()
         is_complete = True
         recent = await self.ledger.sample_recent_event_ids(now - RECENT, MAX_EVENTS)
-        for event_id in {*recent, *sorted(self._inconsistent)[:MAX_EVENTS]}:
+        # Allotments, holds and free orders change the stock without a ledger entry.
+        changed = await self.ticket_types.sample_changed_event_ids(now - RECENT, MAX_EVENTS)
+        for event_id in {*recent, *changed, *sorted(self._inconsistent)[:MAX_EVENTS]}:
             try:
                 statement = await self.statements.build(event_id)
             except Exception as error:

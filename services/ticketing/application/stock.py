@@ -57,11 +57,18 @@ class Stock:
         changes += [StockChange(after.type_id, waiting=waiting) for _, after in states[:1]]
         return await self._apply(stock.combined(changes), [after for _, after in states])
 
+    async def close_guest_list(self, type_id: str) -> None:
+        """Close a ticket type's guest list allotment, if it has one."""
+        for allotment in await self.allotments.list_by_owners([stock.GUEST_LIST_OWNER], [type_id]):
+            await self.save_allotments((allotment, allotment.closed()))
+
     async def _plan(
         self, before: Order | None, after: Order, expected_types: Collection[TicketType]
     ) -> StockPlan | None:
         movements = stock.movements(before, after)
         allotments = list(await self._referenced_allotments(movements))
+        if listing_ids := stock.ended_listing_ids(before, after):
+            allotments += await self.allotments.get_many(listing_ids)
         # If an outdated count hides an allotment, the change is rejected and the checkout retries.
         unallotted_ids = {item.id for item in expected_types if not item.allotted}
         needed = [item.ticket.type_id for item in movements if item.takes_stock]

@@ -9,6 +9,8 @@ from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.ports import TicketTypes
+from services.ticketing.application.promo_codes.ports import PromoCodes
+from services.ticketing.application.stock import Stock
 from services.ticketing.domain.ticket_types import TicketType
 
 
@@ -17,6 +19,8 @@ class TicketTypeWriter:
     """Stores ticket types and publishes their changes, in the caller's transaction."""
 
     ticket_types: TicketTypes
+    promo_codes: PromoCodes
+    stock: Stock
     outbox: Outbox
     clock: Clock = utc_now
 
@@ -39,5 +43,8 @@ class TicketTypeWriter:
         version = ticket_type.version + 1
         withdrawn = replace(ticket_type, is_open=False, is_withdrawn=True, version=version)
         await self.ticket_types.save(withdrawn)
+        if withdrawn.allotted:
+            await self.promo_codes.schedule_release(withdrawn.event_id, withdrawn.id)
+        await self.stock.close_guest_list(withdrawn.id)
         message = TicketTypeDeleted(ticket_type_id=withdrawn.id)
         await self.outbox.append(message, key=withdrawn.id, version=version)

@@ -48,10 +48,11 @@ POLL_SECONDS = 5.0
 
 
 class PhaseTerms(msgspec.Struct, frozen=True):
-    """A price in major units that applies until a given time, such as an early-bird price."""
+    """A price in major units that applies until a time, or until a quantity is sold, or both."""
 
-    until: datetime
+    until: datetime | None
     price: float
+    quantity: int | None = None
 
 
 class Terms(msgspec.Struct, frozen=True, kw_only=True):
@@ -75,6 +76,7 @@ class Terms(msgspec.Struct, frozen=True, kw_only=True):
     buyer_limit: int | UnsetType | None = UNSET
     vat_rate: float | UnsetType = UNSET
     passes_fee: bool | UnsetType = UNSET
+    is_hidden: bool | UnsetType = UNSET
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -140,6 +142,7 @@ class TicketTypeUseCases:
                 created_at=self.clock(),
                 is_open=event.is_on_sale,
                 is_unlisted=bool(event.is_unlisted),
+                event_capacity=event.capacity,
             )
             ticket_type = await self._with_terms(
                 blank.rescheduled(start_time(latest or event)), terms, others
@@ -150,7 +153,7 @@ class TicketTypeUseCases:
             await audit.record_team_action(
                 self.outbox, caller, "ticket-type.create", ticket_type.id
             )
-            return ticket_type
+            return await self._with_event_counts(ticket_type)
 
         return await self.transaction(work)
 
@@ -188,6 +191,12 @@ class TicketTypeUseCases:
             return await self.ticket_type_writer.update(changed)
 
         return await self.transaction(work)
+
+    async def _with_event_counts(self, ticket_type: TicketType) -> TicketType:
+        """Return a new ticket type with the event-wide counts that storing it has derived."""
+        if ticket_type.event_capacity is None:
+            return ticket_type
+        return await self.ticket_types.get(ticket_type.id) or ticket_type
 
     async def _can_be_paid(self, caller: Identity, terms: Terms) -> bool:
         """Check the caller's payout account, unless the tickets are free."""
@@ -279,6 +288,7 @@ class TicketTypeUseCases:
             "sale_end": terms.sale_end,
             "buyer_limit": terms.buyer_limit,
             "passes_fee": terms.passes_fee,
+            "is_hidden": terms.is_hidden,
             "vat_rate": terms.vat_rate
             if terms.vat_rate is UNSET
             else money.basis_points("vatRate", terms.vat_rate, maximum=MAX_VAT_PERCENT),
@@ -384,15 +394,20 @@ class TicketTypeUseCases:
         return ticket_type
 
     async def list_by_event(self, visitor: Identity | None, event_id: str) -> Sequence[TicketType]:
-        """Return an event's ticket types, oldest first, without withdrawn ones.
+        """Return an event's ticket types, oldest first. Only its organizers see hidden ones.
 
         Raises:
             ForbiddenError: the event is over, and the visitor is not one of its organizers.
             NotFoundError: the event is unknown, or is another user's draft or hidden event.
             UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
-        await self.visible_event(visitor, event_id)
-        return await self.ticket_types.list_by_event(event_id)
+        event = await self.visible_event(visitor, event_id)
+        types = await self.ticket_types.list_by_event(event_id)
+        return [item for item in types if _is_shown_to(visitor, item, event)]
+
+    async def type_ids(self, event_id: str) -> Sequence[str]:
+        """Return the IDs of an event's ticket types, including hidden ones, for the cache."""
+        return [item.id for item in await self.ticket_types.list_by_event(event_id)]
 
     async def visible_event(self, visitor: Identity | None, event_id: str) -> Event:
         """Return an event that the visitor may see, fetching it if there is no local copy yet.
@@ -469,6 +484,7 @@ class TicketTypeUseCases:
             ticket_type is None
             or event is None
             or not self._is_visible(visitor, ticket_type.event_id, event)
+            or not _is_shown_to(visitor, ticket_type, event)
         ):
             raise NotFoundError("no such ticket type")
         if visitor is not None:
@@ -486,7 +502,13 @@ class TicketTypeUseCases:
 
 def _phase(terms: PhaseTerms, currency: str, limits: Mapping[str, int]) -> Phase:
     price = money.minor("phases", terms.price, currency, **limits)
-    return Phase(until=terms.until, price=price)
+    if terms.until is None and terms.quantity is None:
+        raise InvalidError("phases: expected until, quantity or both", field="phases")
+    return Phase(until=terms.until or ticket_types.NO_END, price=price, quantity=terms.quantity)
+
+
+def _is_shown_to(visitor: Identity | None, ticket_type: TicketType, event: Event) -> bool:
+    return not ticket_type.is_hidden or event.is_organizer(_user_id(visitor))
 
 
 def _event_over_message(event: Event) -> str:

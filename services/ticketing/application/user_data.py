@@ -16,6 +16,7 @@ from services.kit.storage.ports import Replica, Restrictions
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Events, Orders, SentMessages, TicketTypes
 from services.ticketing.application.refunds import schedule_event_refunds
+from services.ticketing.domain import holders
 from services.ticketing.domain.events import User
 from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import refunded
@@ -36,6 +37,9 @@ class UserData:
     sent_messages: SentMessages
     seller_data: PersonalData
     door_data: PersonalData
+    waiting_list_data: PersonalData
+    transfer_data: PersonalData
+    promoter_data: PersonalData
     restrictions: Restrictions
 
     async def erase(self, user_id: str) -> Erased:
@@ -61,6 +65,9 @@ class UserData:
             else [],
         )
         erased = erased.plus(await self.door_data.erase(user_id))
+        erased = erased.plus(await self.waiting_list_data.erase(user_id))
+        erased = erased.plus(await self.transfer_data.erase(user_id))
+        erased = erased.plus(await self.promoter_data.erase(user_id))
         return erased.plus(await self.seller_data.erase(user_id))
 
     async def _return_free_tickets(self, user_id: str) -> None:
@@ -71,10 +78,10 @@ class UserData:
         for order in write_budget.take(returnable, write_budget.ROUND_TRIPS):
             ticket_ids = [
                 ticket.id
-                for ticket in order.tickets
+                for ticket in holders.tickets_of(order, user_id)
                 if not ticket.price and ticket.status == "ACTIVE"
             ]
-            changed = refunded(order, ticket_ids, "CANCELLED")
+            changed = holders.without_holder(refunded(order, ticket_ids, "CANCELLED"), user_id)
             # No message is published, because the other services erase this user themselves.
             await self.order_writer.write(order, replace(changed, version=order.version + 1))
 
@@ -95,20 +102,24 @@ class UserData:
                         "bookingFee": major(ticket.booking_fee, order.currency),
                         "vatRate": ticket.vat_rate / 100,
                         "status": ticket.status,
+                        "isTransferred": ticket.holder_id is not None,
                         "usedAt": ticket.used_at and instant_text(ticket.used_at),
                         "generation": ticket.generation,
                         "reissuedAt": [instant_text(at) for at in ticket.reissued_at],
                     }
-                    for ticket in order.tickets
+                    for ticket in holders.as_seen_by_payer(order).tickets
                 ]
                 summary = {
                     "orderId": order.id,
                     "orderNumber": order.number,
                     "eventId": order.event_id,
                     "status": order.status,
+                    "ref": order.ref,
                 }
                 payment = {
                     "currency": order.currency,
+                    "promoCode": order.code and order.code.text,
+                    "discount": major(order.discount, order.currency),
                     "paymentId": order.payment.id or None,
                     "refunded": major(order.returned_amount, order.currency),
                     "receiptNumbers": [link.number for link in order.booking.receipts],
@@ -137,6 +148,12 @@ class UserData:
                     "createdAt": instant_text(message.created_at),
                 }
             )
+        async for line in self.promoter_data.export(user_id):
+            yield line
+        async for line in self.transfer_data.export(user_id):
+            yield line
+        async for line in self.waiting_list_data.export(user_id):
+            yield line
         async for line in self.door_data.export(user_id):
             yield line
         async for line in self.seller_data.export(user_id):

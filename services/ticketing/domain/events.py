@@ -33,6 +33,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         moved_at: when the event last moved to another date or venue. Ticketing owns this field.
         stays_hidden: whether the creator was hidden when its account was deleted. Ticketing owns
             this field. A synthetic `hide` restriction would overwrite the event's payout hold.
+        capacity: the limit on tickets across all ticket types. Ticketing owns this field.
+        blocks_transfers: whether the organizer switched transfers off. Ticketing owns this field.
     """
 
     creator_id: str = ""
@@ -52,6 +54,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     refund_policy: RefundPolicy = ()
     moved_at: datetime | None = None
     stays_hidden: bool = False
+    capacity: int | None = None
+    blocks_transfers: bool = False
 
     @property
     def is_on_sale(self) -> bool:

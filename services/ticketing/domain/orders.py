@@ -78,7 +78,10 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         allotment_id: the allotment that the ticket returns to when it is released.
         listed_at: when the holder listed the ticket for resale. A listed ticket is CANCELLED,
             retains its whole price, and has its listing as `allotment_id`.
+        listing_count: how often the ticket has been listed for resale.
+        resold_at: when the ticket was refunded because the next buyer had paid.
         holder_id: the user who received the ticket by transfer. None means the order's payer.
+        transfer_count: how often the ticket has changed its holder.
     """
 
     id: str
@@ -99,7 +102,10 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     discount: int = 0
     allotment_id: str | None = None
     listed_at: datetime | None = None
+    listing_count: int = 0
+    resold_at: datetime | None = None
     holder_id: str | None = None
+    transfer_count: int = 0
 
     @property
     def booking_fee(self) -> int:
@@ -115,6 +121,15 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     def counts_as_sold(self) -> bool:
         """Whether the ticket counts as sold stock. A used ticket does, even after a refund."""
         return self.status in SOLD or self.used_at is not None
+
+    @property
+    def is_listed(self) -> bool:
+        """Whether the ticket is listed for resale. It is neither valid nor refunded then."""
+        return self.status == "CANCELLED" and self.listed_at is not None
+
+    def revoked(self, status: TicketStatus) -> "Ticket":
+        """Return a copy that is refunded in full. This ends any listing for resale."""
+        return replace(self, status=status, retained=0, listed_at=None)
 
 
 class Dispute(msgspec.Struct, frozen=True, kw_only=True):
@@ -286,6 +301,18 @@ class Guest(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     email: str = ""
 
 
+class GuestBuyer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """Marks an order that was bought without an account (ADR 81).
+
+    Args:
+        email: the confirmed address, in lower case. It is empty after the erasure.
+        link_generation: how often the order's link was revoked. Earlier links are rejected.
+    """
+
+    email: str = ""
+    link_generation: int = 0
+
+
 class AppliedCode(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """The promo code of an order. `text` is the code that the buyer entered, normalized."""
 
@@ -312,6 +339,9 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         valid_until: the cut-off time of a guest list entry, after which its guests cannot enter.
         dispute_history: when disputes were opened and closed. Release 0.1.0 does not record this.
         code: the promo code that the order was placed with.
+        guest_buyer: set while no account owns a bought order. `user_id` is then a pseudonym.
+        mailbox_id: the keyed hash of the buyer's confirmed address, which the limits count by.
+        ref: the `ref` of the link that the buyer followed. It may belong to no promoter.
     """
 
     id: str
@@ -338,6 +368,9 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     valid_until: datetime | None = None
     dispute_history: tuple[DisputeChange, ...] = ()
     code: AppliedCode | None = None
+    guest_buyer: GuestBuyer | None = None
+    mailbox_id: str | None = None
+    ref: str | None = None
 
     @property
     def has_failed_refund(self) -> bool:
@@ -363,6 +396,11 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def total(self) -> int:
         """The total price of the order's tickets, in minor units."""
         return sum(ticket.price for ticket in self.tickets)
+
+    @property
+    def discount(self) -> int:
+        """The promo code's discount, in minor units. `total` is the amount after it."""
+        return sum(ticket.discount for ticket in self.tickets)
 
     @property
     def booking_fee(self) -> int:
@@ -498,9 +536,19 @@ def _next_of_completed(order: Order) -> Step | None:
 def _externally_refunded_ids(order: Order) -> list[str]:
     """Return the ID of the most expensive unused ticket covered by a Stripe dashboard refund."""
     external_refund = order.payment.refunded - order.refund_due
-    unused = [ticket for ticket in order.tickets if ticket.status in SOLD - {"USED"}]
-    covered = [ticket for ticket in unused if 0 < ticket.price <= external_refund]
-    return [ticket.id for ticket in sorted(covered, key=lambda ticket: ticket.price)[-1:]]
+    covered = [ticket for ticket in _unused_tickets(order) if 0 < ticket.price <= external_refund]
+    return [ticket.id for ticket in sorted(covered, key=attrgetter("price", "is_listed"))[-1:]]
+
+
+def _unused_tickets(order: Order) -> list[Ticket]:
+    """Return the tickets that are sold and not checked in, or are listed for resale."""
+    return [item for item in order.tickets if item.status in SOLD - {"USED"} or item.is_listed]
+
+
+def _with_revoked(order: Order, tickets: Collection[Ticket], status: TicketStatus) -> Order:
+    for ticket in tickets:
+        order = order.with_ticket(ticket.revoked(status))
+    return order
 
 
 def apply_step(order: Order, step: Step) -> Order:  # noqa: PLR0911 - one return per step
@@ -520,7 +568,7 @@ def apply_step(order: Order, step: Step) -> Order:  # noqa: PLR0911 - one return
             return order.with_ticket_status({"DISPUTED"}, "ACTIVE")
         case Step.REVOKE:
             return replace(
-                order.with_ticket_status({"ACTIVE", "DISPUTED"}, "REFUNDED"), status="CANCELLED"
+                _with_revoked(order, _unused_tickets(order), "REFUNDED"), status="CANCELLED"
             )
         case Step.REVOKE_ONE:
             return refunded(order, _externally_refunded_ids(order), "REFUNDED")
@@ -585,10 +633,10 @@ def refunded(order: Order, ids: Collection[str] | None, status: TicketStatus) ->
     if ids is not None and len(chosen) != len(set(ids)):
         raise InvalidError("ticketIds: expected tickets of this order", field="ticketIds")
     refundable_statuses = SOLD - {"USED"} if ids is None else SOLD
-    refundable = [ticket for ticket in chosen if ticket.status in refundable_statuses]
+    refundable = [item for item in chosen if item.status in refundable_statuses or item.is_listed]
     if not refundable or (ids is not None and len(refundable) != len(chosen)):
         raise ConflictError("only valid tickets can be refunded; select used tickets by ID")
-    changed = order.with_ticket_status(SOLD, status, [ticket.id for ticket in refundable])
+    changed = _with_revoked(order, refundable, status)
     return _with_refund_due(changed, order.refund_due + sum(ticket.price for ticket in refundable))
 
 
@@ -621,7 +669,7 @@ def with_types_refunded(order: Order, type_ids: Collection[str], status: TicketS
     for ticket in order.tickets:
         if ticket.type_id in type_ids and (ticket.status in SOLD or ticket.retained):
             due += ticket.unrefunded_price
-            changed = changed.with_ticket(replace(ticket, status=status, retained=0))
+            changed = changed.with_ticket(ticket.revoked(status))
     return order if changed == order else _with_refund_due(changed, due)
 
 
@@ -650,11 +698,12 @@ def _with_refund_due(order: Order, due: int) -> Order:
     # An order that retains money stays completed, because a cancelled order with a positive
     # balance means a late payment, which restores the order.
     retains_money = due < order.payment.received and any(item.retained for item in order.tickets)
+    has_tickets = order.has_tickets(*SOLD) or any(item.is_listed for item in order.tickets)
     return replace(
         order,
         refund_due=min(due, order.payment.received),
         retried_refunds=len(order.payment.failed_refunds),
-        status=order.status if retains_money or order.has_tickets(*SOLD) else "CANCELLED",
+        status=order.status if retains_money or has_tickets else "CANCELLED",
     )
 
 

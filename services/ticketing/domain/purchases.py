@@ -11,16 +11,20 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
-from services.ticketing.domain import money, order_numbers
+from services.ticketing.domain import money, order_numbers, promo_codes
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import (
     HOLD_DURATION,
     MAX_TICKETS,
     SESSION_DURATION,
+    AppliedCode,
     Checkout,
+    GuestBuyer,
     Order,
     Ticket,
 )
+from services.ticketing.domain.promo_codes import PromoCode
+from services.ticketing.domain.promoters import parse_ref
 from services.ticketing.domain.refund_policies import RefundPolicy
 from services.ticketing.domain.stock import StockChange
 from services.ticketing.domain.ticket_types import TicketType
@@ -38,7 +42,14 @@ class Item(msgspec.Struct, frozen=True):
 
 
 class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
-    """A checkout request. `expected_total` is the total that the buyer saw, in major units."""
+    """A checkout request.
+
+    Args:
+        expected_total: the total that the buyer saw, in major units.
+        language: the language of a guest buyer, who has no profile.
+        ip_address: a guest buyer's IP address, which invalid promo codes are counted by.
+        mailbox_id: see `Order`.
+    """
 
     user_id: str
     items: Sequence[Item]
@@ -47,6 +58,12 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     expected_total: float | None = None
     expected_currency: str | None = None
     expected_refund_policy: RefundPolicy | None = None
+    ref: str | None = None
+    code: str | None = None
+    guest_buyer: GuestBuyer | None = None
+    language: str | None = None
+    ip_address: str | None = None
+    mailbox_id: str | None = None
 
     @property
     def quantities(self) -> Counter[str]:
@@ -58,12 +75,13 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         """A SHA-256 hash of the purchase, used to recognize a repeated request."""
         # A retry after a price change still refers to the order that was placed before it.
         purchase = replace(
-            self, expected_total=None, expected_currency=None, expected_refund_policy=None
+            self, expected_total=None, expected_currency=None, expected_refund_policy=None, ref=None
         )
+        purchase = replace(purchase, language=None, ip_address=None, mailbox_id=None)
         return hashlib.sha256(msgspec.json.encode(purchase)).hexdigest()
 
     def validated(self) -> "Purchase":
-        """Return a copy with validated and normalized attendee names and URLs.
+        """Return a copy with validated and normalized attendee names, URLs and code.
 
         Raises:
             InvalidError: a field is invalid.
@@ -77,6 +95,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         return replace(
             self,
             items=items,
+            code=promo_codes.normalized(self.code or "") or None,
             success_url=texts.web_url("successUrl", self.success_url),
             cancel_url=texts.web_url("cancelUrl", self.cancel_url),
         )
@@ -135,8 +154,11 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         event: Event,
         language: str,
         now: datetime,
+        code: PromoCode | None = None,
+        min_charge: int = 0,
     ) -> Order:
-        """Build a pending order at the current prices. All ticket types belong to one event."""
+        """Build a pending order, priced by `priced_tickets`. All types belong to one event."""
+        tickets = priced_tickets(self.items, ticket_types, now, code, min_charge)
         first_type = next(iter(ticket_types.values()))
         return Order(
             id=order_id,
@@ -144,7 +166,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             user_id=self.user_id,
             event_id=first_type.event_id,
             currency=first_type.currency,
-            tickets=priced_tickets(self.items, ticket_types, now),
+            tickets=tickets,
+            code=applied_code(code, tickets, ticket_types),
             status="PENDING",
             created_at=now,
             held_until=now + HOLD_DURATION,
@@ -152,27 +175,82 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
                 success_url=self.success_url.replace(ORDER_ID_PLACEHOLDER, order_id),
                 cancel_url=self.cancel_url,
                 title=event.title,
-                language=language,
+                language=self.language or language,
                 ends_at=now + SESSION_DURATION,
             ),
             purchase_digest=self.digest,
+            guest_buyer=self.guest_buyer,
+            mailbox_id=self.mailbox_id,
+            ref=parse_ref(self.ref),
             refund_policy=event.refund_policy,
         )
 
 
 def priced_tickets(
-    items: Sequence[Item], ticket_types: Mapping[str, TicketType], now: datetime
+    items: Sequence[Item],
+    ticket_types: Mapping[str, TicketType],
+    now: datetime,
+    code: PromoCode | None = None,
+    min_charge: int = 0,
 ) -> tuple[Ticket, ...]:
-    """Return the unpaid tickets of one order, with the order's fee spread over them by price."""
+    """Return the unpaid tickets of one order, each at the price of its own phase.
+
+    The fee and VAT apply to the prices after the discount. If the discount leaves less than
+    `min_charge` (in minor units), which the payment provider cannot collect, the rest is waived.
+
+    Raises:
+        ConflictError: the order has more hidden or reserved tickets than the code allows.
+    """
     item_types = [ticket_types[item.type_id] for item in items]
-    prices = [ticket_type.price_at(now) for ticket_type in item_types]
+    prices = _phase_prices(item_types, now)
+    if code is None:
+        return _tickets(items, item_types, prices, [0] * len(items))
+    code.check_ticket_count(item_types)
+    covered_prices = code.covered_prices(item_types, prices)
+    discounts = code.discounts(covered_prices, item_types[0].currency)
+    tickets = _tickets(items, item_types, prices, discounts)
+    if any(discounts) and sum(ticket.price for ticket in tickets) < min_charge:
+        return _tickets(items, item_types, prices, covered_prices)
+    return tickets
+
+
+def applied_code(
+    code: PromoCode | None, tickets: Sequence[Ticket], ticket_types: Mapping[str, TicketType]
+) -> AppliedCode | None:
+    """Return the code to store on an order. A code that gave the buyer nothing is not used."""
+    if code is None or not any(
+        ticket.discount or code.gives_access_to(ticket_types[ticket.type_id]) for ticket in tickets
+    ):
+        return None
+    return AppliedCode(id=code.id, text=code.text)
+
+
+def _phase_prices(item_types: Sequence[TicketType], now: datetime) -> list[int]:
+    ahead: Counter[str] = Counter()
+    prices = []
+    for ticket_type in item_types:
+        prices.append(ticket_type.price_at(now, ahead[ticket_type.id]))
+        ahead[ticket_type.id] += 1
+    return prices
+
+
+def _tickets(
+    items: Sequence[Item],
+    item_types: Sequence[TicketType],
+    full_prices: Sequence[int],
+    discounts: Sequence[int],
+) -> tuple[Ticket, ...]:
+    """Return the tickets at their reduced prices, with the order's fee spread over them."""
+    prices = [price - discount for price, discount in zip(full_prices, discounts, strict=True)]
     currency = item_types[0].currency
     order_fee = item_types[0].fee.on(sum(prices), currency)
     shares = money.allocate(order_fee, prices, unit=money.step(currency))
     # These digits select the gate in strict mode, so that the tickets of an order enter together.
     gate_digits = uuid.uuid4().hex[:4]
     tickets = []
-    for item, ticket_type, price, share in zip(items, item_types, prices, shares, strict=True):
+    for item, ticket_type, price, discount, share in zip(
+        items, item_types, prices, discounts, shares, strict=True
+    ):
         # Rounding must not make a ticket cost more than its listed price.
         fee = min(share, ticket_type.fee_on(price))
         tickets.append(
@@ -186,6 +264,7 @@ def priced_tickets(
                 fee=fee,
                 passes_fee=ticket_type.passes_fee,
                 vat_rate=ticket_type.vat_rate,
+                discount=discount,
             )
         )
     return tuple(tickets)

@@ -22,13 +22,30 @@ MAX_PHASES: Final = 10
 MAX_TYPES: Final = 50
 # The highest price of a USD ticket, in cents, as in the legacy API. It applies only to USD.
 MAX_PRICE: Final = 100_000
+# The `until` of a phase that ends only by quantity, because release 0.1.0 requires a time. It is in
+# the middle of the year, so that it stays in 9999 when that release moves an event.
+NO_END: Final = datetime(9999, 7, 1, tzinfo=UTC)
 
 
-class Phase(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """A price in minor units that applies until a given time, such as an early-bird price."""
+class Phase(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """A price in minor units that applies until a time or a quantity, whichever comes first.
+
+    Args:
+        quantity: the phase ends at this `TicketType.position`, which includes earlier phases.
+    """
 
     until: datetime
     price: int
+    quantity: int | None = None
+
+    @property
+    def ends_at(self) -> datetime | None:
+        """The time at which the phase ends, or None if it ends only by quantity."""
+        return None if self.quantity is not None and self.until.year == NO_END.year else self.until
+
+    def is_open(self, now: datetime, position: int) -> bool:
+        """Return whether the phase has reached neither its time nor its quantity."""
+        return now < self.until and (self.quantity is None or position < self.quantity)
 
 
 class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -46,7 +63,8 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         event_capacity: the event's limit across all ticket types, if it has one.
         event_free: the event's capacity minus its held, allotted and sold tickets.
         event_waiting: the part of `event_free` that the other types' waiting lists can use.
-        phases: the earlier prices, in chronological order.
+        phases: the earlier prices, in the order in which they apply.
+        is_hidden: whether only organizers, and buyers with a code that names it, see the type.
         buyer_limit: the maximum number of tickets per buyer, across all orders.
         is_open: whether the event is published and the ticket type is not withdrawn.
         is_unlisted: whether the event is unlisted, and so left out of the search by price.
@@ -89,11 +107,22 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     event_capacity: int | None = None
     event_free: int | None = None
     event_waiting: int = 0
+    is_hidden: bool = False
 
     @property
     def is_paid(self) -> bool:
         """Whether the ticket has a price in any phase."""
         return bool(self.price) or any(phase.price for phase in self.phases)
+
+    @property
+    def position(self) -> int:
+        """The number of tickets that count towards the quantities of the price phases."""
+        return self.held + self.sold - self.given_away
+
+    @property
+    def has_quantity_phases(self) -> bool:
+        """Whether the price can depend on the number of tickets sold."""
+        return any(phase.quantity is not None for phase in self.phases)
 
     @property
     def available(self) -> int:
@@ -122,9 +151,14 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """The number of free, held, allotted and sold tickets."""
         return max(self.free, 0) + self.taken
 
+    @property
+    def withheld(self) -> int:
+        """The number of tickets that are neither held, sold nor available to the general sale."""
+        return self.total - self.available - self.held - self.sold
+
     def allows(self, change: StockChange) -> bool:
         """Return whether a stock change is possible. This check prevents overselling."""
-        issued = change.held + change.sold
+        issued = change.held + change.sold - change.taken_back
         # The quantity can be lowered after tickets were allotted.
         exceeds_quantity = issued > 0 and self.held + self.sold + issued > self.capacity
         if exceeds_quantity or change.taken > max(self.free_for_allotment, 0):
@@ -174,16 +208,32 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             sale_end = self.sale_end and self.sale_end + shift
             if sale_start and sale_start >= (sale_end or event_start) and shift < timedelta(0):
                 sale_start += shift
-            phases = tuple(replace(phase, until=phase.until + shift) for phase in self.phases)
+            phases = tuple(
+                replace(phase, until=phase.until + shift) if phase.ends_at else phase
+                for phase in self.phases
+            )
         except OverflowError:  # A date in the year 9999 stands for "never".
             return replace(self, event_start=event_start)
         return replace(
             self, event_start=event_start, sale_start=sale_start, sale_end=sale_end, phases=phases
         )
 
-    def price_at(self, now: datetime) -> int:
-        """Return the organizer's price at the given time, in minor units."""
-        return next((phase.price for phase in self.phases if now < phase.until), self.price)
+    def phase_at(self, now: datetime, ahead: int = 0) -> Phase | None:
+        """Return the phase that applies after `ahead` more tickets, or None after the last one."""
+        position = self.position + ahead
+        return next((phase for phase in self.phases if phase.is_open(now, position)), None)
+
+    def price_at(self, now: datetime, ahead: int = 0) -> int:
+        """Return the organizer's price after `ahead` more tickets, in minor units."""
+        phase = self.phase_at(now, ahead)
+        return self.price if phase is None else phase.price
+
+    def left_at_price(self, now: datetime, available: int) -> int | None:
+        """Return how many available tickets have the current price, if a quantity limits it."""
+        phase = self.phase_at(now)
+        if phase is None or phase.quantity is None:
+            return None
+        return min(phase.quantity - self.position, available)
 
     def fee_on(self, price: int) -> int:
         """Return the platform fee for a single ticket. An absorbed fee never exceeds the price."""
@@ -200,17 +250,18 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     def with_current_price(self, price: int, now: datetime) -> "TicketType":
         """Return a copy with the current price replaced. Later prices are unchanged."""
-        until = self.reprices_at(now)
-        if until is None:
+        current = self.phase_at(now)
+        if current is None:
             return replace(self, price=price)
         changed = (
-            replace(phase, price=price) if phase.until == until else phase for phase in self.phases
+            replace(phase, price=price) if phase is current else phase for phase in self.phases
         )
         return replace(self, phases=tuple(changed))
 
     def reprices_at(self, now: datetime) -> datetime | None:
-        """Return when the current price phase ends, or None if no phase is active."""
-        return next((phase.until for phase in self.phases if now < phase.until), None)
+        """Return when the current price phase ends, or None if no time ends it."""
+        phase = self.phase_at(now)
+        return None if phase is None else phase.ends_at
 
     def check_sale(self, now: datetime) -> None:
         """Check that the given time is within the sale period.
@@ -286,11 +337,15 @@ def phases(price_phases: Sequence[Phase]) -> tuple[Phase, ...]:
     """Validate and return the price phases of a ticket type.
 
     Raises:
-        InvalidError: there are too many phases, or they are not in chronological order.
+        InvalidError: there are too many phases, or their times or quantities do not increase.
     """
-    ends = [phase.until for phase in price_phases]
-    if len(ends) > MAX_PHASES:
+    ends = [phase.ends_at for phase in price_phases if phase.ends_at]
+    quantities = [phase.quantity for phase in price_phases if phase.quantity is not None]
+    if len(price_phases) > MAX_PHASES:
         raise InvalidError(f"phases: expected at most {MAX_PHASES}", field="phases")
     if ends != sorted(set(ends)):
         raise InvalidError("phases: expected each to end after the one before", field="phases")
+    if quantities != sorted(set(quantities)):
+        message = "phases: expected increasing quantities, which include the earlier phases"
+        raise InvalidError(message, field="phases")
     return tuple(price_phases)

@@ -9,6 +9,7 @@ from services.kit.http.api_docs.openapi import (
     integer_parameter,
 )
 from services.kit.http.app import Api
+from services.kit.http.client_address import TrustedProxies
 from services.kit.http.cursors import Cursors
 from services.kit.http.error_responses import status_object
 from services.kit.http.report_parameters import REPORT_PARAMETERS
@@ -16,28 +17,43 @@ from services.ticketing.application.administration import AdminReports
 from services.ticketing.application.checkout import CheckoutUseCases
 from services.ticketing.application.door.use_cases import DoorUseCases
 from services.ticketing.application.events import EventUseCases
+from services.ticketing.application.guest_buyer_data import GuestBuyerData
+from services.ticketing.application.guest_buyers import GuestBuyerUseCases
+from services.ticketing.application.guest_confirmations import GuestConfirmations
 from services.ticketing.application.guests import GuestUseCases
 from services.ticketing.application.money_reports import MoneyReports
 from services.ticketing.application.orders import OrderUseCases
 from services.ticketing.application.organizer_messages import OrganizerMessageUseCases
 from services.ticketing.application.organizer_orders import OrganizerOrderUseCases
 from services.ticketing.application.payments import PaymentUseCases
+from services.ticketing.application.promo_codes.management import CodeManagement
+from services.ticketing.application.promoters import PromoterUseCases
 from services.ticketing.application.quotes import QuoteUseCases
 from services.ticketing.application.refunds import RefundUseCases
 from services.ticketing.application.reissues import ReissueUseCases
 from services.ticketing.application.resends import ResendUseCases
+from services.ticketing.application.sale_settings import SaleSettings
 from services.ticketing.application.sales import SalesUseCases
 from services.ticketing.application.sales_overview import SalesOverviewUseCases
 from services.ticketing.application.sellers import SellerUseCases
+from services.ticketing.application.ticket_transfers import TransferUseCases
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.application.tickets import TicketUseCases
 from services.ticketing.application.verifications import VerificationUseCases
+from services.ticketing.application.waiting_list.use_cases import WaitingList
 from services.ticketing.application.webhooks import WebhookUseCases
 from services.ticketing.domain.fees import PaymentSettings
+from services.ticketing.domain.promo_codes import MAX_INPUT
 from services.ticketing.http.admin import PAYOUT_STATES, AdminSalesController
 from services.ticketing.http.booked_events import booked_event
 from services.ticketing.http.door.devices import DoorDeviceController
 from services.ticketing.http.door.organizers import DoorController, ticket_gate
+from services.ticketing.http.guest_buyers import (
+    GuestCheckoutController,
+    GuestOrderController,
+    guest_buyer_contact,
+    guest_code_email,
+)
 from services.ticketing.http.guests import (
     ComplimentaryController,
     GuestListController,
@@ -57,12 +73,16 @@ from services.ticketing.http.payouts import (
     SettlementController,
     get_payment_settings,
 )
+from services.ticketing.http.promo_codes import PromoCodeController, check_promo_code
+from services.ticketing.http.promoters import PromoterController, promoter_sales
 from services.ticketing.http.refund_schemas import EXAMPLE_ID, EXAMPLE_TICKET
 from services.ticketing.http.refunds import MAX_LIST_LENGTH, RefundController
+from services.ticketing.http.sale_settings import SaleSettingsController
 from services.ticketing.http.sales import SalesController
 from services.ticketing.http.sales_overview import SalesOverviewController
 from services.ticketing.http.schemas import EXAMPLE_TYPE
 from services.ticketing.http.ticket_codes import TicketCodeController
+from services.ticketing.http.ticket_transfers import TicketTransferController, held_ticket_pdf
 from services.ticketing.http.ticket_types import (
     EventController,
     TicketTypeController,
@@ -82,6 +102,7 @@ from services.ticketing.http.verifications import (
     AdminVerificationController,
     VerificationController,
 )
+from services.ticketing.http.waiting_list import WaitingListController
 
 PRICE = "In major units of `currency`. Other currencies are converted at ECB reference rates."
 PARAMETERS: Parameters = {
@@ -89,8 +110,17 @@ PARAMETERS: Parameters = {
     "type_id": described("Ticket type ID.", EXAMPLE_TYPE, format="id"),
     "order_id": described("Order ID.", f"order_{EXAMPLE_ID}", format="id"),
     "ticket_id": described("Ticket ID.", EXAMPLE_TICKET, format="id"),
+    "transfer_id": described("Ticket transfer ID.", f"transfer_{EXAMPLE_ID}", format="id"),
+    "entry_id": described("Waiting list entry ID.", f"entry_{EXAMPLE_ID}", format="id"),
     "device_id": described("Door device ID.", f"device_{EXAMPLE_ID}", format="id"),
+    "promoter_id": described("Promoter ID.", f"promoter_{EXAMPLE_ID}", format="id"),
     "receipt_id": described("Receipt or credit note ID.", f"receipt_{EXAMPLE_ID}", format="id"),
+    "code_id": described("Promo code ID.", f"code_{EXAMPLE_ID}", format="id"),
+    "code": described("Promo code. Case is ignored.", "FRIENDS20", maxLength=MAX_INPUT),
+    "prefix": described(
+        "Only codes that start with this text.", "PRESS-", maxLength=MAX_INPUT, default=""
+    ),
+    "batchId": described("Only the codes of this batch.", f"batch_{EXAMPLE_ID}", maxLength=255),
     "tickets": described(
         "Comma-separated pairs of a ticket type ID, a colon and a quantity.",
         f"{EXAMPLE_TYPE}:2",
@@ -115,7 +145,7 @@ PARAMETERS: Parameters = {
     "token": described(
         "Signed token that identifies the order to cancel.", "x", maxLength=2_000, default=""
     ),
-    "eventId": described("Only tickets or orders of this event.", EXAMPLE_ID, maxLength=255),
+    "eventId": described("Only records of this event.", EXAMPLE_ID, maxLength=255),
     "name": described(
         "An order number, or words of the attendee's or buyer's name. Ignores case and accents.",
         "ada",
@@ -165,6 +195,9 @@ API = Api(
     routes=[
         TicketTypeController,
         EventController,
+        SaleSettingsController,
+        PromoterController,
+        promoter_sales,
         SalesController,
         SalesOverviewController,
         CheckoutController,
@@ -172,6 +205,8 @@ API = Api(
         OrderController,
         TicketController,
         TicketCodeController,
+        TicketTransferController,
+        held_ticket_pdf,
         DoorController,
         DoorDeviceController,
         ticket_gate,
@@ -185,7 +220,14 @@ API = Api(
         GuestListController,
         ComplimentaryController,
         guest_recipient,
+        GuestCheckoutController,
+        GuestOrderController,
+        guest_buyer_contact,
+        guest_code_email,
         RefundController,
+        WaitingListController,
+        PromoCodeController,
+        check_promo_code,
         get_payment_settings,
         SellerController,
         SettlementController,
@@ -214,14 +256,23 @@ class RouteDependencies(TypedDict):
     organizer_orders: OrganizerOrderUseCases
     resends: ResendUseCases
     reissues: ReissueUseCases
+    transfers: TransferUseCases
     messages: OrganizerMessageUseCases
     guests: GuestUseCases
+    guest_confirmations: GuestConfirmations
+    guest_buyers: GuestBuyerUseCases
+    guest_buyer_data: GuestBuyerData
     cursors: Cursors
+    sale_settings: SaleSettings
+    promoters: PromoterUseCases
     sales: SalesUseCases
     sales_overview: SalesOverviewUseCases
     tickets: TicketUseCases
     door: DoorUseCases
+    waiting_list: WaitingList
     quotes: QuoteUseCases
+    promo_codes: CodeManagement
+    trusted_proxies: TrustedProxies
     sellers: SellerUseCases
     reports: MoneyReports
     admin_reports: AdminReports

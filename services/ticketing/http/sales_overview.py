@@ -47,7 +47,7 @@ class EventSalesView(View, frozen=True, kw_only=True):
     """The sales of one event after refunds."""
 
     event_id: Annotated[str, about("ID of the event.")]
-    capacity: Annotated[int, about("Number of sold, held and available tickets.")]
+    capacity: Annotated[int, about("Number of tickets of all types, within the event's capacity.")]
     orders: Annotated[int, about("Number of paid orders.")]
     sold: Annotated[int, about("Number of tickets sold and not refunded.")]
     admitted: Annotated[int, about("Number of tickets checked in.")]

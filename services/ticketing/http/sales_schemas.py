@@ -26,6 +26,15 @@ class TypeSalesView(View, frozen=True, kw_only=True):
     available: Annotated[int, about("Number of tickets that can still be bought.")]
     held: Annotated[int, about("Number of tickets reserved by unpaid orders.")]
     sold: Annotated[int, about("Number of tickets sold and not refunded.")]
+    allotted: Annotated[
+        int, about("Number of tickets set aside for guests, codes, waiting list offers or resale.")
+    ] = 0
+    listed: Annotated[
+        int, about("How many of the allotted tickets are for resale and are not in an offer.")
+    ] = 0
+    waiting: Annotated[
+        int, about("Number of tickets that the waiting list wants, not counting open offers.")
+    ] = 0
     given_away: Annotated[
         int, about("How many of the sold tickets are on the guest list or complimentary.")
     ] = 0
@@ -104,6 +113,9 @@ def _type_sales(ticket_type: TicketType, totals: Sequence[Total]) -> TypeSalesVi
         available=0 if ticket_type.is_withdrawn else ticket_type.available,
         held=ticket_type.held,
         sold=ticket_type.sold,
+        allotted=ticket_type.allotted,
+        listed=ticket_type.listed,
+        waiting=ticket_type.waiting,
         admitted=sum(total.admitted for total in by_status.values()),
         given_away=sum(by_status[key].given_away for key in SOLD & by_status.keys()),
         refunded=sum(

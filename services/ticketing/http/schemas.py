@@ -26,10 +26,12 @@ from services.kit.runtime.clock import instant_text, utc
 from services.ticketing.application.orders import OrderDetails
 from services.ticketing.application.ticket_types import PhaseTerms, Terms
 from services.ticketing.application.tickets import Admission, RejectionReason
+from services.ticketing.domain import holders
 from services.ticketing.domain.buyer_limits import DEFAULT_BUYER_LIMIT
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.money import major
 from services.ticketing.domain.orders import GuestKind, Order, OrderStatus, Ticket
+from services.ticketing.domain.promo_codes import MAX_INPUT
 from services.ticketing.domain.purchases import Item, Purchase
 from services.ticketing.domain.refund_policies import MAX_TIERS
 from services.ticketing.domain.ticket_codes import MAX_GENERATION
@@ -73,10 +75,16 @@ Quantity = Annotated[
 
 
 class PhaseInput(Input, frozen=True, forbid_unknown_fields=True):
-    """A price that applies until a given time, such as an early-bird price."""
+    """A price that applies until a time or a quantity, whichever is first. One is required."""
 
-    until: Annotated[InputTime, about("Time at which the next price takes effect.", EXAMPLE_TIME)]
     price: Price
+    until: Annotated[
+        InputTime | None, about("Time at which the next price takes effect.", EXAMPLE_TIME)
+    ] = None
+    quantity: Annotated[
+        Annotated[int, Meta(ge=1, le=MAX_QUANTITY)] | None,
+        about("The phase ends when this many are held or sold, including earlier phases.", 100),
+    ] = None
 
 
 class TicketTypeChange(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -103,7 +111,7 @@ class TicketTypeChange(Input, frozen=True, kw_only=True, forbid_unknown_fields=T
     ] = UNSET
     phases: Annotated[
         list[PhaseInput] | UnsetType,
-        about("Price phases that apply before `price`, in chronological order.", []),
+        about("Price phases before `price`, in the order in which they apply.", []),
     ] = UNSET
     buyer_limit: Annotated[
         Annotated[int, Meta(ge=1, le=MAX_QUANTITY)] | UnsetType | None,
@@ -117,6 +125,10 @@ class TicketTypeChange(Input, frozen=True, kw_only=True, forbid_unknown_fields=T
         bool | UnsetType,
         about("Whether buyers pay the platform fee on top of the price.", example=False),
     ] = UNSET
+    is_hidden: Annotated[
+        bool | UnsetType,
+        about("Whether buyers need a promo code that names this type.", example=False),
+    ] = UNSET
 
 
 class TicketTypeInput(TicketTypeChange, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -127,10 +139,14 @@ class TicketTypeInput(TicketTypeChange, frozen=True, kw_only=True, forbid_unknow
     ]
 
 
-class PhaseView(View, frozen=True):
-    """A price that applies until a given time, such as an early-bird price."""
+class PhaseView(View, frozen=True, kw_only=True):
+    """A price that applies until a time or a quantity, whichever is first."""
 
-    until: Annotated[Timestamp, about("Time at which the next price takes effect.")]
+    until: Annotated[Timestamp | None, about("Time at which the next price takes effect.")] = None
+    quantity: Annotated[
+        int | None,
+        about("The phase ends when this many are held or sold, including earlier phases."),
+    ] = None
     price: Annotated[float, about("The organizer's price during the phase, in major units.")]
     total_price: Annotated[float, about("`price` plus any booking fee.")]
 
@@ -153,19 +169,43 @@ class TicketTypeView(View, frozen=True, kw_only=True):
     vat_rate: Annotated[float, about("VAT rate in percent. All prices include VAT.")]
     currency: Annotated[str, about("ISO 4217 currency code.")]
     available_quantity: Annotated[int, about("Number of tickets that can still be bought.")]
-    sold_quantity: Annotated[int, about("Number of sold tickets plus `heldQuantity`.")]
+    sold_quantity: Annotated[
+        int, about("Number of sold tickets plus `heldQuantity` and `withheldQuantity`.")
+    ]
     total_quantity: Annotated[int, about("Sum of `availableQuantity` and `soldQuantity`.")]
-    is_sold_out: Annotated[bool, about("Whether all tickets are sold or held.")]
+    is_sold_out: Annotated[bool, about("Whether `availableQuantity` is 0.")]
     held_quantity: Annotated[int, about("Number of tickets reserved by unpaid orders.")]
+    withheld_quantity: Annotated[
+        int,
+        about(
+            "Number of unsold tickets that are not on general sale: they are allotted, wanted by "
+            "the waiting list, or beyond the event's capacity."
+        ),
+    ] = 0
+    allotted_quantity: Annotated[
+        int, about("Number of tickets set aside for guests, codes, waiting list offers or resale.")
+    ] = 0
+    waiting_quantity: Annotated[
+        int, about("Number of tickets that the waiting list wants, not counting open offers.")
+    ] = 0
     requested_quantity: Annotated[
-        int | None, about("Quantity that the organizer set. Present while more are held or sold.")
+        int | None, about("Quantity that the organizer set. Present while more are taken.")
     ] = None
     sale_start: Annotated[Timestamp | None, about("Start of the sale period, if limited.")] = None
     sale_end: Annotated[Timestamp | None, about("End of the sale period, if limited.")] = None
     phases: Annotated[
-        Sequence[PhaseView], about("Prices that apply before `lastPrice`, in chronological order.")
+        Sequence[PhaseView], about("Prices before `lastPrice`, in the order in which they apply.")
     ] = ()
     buyer_limit: Annotated[int | None, about("Maximum tickets of this type per buyer.")] = None
+    current_phase: Annotated[
+        int | None, about("Index of the current entry of `phases`. Absent once all have ended.")
+    ] = None
+    left_at_price: Annotated[
+        int | None, about("Available tickets at `price`. Present if a quantity ends the phase.")
+    ] = None
+    is_hidden: Annotated[bool, about("Whether buyers need a promo code that names this type.")] = (
+        False
+    )
 
 
 class ItemInput(Input, frozen=True, forbid_unknown_fields=True):
@@ -175,10 +215,9 @@ class ItemInput(Input, frozen=True, forbid_unknown_fields=True):
     attendee_name: Annotated[str, about("Attendee name to print on the ticket.", "Ada Lovelace")]
 
 
-class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
-    """A checkout request with one item per ticket. All tickets must be for the same event."""
+class GuestPurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """A guest buyer's checkout request, with one item per ticket of the same event."""
 
-    user_id: Annotated[str, about("User ID of the buyer.", EXAMPLE_ID)]
     items: Annotated[
         list[ItemInput],
         about(
@@ -211,19 +250,39 @@ class PurchaseInput(Input, frozen=True, forbid_unknown_fields=True):
         Annotated[list[RefundTierInput], Meta(max_length=MAX_TIERS)] | None,
         about("The refund policy shown to the buyer. Another one causes a 409.", []),
     ] = None
+    code: Annotated[
+        Annotated[str, Meta(max_length=MAX_INPUT)] | None,
+        about("Promo code. Case is ignored, and an empty text means no code.", ""),
+    ] = None
+    ref: Annotated[
+        str | None,
+        about("The `ref` of the link that the buyer followed. Ignored if malformed.", "night-owl"),
+    ] = None
 
-    def purchase(self) -> Purchase:
-        """Convert the request body to a `Purchase`."""
+    def purchase_for(self, user_id: str) -> Purchase:
+        """Convert the request body to a buyer's `Purchase`."""
         tiers = self.expected_refund_policy
         return Purchase(
-            user_id=self.user_id,
+            user_id=user_id,
             items=[Item(item.ticket_type_id, item.attendee_name) for item in self.items],
             success_url=self.success_url,
             cancel_url=self.cancel_url,
             expected_total=self.expected_total,
             expected_currency=self.expected_currency,
+            code=self.code,
+            ref=self.ref,
             expected_refund_policy=None if tiers is None else tuple(item.tier() for item in tiers),
         )
+
+
+class PurchaseInput(GuestPurchaseInput, frozen=True, forbid_unknown_fields=True):
+    """A checkout request with one item per ticket. All tickets must be for the same event."""
+
+    user_id: Annotated[str, about("User ID of the buyer.", EXAMPLE_ID)]
+
+    def purchase(self) -> Purchase:
+        """Convert the request body to a `Purchase`."""
+        return self.purchase_for(self.user_id)
 
 
 class CheckoutView(View, frozen=True):
@@ -259,17 +318,32 @@ class TicketView(View, frozen=True, kw_only=True):
     order_id: Annotated[str, about("ID of the order.")]
     order_number: OrderNumber
     event_id: Annotated[str, about("ID of the event.")]
-    user_id: Annotated[str, about("User ID of the buyer.")]
-    attendee_name: Annotated[str, about("Name printed on the ticket.")]
+    user_id: Annotated[str, about("User ID of the buyer, or of the holder if `isReceived`.")]
+    attendee_name: Annotated[
+        str, about("Name printed on the ticket. Empty for the buyer if `isTransferred`.")
+    ]
     ticket_type_id: Annotated[str, about("ID of the ticket type.")]
     type: Annotated[str, about("Name of the ticket type.")]
-    price: Annotated[MoneyView, about("Price of the ticket when it was ordered.")]
+    price: Annotated[MoneyView, about("Price when it was ordered. 0 if `isReceived`.")]
     purchase_date: Annotated[Timestamp, about("Time at which the order was placed.")]
     status: Annotated[TicketStatusView, about("Current status of the ticket.")]
     is_disputed: Annotated[
         bool | None, about("True during a payment dispute. The status is then CANCELLED.")
     ] = None
+    resale_status: Annotated[
+        Literal["listed", "resold"] | None,
+        about("The status is CANCELLED while the ticket is `listed`, and REFUNDED once `resold`."),
+    ] = None
     used_at: Annotated[Timestamp | None, about("Time of the check-in, if there was one.")] = None
+    is_transferred: Annotated[
+        bool | None, about("In an order, true if a user other than the buyer holds the ticket.")
+    ] = None
+    is_received: Annotated[
+        bool | None, about("True if the caller received the ticket and cannot read its order.")
+    ] = None
+    is_free: Annotated[
+        bool | None, about("Whether a received ticket was free, so that it can be returned.")
+    ] = None
     generation: Generation
     code: Annotated[
         str | None,
@@ -295,6 +369,8 @@ class OrderView(View, frozen=True, kw_only=True):
     )
     total: Annotated[MoneyView, about("Price of all tickets, before refunds.")]
     booking_fee: Annotated[MoneyView | None, about("Platform fee that `total` includes.")] = None
+    promo_code: Annotated[str | None, about("Promo code that the order was placed with.")] = None
+    discount: Annotated[MoneyView | None, about("Discount already deducted from `total`.")] = None
     net: Annotated[MoneyView, about("`total` without VAT.")]
     taxes: Annotated[list[TaxView], about("VAT in `total`, for each rate above 0.")]
     refund_policy: RefundPolicyView
@@ -316,6 +392,13 @@ class OrderView(View, frozen=True, kw_only=True):
     buyer_username: Annotated[str | None, about("Username of the buyer.")] = None
     guest_kind: Annotated[
         GuestKind | None, about("Set if the organizer gave the tickets away. There is no buyer.")
+    ] = None
+    ref: Annotated[
+        str | None, about("The `ref` of the buyer's link. It may belong to no promoter.")
+    ] = None
+    is_guest_buyer: Annotated[
+        bool | None,
+        about("True if the buyer has no account. `buyerName` is then the first attendee's name."),
     ] = None
     owed: Annotated[MoneyView | None, about("Amount of a failed refund that can be retried.")] = (
         None
@@ -382,6 +465,10 @@ class EventView(View, frozen=True, kw_only=True):
         int | None, about("Maximum tickets per buyer. Absent unless the organizer set it.")
     ] = None
     refund_policy: RefundPolicyView = ()
+    capacity: Annotated[
+        int | None, about("Maximum tickets across all types. Absent unless the organizer set it.")
+    ] = None
+    allows_transfers: Annotated[bool, about("Whether holders can transfer their tickets.")]
     sales_stopped: Annotated[bool, about("True if an administrator has stopped the sale.")] = False
     paid_sales_stopped: Annotated[
         bool, about("True if paid tickets cannot be ordered until the organizer is verified.")
@@ -461,7 +548,11 @@ def terms(body: TicketTypeChange) -> Terms:
         sale_end=_utc("saleEnd", body.sale_end),
         phases=body.phases
         if body.phases is UNSET
-        else [PhaseTerms(_utc("phases", phase.until), phase.price) for phase in body.phases],
+        else [
+            PhaseTerms(_utc("phases", phase.until), phase.price, phase.quantity)
+            for phase in body.phases
+        ],
+        is_hidden=body.is_hidden,
         buyer_limit=body.buyer_limit,
         vat_rate=body.vat_rate,
         passes_fee=body.passes_fee,
@@ -481,6 +572,7 @@ def ticket_type_view(ticket_type: TicketType, now: datetime) -> TicketTypeView:
     """Convert a ticket type to its response schema, with the current price."""
     amount = partial(major, code=ticket_type.currency)
     base_price = ticket_type.price_at(now)
+    current_phase = ticket_type.phase_at(now)
     return TicketTypeView(
         id=ticket_type.id,
         event_id=ticket_type.event_id,
@@ -495,7 +587,11 @@ def ticket_type_view(ticket_type: TicketType, now: datetime) -> TicketTypeView:
         vat_rate=ticket_type.vat_rate / 100,
         currency=ticket_type.currency,
         available_quantity=ticket_type.available,
-        sold_quantity=ticket_type.held + ticket_type.sold,
+        # Old editors send the total back as the quantity, and expect it to be available + sold.
+        sold_quantity=ticket_type.total - ticket_type.available,
+        withheld_quantity=ticket_type.withheld,
+        allotted_quantity=ticket_type.allotted,
+        waiting_quantity=ticket_type.waiting,
         total_quantity=ticket_type.total,
         requested_quantity=ticket_type.capacity
         if ticket_type.capacity < ticket_type.total
@@ -506,13 +602,17 @@ def ticket_type_view(ticket_type: TicketType, now: datetime) -> TicketTypeView:
         sale_end=_format_time(ticket_type.sale_end),
         phases=[
             PhaseView(
-                instant_text(phase.until),
-                amount(phase.price),
-                amount(ticket_type.with_booking_fee(phase.price)),
+                until=_format_time(phase.ends_at),
+                quantity=phase.quantity,
+                price=amount(phase.price),
+                total_price=amount(ticket_type.with_booking_fee(phase.price)),
             )
             for phase in ticket_type.phases
         ],
         buyer_limit=ticket_type.buyer_limit,
+        current_phase=ticket_type.phases.index(current_phase) if current_phase else None,
+        left_at_price=ticket_type.left_at_price(now, ticket_type.available),
+        is_hidden=ticket_type.is_hidden,
     )
 
 
@@ -531,6 +631,8 @@ def checkout_view(order: Order) -> CheckoutView:
 def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
     """Convert an order to its response schema. Only the buyer receives the payment URL."""
     order, buyer = details
+    if viewer_id == order.user_id:
+        order = holders.as_seen_by_payer(order)
     is_payable = order.status == "PENDING" and not order.payment.is_processing
     return OrderView(
         id=order.id,
@@ -543,6 +645,8 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         payment_intent_id=order.payment.id or None,
         total=money(order.total, order.currency),
         booking_fee=money(order.booking_fee, order.currency) if order.booking_fee else None,
+        promo_code=order.code.text if order.code else None,
+        discount=money(order.discount, order.currency) if order.discount else None,
         net=money(sum(tax.net for tax in order.taxes), order.currency),
         taxes=tax_views(order.taxes, order.currency),
         refund_policy=policy_view(order.refund_policy),
@@ -554,9 +658,11 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         payment_failed=order.has_failed_payment or None,
         tickets=[ticket_view((order, item)) for item in order.tickets],
         event_title=order.checkout.title,
-        buyer_name=buyer.name or None,
+        buyer_name=(order.tickets[0].attendee_name if order.guest_buyer else buyer.name) or None,
+        is_guest_buyer=order.guest_buyer is not None or None,
         buyer_username=buyer.username or None,
         guest_kind=order.guest.kind if order.guest else None,
+        ref=order.ref,
         owed=money(order.owed, order.currency) if order.has_failed_refund else None,
         held_until=_format_time(order.held_until) if order.status == "PENDING" else None,
         payment_url=(order.checkout.url or None)
@@ -590,9 +696,29 @@ def ticket_view(
         purchase_date=instant_text(order.created_at),
         status=TicketStatusView("CANCELLED" if ticket.status == "DISPUTED" else ticket.status),
         is_disputed=ticket.status == "DISPUTED" or None,
+        resale_status="listed" if ticket.is_listed else ticket.resold_at and "resold",
         used_at=_format_time(ticket.used_at),
+        is_transferred=ticket.holder_id is not None or None,
         generation=ticket.generation,
         code=(codes or {}).get(ticket.id),
+    )
+
+
+def held_ticket_view(
+    order_and_ticket: tuple[Order, Ticket], codes: Mapping[str, str]
+) -> TicketView:
+    """Convert a ticket for its holder, who must not learn who paid for it or how much."""
+    order, ticket = order_and_ticket
+    view = ticket_view(order_and_ticket, codes)
+    if ticket.holder_id is None:
+        return view
+    return msgspec.structs.replace(
+        view,
+        user_id=ticket.holder_id,
+        price=money(0, order.currency),
+        is_transferred=None,
+        is_received=True,
+        is_free=not ticket.price,
     )
 
 
@@ -607,6 +733,8 @@ def event_view(
         date=event.date,
         title=event.title,
         buyer_limit=event.buyer_limit,
+        capacity=event.capacity,
+        allows_transfers=not event.blocks_transfers,
         refund_policy=policy_view(event.refund_policy),
         sales_stopped=sales_stopped,
         paid_sales_stopped=paid_sales_stopped,

@@ -39,12 +39,12 @@ from services.ticketing.http.schemas import (
 )
 
 
-def _mark_cacheable(event_id: str, types: Sequence[TicketType], now: datetime) -> None:
+def _mark_cacheable(source_ids: Sequence[str], types: Sequence[TicketType], now: datetime) -> None:
     """Mark an event's ticket types as cacheable for guests until the next price change."""
     changes = [ticket_type.reprices_at(now) for ticket_type in types]
     mark_public(
         Public(
-            source_ids=(event_id, *(ticket_type.id for ticket_type in types)),
+            source_ids=(*source_ids, *(ticket_type.id for ticket_type in types)),
             until=min((change for change in changes if change is not None), default=None),
             is_writer=lambda _: True,
         )
@@ -111,7 +111,7 @@ class TicketTypeController(Controller):
         caller: Caller,
         types: Types,
     ) -> TicketTypeView:
-        """Change a ticket type. A quantity below the held and sold tickets stops further sales."""
+        """Change a ticket type. A quantity below the taken tickets stops further sales."""
         changed = await types.change(caller, type_id, schemas.terms(data))
         return schemas.ticket_type_view(changed, utc_now())
 
@@ -197,10 +197,12 @@ class EventController(Controller):
     async def types(
         self, event_id: FromPath[str], visitor: Visitor, types: Types
     ) -> list[TicketTypeView]:
-        """Return the event's ticket types, oldest first."""
+        """Return the event's ticket types, oldest first. Only organizers receive hidden ones."""
         now = utc_now()
+        # Publishing a hidden type must invalidate the cached list, which does not contain it.
+        type_ids = await types.type_ids(event_id) if visitor is None else ()
         ticket_types = await types.list_by_event(visitor, event_id)
-        _mark_cacheable(event_id, ticket_types, now)
+        _mark_cacheable([event_id, *type_ids], ticket_types, now)
         return [schemas.ticket_type_view(ticket_type, now) for ticket_type in ticket_types]
 
     @post(

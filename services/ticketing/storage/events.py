@@ -50,6 +50,16 @@ class MongoEvents(MongoReplica[Event]):
         change = {"$set": {"buyerLimit": limit}}
         await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 
+    async def set_capacity(self, event_id: str, capacity: int | None) -> None:
+        """Set or remove an event's limit on tickets across all ticket types."""
+        change = {"$set": {"capacity": capacity}}
+        await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
+
+    async def set_blocks_transfers(self, event_id: str, *, blocks_transfers: bool) -> None:
+        """Set whether transfers of an event's tickets are switched off."""
+        change = {"$set": {"blocksTransfers": blocks_transfers}}
+        await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
+
     async def set_refund_policy(self, event_id: str, policy: RefundPolicy) -> None:
         """Set the refund policy for new orders of an event."""
         change = {"$set": {"refundPolicy": msgspec.to_builtins(policy)}}

@@ -15,6 +15,7 @@ from pymongo import ASCENDING, DESCENDING, IndexModel
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts.errors import ConflictError
+from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.runtime.batching import Batcher
@@ -22,6 +23,7 @@ from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
+from services.ticketing.domain import holders
 from services.ticketing.domain.bookings import needs_booking
 from services.ticketing.domain.orders import SOLD, Due, Order, Ticket
 from services.ticketing.domain.ticket_types import TicketType
@@ -41,15 +43,22 @@ MAX_BATCHED_CALLS = 100
 BATCH = 250
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 BY_BUYER = [("userId", ASCENDING), *NEWEST]
+BY_HOLDER = [("tickets.holderId", ASCENDING), ("eventId", ASCENDING)]
+BY_MAILBOX = [("mailboxId", ASCENDING), ("eventId", ASCENDING)]
 REFUND_DUE: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
 SETTLED: Document = {"status": {"$in": ["COMPLETED", "CANCELLED"]}}
 HAS_PENDING_REFUND: Document = {"payment.refunds.state": "pending"}
 GIVEN_AWAY: Document = {"guest.kind": {"$exists": True}}
+IS_LISTED: Document = {"status": "CANCELLED", "listedAt": {"$type": "date"}}
+# The holder of a ticket, after `$unwind`.
+HOLDER_ID: Document = {"$ifNull": ["$tickets.holderId", "$userId"]}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("tickets.id", unique=True),
         IndexModel("number"),
+        IndexModel(["eventId", "ref"], partialFilterExpression={"ref": {"$exists": True}}),
         IndexModel(BY_BUYER),
+        IndexModel(BY_HOLDER, partialFilterExpression={"tickets.holderId": {"$exists": True}}),
         IndexModel([("eventId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
         IndexModel("purchaseDigest", partialFilterExpression={"status": "PENDING"}),
         IndexModel(["status", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
@@ -111,6 +120,10 @@ class MongoOrders:
             # A shared transaction buffers its inserts, so cache the order for the buyer limit
             # check.
             group.setdefault(_buyer_key(order.user_id, order.event_id), []).append(order)
+            if order.mailbox_id not in {None, order.user_id}:
+                group.setdefault(_buyer_key(str(order.mailbox_id), order.event_id), []).append(
+                    order
+                )
         try:
             await mongo.insert(self._rows, [_document(order)])
         except DuplicateKeyError as error:
@@ -217,6 +230,11 @@ class MongoOrders:
     async def list_by_buyer_and_event(self, user_id: str, event_id: str) -> Sequence[Order]:
         """Return a buyer's pending, completed and abandoned orders for an event.
 
+        The result also has the other users' orders from which the buyer has received tickets,
+        reduced to those tickets. Such a partial order must not be stored.
+
+        If `user_id` is a mailbox ID, the result has all orders with that `mailbox_id`.
+
         Concurrent transactions that call this for the same event conflict, and one is retried.
         """
         if mongo.session() is not None:
@@ -252,51 +270,67 @@ class MongoOrders:
         orders: dict[str, list[Order]] = {user_id: [] for user_id in user_ids}
         async for row in self._rows.find(query, session=mongo.session()).hint(BY_BUYER):
             orders[row["userId"]].append(from_document(row, Order))
+        if mailbox_ids := [user_id for user_id in user_ids if is_guest_buyer(user_id)]:
+            # These orders belong to an account, or their buyer was erased.
+            shared = {**query, "userId": {"$nin": mailbox_ids}, "mailboxId": {"$in": mailbox_ids}}
+            async for row in self._rows.find(shared, session=mongo.session()).hint(BY_MAILBOX):
+                orders[row["mailboxId"]].append(from_document(row, Order))
+        # An `$or` of both queries could not have a hint, and might scan all orders of the event.
+        received = {"tickets.holderId": {"$in": list(user_ids)}, "eventId": event_id}
+        async for row in self._rows.find(received, session=mongo.session()).hint(BY_HOLDER):
+            order = from_document(row, Order)
+            for user_id in user_ids.intersection(ticket.holder_id for ticket in order.tickets):
+                orders[user_id].append(holders.part_held_by(order, user_id))
         return orders
 
     async def list_with_zero_price_tickets(self, user_id: str) -> Sequence[Order]:
-        """Return a buyer's orders that contain unused zero-price tickets."""
-        query = {"userId": user_id, "tickets": {"$elemMatch": {"price": 0, "status": "ACTIVE"}}}
+        """Return the orders in which a user holds unused zero-price tickets."""
+        query = held_by(user_id, {"price": 0, "status": "ACTIVE"})
         rows = self._rows.find(query, session=mongo.session()).sort(NEWEST).limit(MAX_EVENTS)
         return [from_document(row, Order) async for row in rows]
 
     async def tickets(
         self, user_id: str, event_id: str | None, window: Window
     ) -> tuple[Sequence[tuple[Order, Ticket]], int]:
-        """Return a page of a user's tickets with their orders, newest first, and the total count.
+        """Return a page of the tickets that a user holds, newest order first, and the total count.
 
         If `event_id` is set, only tickets for that event are included.
         """
-        query: Document = {"userId": user_id, **({"eventId": event_id} if event_id else {})}
+        query: Document = {**held_by(user_id, {}), **({"eventId": event_id} if event_id else {})}
         sorted_orders: list[Document] = [{"$match": query}, {"$sort": dict(NEWEST)}]
         unwind = {"$unwind": {"path": "$tickets", "includeArrayIndex": "position"}}
+        held = {"$match": {"$expr": {"$eq": [HOLDER_ID, {"$literal": user_id}]}}}
         page = [{"$skip": window.offset}, {"$limit": window.limit}]
         # Copy the ticket array before `$unwind`, because each result needs its complete order.
         copy_tickets: Document = {"$set": {"all": "$tickets"}}
-        rows = await self._rows.aggregate([*sorted_orders, copy_tickets, unwind, *page])
+        rows = await self._rows.aggregate([*sorted_orders, copy_tickets, unwind, held, *page])
         tickets = [_with_ticket(row) async for row in rows]
-        return tickets, await self._count([{"$match": query}, unwind, {"$count": "count"}])
+        return tickets, await self._count([{"$match": query}, unwind, held, {"$count": "count"}])
 
     async def _count(self, stages: Sequence[Document]) -> int:
         rows = await self._rows.aggregate(stages, session=mongo.session())
         return next((int(row["count"]) for row in await rows.to_list()), 0)
 
-    async def has_other_tickets(self, order: Order) -> bool:
-        """Return whether the buyer has valid or used tickets for the event in other orders."""
-        others = {"userId": order.user_id, "eventId": order.event_id, "_id": {"$ne": order.id}}
-        sold = {
-            "$or": [{"tickets.status": {"$in": [*SOLD]}}, {"tickets.usedAt": {"$type": "date"}}]
-        }
+    async def has_other_tickets(self, order: Order, user_id: str | None = None) -> bool:
+        """Return whether a user, by default the payer, holds tickets in the event's other orders.
+
+        Used tickets and tickets that are listed for resale count too.
+        """
+        user_id = user_id or order.user_id
+        others = {"eventId": order.event_id, "_id": {"$ne": order.id}}
+        states = [{"status": {"$in": [*SOLD]}}, {"usedAt": {"$type": "date"}}, IS_LISTED]
+        sold = held_by(user_id, {"$or": states})
         # Lock the other order, or two concurrent refunds would each see the other's tickets.
         result = await self._rows.update_one(others | sold, mongo.LOCK, session=mongo.session())
         if not result.matched_count:  # Also conflict with an order that is being paid concurrently.
-            await self._rows.update_many(others, mongo.LOCK, session=mongo.session())
+            bought = {**others, "userId": user_id}
+            await self._rows.update_many(bought, mongo.LOCK, session=mongo.session())
         return result.matched_count == 1
 
     async def event_ids(self, user_id: str) -> Collection[str]:
-        """Return the IDs of the events for which a user has valid or used tickets."""
+        """Return the IDs of the events for which a user has valid, used or listed tickets."""
         stages: list[Document] = [
-            {"$match": {"userId": user_id, "tickets.status": {"$in": [*SOLD]}}},
+            {"$match": held_by(user_id, {"$or": [{"status": {"$in": [*SOLD]}}, IS_LISTED]})},
             {"$group": {"_id": "$eventId"}},
             {"$limit": MAX_EVENTS},
         ]
@@ -355,8 +389,24 @@ class MongoOrders:
         expire_hold = {"$set": {"dueAt": IMMEDIATELY}}
         await self._rows.update_many(unpaid, expire_hold, session=mongo.session())
         mongo.after_commit(self.hold_poller.wake)
-        anonymize = {"$set": {"userId": DELETED_USER_ID, "tickets.$[].attendeeName": ""}}
-        return await mongo.update_within_budget(self._rows, {"userId": user_id}, anonymize)
+        # The name on a transferred ticket belongs to its holder.
+        anonymize = {
+            "$set": {"userId": DELETED_USER_ID, "tickets.$[own].attendeeName": ""},
+            "$unset": {"mailboxId": ""},
+        }
+        result = await self._rows.update_many(
+            await mongo.within_budget(self._rows, {"userId": user_id}),
+            anonymize,
+            array_filters=[{"own.holderId": None}],
+            session=mongo.session(),
+        )
+        return result.modified_count
+
+
+def held_by(user_id: str, condition: Document) -> Document:
+    """Return a filter for the orders in which a user holds a ticket that meets a condition."""
+    bought = {"userId": user_id, "tickets": {"$elemMatch": {"holderId": None, **condition}}}
+    return {"$or": [bought, {"tickets": {"$elemMatch": {"holderId": user_id, **condition}}}]}
 
 
 def _stored_key(event_id: str) -> str:

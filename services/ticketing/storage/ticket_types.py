@@ -50,8 +50,9 @@ INDEXES: mongo.Indexes = {
 }
 OPEN: Document = {"isOpen": True, "isWithdrawn": False}
 IMMEDIATELY = datetime(1970, 1, 1, tzinfo=UTC)
-# The equivalent of `TicketType.available`. `$min` ignores the null of an event without a capacity.
-_FREE_FOR_SALE: Document = {"$min": ["$free", {"$subtract": ["$eventFree", "$eventWaiting"]}]}
+# The equivalent of `TicketType.available`.
+_EVENT_FREE: Document = {"$ifNull": [{"$subtract": ["$eventFree", "$eventWaiting"]}, "$free"]}
+_FREE_FOR_SALE: Document = {"$min": ["$free", {"$max": [_EVENT_FREE, 0]}]}
 _AVAILABLE: Document = {
     "$subtract": [{"$sum": [_FREE_FOR_SALE, "$listed"]}, {"$ifNull": ["$waiting", 0]}]
 }
@@ -191,8 +192,8 @@ class MongoTicketTypes:
         after = before.with_change(change) if is_allowed else before
         if group_cache is not None and before.event_capacity is None:
             group_cache[change.type_id] = after
-        # `next_outdated` notices by itself when the last free ticket is taken or released.
-        if (before.free > 0) == (after.free > 0) and self._offer(before) != self._offer(after):
+        # `next_outdated` notices by itself when the offer changes with the last free ticket.
+        if ((before.free > 0) == (after.free > 0)) != (self._offer(before) == self._offer(after)):
             outdated = {"$set": {"repriceAt": IMMEDIATELY}}
             await self._rows.update_one({"_id": after.id}, outdated, session=mongo.session())
         if is_allowed and before.event_capacity is not None:
@@ -201,8 +202,9 @@ class MongoTicketTypes:
 
     async def _increment(self, change: StockChange) -> TicketType | None:
         """Apply a change without a check, and return the ticket type as it was before."""
+        update = {"$inc": change.increments, "$set": {"stockChangedAt": self._clock()}}
         row = await self._rows.find_one_and_update(
-            {"_id": change.type_id}, {"$inc": change.increments}, session=mongo.session()
+            {"_id": change.type_id}, update, session=mongo.session()
         )
         return None if row is None else from_document(row, TicketType)
 
@@ -283,6 +285,15 @@ class MongoTicketTypes:
         rows = await (await self._rows.aggregate(stages)).to_list()
         return rows[0]["count"] if rows else 0
 
+    async def sample_changed_event_ids(self, since: datetime, limit: int) -> Collection[str]:
+        """Return a random sample of the events on sale whose stock has changed since a time."""
+        stages: list[Document] = [
+            {"$match": {**OPEN, "stockChangedAt": {"$gte": since}}},
+            {"$group": {"_id": "$eventId"}},
+            {"$sample": {"size": limit}},
+        ]
+        return [row["_id"] async for row in await self._rows.aggregate(stages)]
+
     async def stock_totals(self) -> Mapping[str, int]:
         """Return the free, held, allotted and sold ticket counts over all types on sale."""
         states = ("free", "held", "allotted", "sold")
@@ -302,7 +313,7 @@ def _event_id_stages(
         }
         for price_range in ranges
     ]
-    query = {**OPEN, "isUnlisted": {"$ne": True}}
+    query = {**OPEN, "isUnlisted": {"$ne": True}, "isHidden": {"$ne": True}}
     if prices:
         query |= {
             "$or": prices,

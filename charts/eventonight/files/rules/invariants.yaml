@@ -6,7 +6,7 @@ groups:
     for: 2m
     labels: {severity: critical}
     annotations:
-      summary: "an event's available, held and sold tickets do not add up to its capacity"
+      summary: "an event's free, held, allotted and sold tickets do not add up to its capacity"
       runbook_url: docs/alerts/invariants.md#eventonightstockmismatch
   - alert: EvenToNightLedgerMismatch
     expr: max by (namespace) (eventonight_sale_problems{kind="money"}) > 0
