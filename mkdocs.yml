@@ -59,6 +59,7 @@ nav:
           - guides/organizer-workspace.md
           - guides/orders-and-attendees.md
           - guides/capacity.md
+          - guides/waiting-list.md
           - guides/promoters.md
           - guides/promo-codes.md
           - guides/run-the-door.md

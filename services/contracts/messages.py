@@ -200,6 +200,7 @@ class TicketOffer(Message, frozen=True, kw_only=True, rename="camel"):
     - ``isSoldOut``: all tickets are sold or held.
     - ``isSaleOver``: the sale period has ended.
     - ``upcomingPrice``: the price at the start of the sale. Set only until the sale starts.
+    - ``isHidden``: the type is not public. The other fields then reveal nothing about it.
     """
 
     ticket_type_id: str
@@ -209,6 +210,7 @@ class TicketOffer(Message, frozen=True, kw_only=True, rename="camel"):
     is_sold_out: bool = False
     is_sale_over: bool = False
     upcoming_price: float | None = None
+    is_hidden: bool = False
 
 
 class TicketTypeCreated(TicketOffer, frozen=True, kw_only=True, rename="camel"):
@@ -281,13 +283,13 @@ class OrderDisputed(Order, frozen=True, kw_only=True, rename="camel"):
 class OrderRefunded(Order, frozen=True, kw_only=True, rename="camel"):
     """An order was refunded, because tickets were returned or its payment arrived too late.
 
-    - ``keepsTickets``: the buyer has other tickets for the event, or has checked in.
-    - ``isWhole``: no ticket of this order remains.
+    - ``keepsTickets``: the buyer holds other tickets for the event, or has checked in.
+    - ``isWhole``: the buyer holds no more tickets of this order.
     - ``creatorId``: the organizer to notify. Set only for refunds issued directly at the payment
       provider.
     - ``amount``: the refund in major units of ``currency``, or 0 for free tickets.
-    - ``reason``: ``amount`` if an amount was refunded and all tickets stay valid, or
-      ``returned`` if the buyer returned tickets. Otherwise absent.
+    - ``reason``: ``amount`` if an amount was refunded and all tickets stay valid, ``returned``
+      if the buyer returned tickets, or ``resold`` if a listed ticket was resold. Otherwise absent.
     - ``retained``: the part of the returned tickets' price that the refund policy does not refund.
     """
 
@@ -326,6 +328,109 @@ class OrderTicketReissued(Order, frozen=True, kw_only=True, rename="camel"):
     generation: int
 
 
+class TicketHolderUpdated(Message, frozen=True, kw_only=True, rename="camel"):
+    """A transferred ticket changed for the user ``userId``. The key and version are the order's.
+
+    - ``change``: ``received`` or ``transferred`` for the two sides of a transfer. Later, a received
+      ticket can be ``revoked`` by a refund, ``resold``, or ``reissued`` with a new code.
+    - ``isPayer``: the user placed the order.
+    - ``hasOrderTickets``: the user still holds a ticket of this order.
+    - ``hasEventTickets``: the user still holds a ticket for the event, or has checked in.
+    - ``creatorId``: the event's organizer. Set only for the two sides of a transfer.
+    """
+
+    routing_key: ClassVar[str] = "payments.ticket-holder.updated"
+    subject_fields: ClassVar[tuple[str, ...]] = ("user_id",)
+
+    order_id: str
+    ticket_id: str
+    user_id: str
+    event_id: str
+    event_name: str | None = None
+    creator_id: str | None = None
+    change: str
+    is_payer: bool = False
+    has_order_tickets: bool
+    has_event_tickets: bool
+
+
+class TicketTransferExpired(Message, frozen=True, kw_only=True, rename="camel"):
+    """The offer of the user ``userId`` to transfer a ticket expired without being accepted."""
+
+    routing_key: ClassVar[str] = "payments.ticket-transfer.expired"
+    subject_fields: ClassVar[tuple[str, ...]] = ("user_id",)
+
+    transfer_id: str
+    ticket_id: str
+    user_id: str
+    event_id: str
+    event_name: str | None = None
+
+
+class GuestOrderConfirmed(OrderConfirmed, frozen=True, kw_only=True, rename="camel"):
+    """Like ``payments.order.confirmed``, for a guest buyer. ``userId`` is no account."""
+
+    routing_key: ClassVar[str] = "payments.guest-order.confirmed"
+
+
+class GuestOrderRejected(OrderRejected, frozen=True, kw_only=True, rename="camel"):
+    """Like ``payments.order.rejected``, for a guest buyer. ``userId`` is no account."""
+
+    routing_key: ClassVar[str] = "payments.guest-order.rejected"
+
+
+class GuestOrderDisputed(OrderDisputed, frozen=True, kw_only=True, rename="camel"):
+    """Like ``payments.order.disputed``, for a guest buyer. ``userId`` is no account."""
+
+    routing_key: ClassVar[str] = "payments.guest-order.disputed"
+
+
+class GuestOrderRefunded(OrderRefunded, frozen=True, kw_only=True, rename="camel"):
+    """Like ``payments.order.refunded``, for a guest buyer. ``userId`` is no account."""
+
+    routing_key: ClassVar[str] = "payments.guest-order.refunded"
+
+
+class GuestOrderRefundFailed(OrderRefundFailed, frozen=True, kw_only=True, rename="camel"):
+    """Like ``payments.order.refund-failed``, for a guest buyer. ``userId`` is no account."""
+
+    routing_key: ClassVar[str] = "payments.guest-order.refund-failed"
+
+
+class GuestOrderResendRequested(OrderResendRequested, frozen=True, kw_only=True, rename="camel"):
+    """Like ``payments.order.resend-requested``, for a guest buyer. ``userId`` is no account."""
+
+    routing_key: ClassVar[str] = "payments.guest-order.resend-requested"
+
+
+class GuestOrderTicketReissued(OrderTicketReissued, frozen=True, kw_only=True, rename="camel"):
+    """Like ``payments.order.ticket-reissued``, for a guest buyer. ``userId`` is no account."""
+
+    routing_key: ClassVar[str] = "payments.guest-order.ticket-reissued"
+
+
+class OrderClaimed(Order, frozen=True, kw_only=True, rename="camel"):
+    """The account ``userId`` took over a guest buyer's order that has valid or used tickets.
+
+    This is not a new sale. ``creatorId`` identifies the event's organizer.
+    """
+
+    routing_key: ClassVar[str] = "payments.order.claimed"
+
+    creator_id: str | None = None
+
+
+class GuestCodeRequested(Message, frozen=True, kw_only=True, rename="camel"):
+    """A guest buyer requested a code to confirm an email address.
+
+    The notifications service requests the address and the code when it sends the email.
+    """
+
+    routing_key: ClassVar[str] = "payments.guest-code.requested"
+
+    confirmation_id: str
+
+
 class ComplimentaryOrderUpdated(EventRef, frozen=True, kw_only=True, rename="camel"):
     """The complimentary tickets of a recipient without an account changed.
 
@@ -336,6 +441,48 @@ class ComplimentaryOrderUpdated(EventRef, frozen=True, kw_only=True, rename="cam
     subject_fields: ClassVar[tuple[str, ...]] = ("event_id",)
 
     order_id: str
+    event_name: str | None = None
+    outcome: str
+
+
+class WaitingListEntryUpdated(EventRef, frozen=True, kw_only=True, rename="camel"):
+    """A user's waiting list entry changed in a way that the user must know.
+
+    ``outcome`` is one of these values:
+
+    - ``offered``: ``quantity`` tickets are set aside for the user until ``expiresAt``.
+    - ``offer-expired``: the user did not take the offer in time.
+    - ``offer-withdrawn``: the offer cannot be taken, and the user waits in the old place again.
+    - ``list-closed``: the event starts soon, so the remaining tickets go on general sale.
+    - ``sale-closed``: the ticket type is no longer on sale.
+    - ``removed``: the organizer removed the entry.
+    """
+
+    routing_key: ClassVar[str] = "waiting-list.entry.updated"
+    subject_fields: ClassVar[tuple[str, ...]] = ("user_id",)
+
+    entry_id: str
+    user_id: str
+    event_name: str | None = None
+    ticket_type_id: str
+    ticket_type_name: str
+    quantity: int
+    outcome: str
+    expires_at: str | None = None
+
+
+class ResaleUpdated(EventRef, frozen=True, kw_only=True, rename="camel"):
+    """The listing of a ticket has ended. ``userId`` identifies the ticket's holder.
+
+    ``outcome`` is ``unsold`` if the ticket went back to its holder. It is ``resold`` if a holder
+    who is not the payer has sold the ticket. The payer gets ``payments.order.refunded``.
+    """
+
+    routing_key: ClassVar[str] = "waiting-list.resale.updated"
+    subject_fields: ClassVar[tuple[str, ...]] = ("user_id",)
+
+    ticket_id: str
+    user_id: str
     event_name: str | None = None
     outcome: str
 
@@ -673,6 +820,17 @@ MESSAGES: tuple[type[Message], ...] = (
     OrderRefundFailed,
     OrderResendRequested,
     OrderTicketReissued,
+    TicketHolderUpdated,
+    TicketTransferExpired,
+    GuestOrderConfirmed,
+    GuestOrderRejected,
+    GuestOrderDisputed,
+    GuestOrderRefunded,
+    GuestOrderRefundFailed,
+    GuestOrderResendRequested,
+    GuestOrderTicketReissued,
+    OrderClaimed,
+    GuestCodeRequested,
     ComplimentaryOrderUpdated,
     PayoutUpdated,
     OrganizerMessageCreated,
@@ -689,6 +847,8 @@ MESSAGES: tuple[type[Message], ...] = (
     HiddenPicturesUpdated,
     ModerationNoticeCreated,
     ActionAudited,
+    WaitingListEntryUpdated,
+    ResaleUpdated,
 )
 
 

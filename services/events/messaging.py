@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.messages import (
     Block,
     BlockCreated,
@@ -12,12 +13,15 @@ from services.contracts.messages import (
     Follow,
     FollowCreated,
     FollowDeleted,
+    GuestOrderConfirmed,
     LikeCreated,
     LikeDeleted,
+    OrderClaimed,
     OrderConfirmed,
     OrderRefunded,
     PrivacyUpdated,
     RestrictionUpdated,
+    TicketHolderUpdated,
     TicketOffer,
     TicketTypeCreated,
     TicketTypeDeleted,
@@ -84,6 +88,7 @@ async def _price_changed(use_cases: UseCases, message: TicketOffer, delivery: De
         event_id=message.event_id if isinstance(message, TicketTypeCreated) else None,
         currency=message.currency,
         availability=_availability(message),
+        is_hidden=message.is_hidden,
     )
     await use_cases.background.set_price(message.ticket_type_id, ticket_type, delivery.version)
 
@@ -113,9 +118,9 @@ def _like(message: LikeCreated | LikeDeleted, delivery: Delivery) -> Relation:
     return Relation(RelationKind.LIKE, message.user_id, message.event_id, until, since=since)
 
 
-@popularity_subscriptions.on_batch(OrderConfirmed, OrderRefunded)
+@popularity_subscriptions.on_batch(OrderConfirmed, OrderRefunded, GuestOrderConfirmed, OrderClaimed)
 async def _orders_changed(
-    use_cases: UseCases, batch: Batch[OrderConfirmed | OrderRefunded]
+    use_cases: UseCases, batch: Batch[OrderConfirmed | OrderRefunded | OrderClaimed]
 ) -> None:
     orders = [
         (message.event_id, parse_instant(delivery.occurred_at))
@@ -125,7 +130,8 @@ async def _orders_changed(
     attendance = [
         (_attendance(message), _version_across_orders(delivery))
         for message, delivery in batch
-        if isinstance(message, OrderConfirmed) or not message.keeps_tickets
+        if not is_guest_buyer(message.user_id)
+        and not (isinstance(message, OrderRefunded) and message.keeps_tickets)
     ]
     if orders:
         await use_cases.background.count_orders(orders)
@@ -133,7 +139,20 @@ async def _orders_changed(
         await use_cases.feed.record_event_relations(attendance)
 
 
-def _attendance(message: OrderConfirmed | OrderRefunded) -> Relation:
+@popularity_subscriptions.on(TicketHolderUpdated)
+async def _ticket_holder_updated(
+    use_cases: UseCases, message: TicketHolderUpdated, delivery: Delivery
+) -> None:
+    attendance = Relation(
+        RelationKind.ATTENDANCE,
+        message.user_id,
+        message.event_id,
+        is_refunded=not message.has_event_tickets,
+    )
+    await use_cases.feed.record_event_relations([(attendance, _version_across_orders(delivery))])
+
+
+def _attendance(message: OrderConfirmed | OrderRefunded | OrderClaimed) -> Relation:
     is_refunded = isinstance(message, OrderRefunded)
     return Relation(
         RelationKind.ATTENDANCE, message.user_id, message.event_id, is_refunded=is_refunded

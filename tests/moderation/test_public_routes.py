@@ -92,6 +92,9 @@ async def club(product: Client) -> Club:
     past_event = await seed_event(product, partner, [account, buyer])
     type_id = await product.sell(account, event_id, price=731)
     await product.buy(buyer, type_id)
+    code = {"code": "FRIENDS", "percentOff": 20}
+    codes_path = f"/events/{event_id}/promo-codes"
+    await product.ticketing("POST", codes_path, json=code, headers=account.auth)
     await post(product, stranger, f"/events/{event_id}/likes")
     await post(product, account, f"/events/{partner_event}/likes")
     await post(
@@ -107,6 +110,8 @@ async def club(product: Client) -> Club:
         "organization_id": [account.id, partner.id],
         "other_id": [account.id],
         "type_id": [type_id],
+        "order_id": ["unknown"],
+        "ticket_id": ["unknown"],
         "secret": [calendar.rpartition("/")[2]],
         **{name: ["unknown"] for name in ("receipt_id", "category", "session_id", "token")},
     }
@@ -120,6 +125,7 @@ async def club(product: Client) -> Club:
         ],
         "ticketing GET /events": ["?minPrice=730&maxPrice=790"],
         "ticketing GET /events/{event_id}/quote": [f"?tickets={type_id}:1"],
+        "ticketing GET /events/{event_id}/promo-code": ["?code=FRIENDS"],
     }
     pages = ["/sitemap.xml", "/en", f"/en/events/{word}", f"/en/@{account.username}"]
     pictures = [

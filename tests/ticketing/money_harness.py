@@ -26,6 +26,7 @@ from fault_injection import SimulatedCrashError
 from servers import free_port
 from services.contracts.messages import RestrictionUpdated
 from services.contracts.roles import ORGANIZATION
+from services.kit.http.cursors import Cursors
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.outbox import Outbox
 from services.kit.storage import mongo
@@ -36,6 +37,7 @@ from services.ticketing.app import build_accounting
 from services.ticketing.application.payout_commands import PayoutCommands
 from services.ticketing.application.reconciliation import Adjustments
 from services.ticketing.application.ticket_types import Terms
+from services.ticketing.application.waiting_list.use_cases import build_waiting_list
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.fees import PaymentSettings
 from services.ticketing.domain.orders import Order
@@ -49,9 +51,14 @@ from services.ticketing.storage.indexes import INDEXES
 from services.ticketing.storage.ledger import MongoJournal, MongoLedger
 from services.ticketing.storage.lost_orders import MongoLostOrders
 from services.ticketing.storage.orders import MongoOrders
+from services.ticketing.storage.promo_codes import MongoFailedGuesses, MongoPromoCodes
 from services.ticketing.storage.reconciliation import MongoMatches
+from services.ticketing.storage.revoked_codes import RevokedCodes
+from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
+from services.ticketing.storage.waiting_list import MongoListings, MongoWaitingList
 from services.ticketing.storage.webhook_events import MongoWebhookEvents
+from services.ticketing.wiring.ticket_transfers import build_transfers
 from simulators.payments import server, transfers
 from simulators.payments.sessions import Sessions
 from simulators.payments.store import Object, Store
@@ -152,6 +159,7 @@ class Pod(UseCases):
     """The use cases and in-memory state of one ticketing process."""
 
     restrictions: MongoRestrictions
+    waiting_entries: MongoWaitingList
 
     def __init__(
         self, database: Mongo, provider: StripePayments, settings: PaymentSettings, clock: Clock
@@ -161,6 +169,9 @@ class Pod(UseCases):
         self.users = MongoReplica(database, USERS_COLLECTION, User)
         self.types = MongoTicketTypes(database, clock=clock)
         self.allotments = MongoAllotments(database)
+        self.waiting_entries = MongoWaitingList(database)
+        self.promo_codes = MongoPromoCodes(database)
+        self.failed_guesses = MongoFailedGuesses(database)
         self.orders = orders
         self.ledger = MongoLedger(database)
         self.lost_orders = MongoLostOrders(database)
@@ -172,6 +183,15 @@ class Pod(UseCases):
         self.payment_settings = settings
         self.clock = clock
         self.wire(provider)
+        self.waiting_list = build_waiting_list(
+            self.reservations,
+            entries=self.waiting_entries,
+            listings=MongoListings(database),
+            outbox=self.outbox,
+            transaction=database.transaction,
+            require_verified_email=False,
+            clock=clock,
+        )
         accounting = build_accounting(
             database,
             settings,
@@ -195,6 +215,21 @@ class Pod(UseCases):
         self.seller_approvals = accounting.verifications
         self.settlements = accounting.settlements
         self._wire_management(provider)
+        self.revoked_codes = RevokedCodes(database, TicketKeys(database))
+        self.ticket_transfers = build_transfers(
+            database,
+            events=self.event_store,
+            users=self.users,
+            ticket_types=self.types,
+            orders=orders,
+            order_writer=self.order_writer,
+            revoked_codes=self.revoked_codes,
+            tokens=Cursors(lambda: "key"),
+            restrictions=self.restrictions,
+            outbox=self.outbox,
+            require_verified_email=False,
+            clock=clock,
+        )
         self.matches = MongoMatches(database)
         self.payout_commands = PayoutCommands(
             settlements=accounting.settlements,
@@ -362,6 +397,11 @@ class Platform:
         await self.pod.refunds.revoke_scheduled()
         await drain(partial(self.pod.payments.process_next_due, "refund"))
         await self.deliver_webhooks()
+
+    async def run_waiting_list_jobs(self) -> None:
+        """Make and end offers, and end listings. `run_jobs` then sends the refunds."""
+        await drain(self.pod.waiting_list.offers.process_next)
+        await drain(self.pod.waiting_list.resales.process_next)
 
     async def run_payouts(self) -> None:
         await drain(self.pod.workers.payouts.process_next_due)

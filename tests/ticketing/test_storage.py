@@ -47,8 +47,10 @@ from services.ticketing.storage.indexes import INDEXES
 from services.ticketing.storage.ledger import MongoLedger
 from services.ticketing.storage.load_shedding import LoadSheddingCommit
 from services.ticketing.storage.orders import MongoOrders
+from services.ticketing.storage.promo_codes import MongoFailedGuesses, MongoPromoCodes
 from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
+from services.ticketing.storage.waiting_list import MongoWaitingList
 from services.ticketing.storage.webhook_events import MongoWebhookEvents
 from ticketing.fakes import Provider, signed_in
 from ticketing.test_orders import order_of
@@ -89,6 +91,8 @@ class Replica(UseCases):
         self.users = MongoReplica(self.database, USERS_COLLECTION, User)
         self.types = MongoTicketTypes(self.database)
         self.allotments = MongoAllotments(self.database)
+        self.promo_codes = MongoPromoCodes(self.database)
+        self.failed_guesses = MongoFailedGuesses(self.database)
         self.orders = MongoOrders(self.database)
         self.ledger = MongoLedger(self.database)
         self.webhook_events = MongoWebhookEvents(self.database)
@@ -96,10 +100,12 @@ class Replica(UseCases):
         self.transaction = self.database.transaction
         self.sales_transaction = GroupCommit(self.database)
         self.clock = utc_now
+        self.waiting_entries = MongoWaitingList(self.database)
         self.wire(StandaloneProvider())
         self.statements = StatementUseCases(
             ticket_types=self.types,
             allotments=self.allotments,
+            waiting_entries=MongoWaitingList(self.database),
             orders=self.orders,
             ledger=self.ledger,
             snapshot=self.database.snapshot,

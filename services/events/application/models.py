@@ -28,9 +28,10 @@ class TicketType(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True
 
     price: float
     event_id: str | None = None
-    # These two fields default to None because values equal to the default are not stored.
+    # These fields default to None because values equal to the default are not stored.
     currency: str | None = None
     availability: Availability | None = None
+    is_hidden: bool | None = None
 
 
 class RelationKind(StrEnum):

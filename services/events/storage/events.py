@@ -282,6 +282,9 @@ class MongoEvents:
         }
         if availability is not Availability.ON_SALE:
             entry["price"] = price_bins.UNAVAILABLE
+        if stored.is_hidden:
+            # An entry without an amount is no offer, but keeps the event from counting as free.
+            entry = {"id": ticket_type_id, "price": price_bins.UNAVAILABLE}
         prices = {"$concatArrays": [others, [price_bins.with_dollar_price(entry)]]}
         await self._rows.update_one(query, price_bins.update(prices), session=mongo.session())
 

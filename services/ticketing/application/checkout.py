@@ -2,7 +2,7 @@
 
 import asyncio
 import uuid
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
 from msgspec.structs import replace
@@ -39,7 +39,11 @@ _ORDER_ID_NAMESPACE = uuid.UUID("3f0a7c52-98f1-5d0e-a3c1-6f2f4d6a5b10")
 
 @dataclass(frozen=True, kw_only=True)
 class CheckoutUseCases:
-    """Places orders, and returns the existing order when a purchase is repeated."""
+    """Places orders, and returns the existing order when a purchase is repeated.
+
+    Args:
+        mailbox_id: returns the ID under which an address shares its limits with guest buyers.
+    """
 
     ticket_types: TicketTypes
     orders: Orders
@@ -48,6 +52,7 @@ class CheckoutUseCases:
     payment_sessions: PaymentSessions
     return_urls: ReturnUrls
     require_verified_email: bool
+    mailbox_id: Callable[[str], str] | None = None
     clock: Clock = utc_now
     _slots: asyncio.Semaphore = field(
         default_factory=lambda: asyncio.Semaphore(MAX_CONCURRENT_CHECKOUTS)
@@ -76,9 +81,11 @@ class CheckoutUseCases:
             ForbiddenError: the purchase is for another user, or the email address is not verified.
             InvalidError: a field is invalid, or the event is not on sale.
             NotFoundError: no such event, ticket type or user.
-            ConflictError: the tickets are unavailable, or the purchase exceeds a buyer limit.
+            ConflictError: the tickets are unavailable, the promo code is invalid, or the purchase
+                exceeds a buyer limit.
             KeyReusedError: the key was used for another purchase.
-            TooManyRequestsError: the database is overloaded, or the buyer is in a cool-down.
+            TooManyRequestsError: the database is overloaded, or the buyer is in a cool-down or has
+                entered too many invalid codes.
             UnavailableError: the payment provider is unavailable.
         """
         caller.check_self(purchase.user_id)
@@ -86,6 +93,8 @@ class CheckoutUseCases:
             caller.check_verified_email()
         purchase = purchase.validated()
         purchase = replace(purchase, success_url=self.return_urls.sanitize(purchase.success_url))
+        if self.mailbox_id is not None and caller.verified_email is not None:
+            purchase = replace(purchase, mailbox_id=self.mailbox_id(caller.verified_email))
 
         order, is_new = await self._get_or_create_order(purchase, key, check_login)
         if order.status == "CANCELLED":
@@ -106,14 +115,14 @@ class CheckoutUseCases:
             async with self._slots:
                 for _ in range(MAX_ATTEMPTS):
                     ticket_types = await self.ticket_types.get_many_batched(purchase.quantities)
-                    await self.reservations.check_availability(purchase, ticket_types)
+                    code = await self.reservations.check_availability(purchase, ticket_types)
                     if key and (order := await self._find_existing(purchase, key, check_login)):
                         return order, False
                     # A new order with a lost order's ID would share its payment and its refund.
                     if key and await self.lost_orders.find(order_id):
                         raise purchase_ended_error()
                     order = await self.reservations.reserve(
-                        order_id, purchase, ticket_types, check_login
+                        order_id, purchase, ticket_types, check_login, code
                     )
                     if order is not None:
                         return order, True

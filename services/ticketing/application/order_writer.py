@@ -6,8 +6,12 @@ from dataclasses import dataclass
 from services.contracts.messages import Message
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox
+from services.ticketing.application import holder_messages
+from services.ticketing.application.guest_buyer_messages import for_guest_buyer
 from services.ticketing.application.ports import Ledger, Orders
+from services.ticketing.application.promo_codes.uses import CodeUses
 from services.ticketing.application.stock import Stock
+from services.ticketing.application.waiting_list.ports import Offers
 from services.ticketing.domain.orders import Order, ledger_changes
 from services.ticketing.domain.ticket_types import TicketType
 
@@ -18,6 +22,8 @@ class OrderWriter:
 
     orders: Orders
     stock: Stock
+    offers: Offers
+    code_uses: CodeUses
     ledger: Ledger
     outbox: Outbox
     clock: Clock = utc_now
@@ -34,23 +40,34 @@ class OrderWriter:
         Args:
             before: the stored order, or None for a new order.
             after: the order to store. The stored tickets also record their allotments.
-            messages: the messages to publish.
+            messages: the messages to publish. Those about revoked received tickets are added.
             expected_types: the ticket types that a new order was priced with. Their `version` is
                 an optimistic lock.
 
         Returns:
-            False if the stock is insufficient or a ticket type has changed. Nothing is stored then.
+            False if the stock is insufficient, a ticket type has changed, or the order's promo code
+            has no use left. Nothing is stored then.
         """
+        if not await self.code_uses.apply(before, after):
+            return False
         plan = await self.stock.apply_order(before, after, expected_types)
         if plan is None:
+            await self.code_uses.revert(before, after)
             return False
         after = plan.order
+        if plan.offer_type_ids:
+            await self.offers.mark_bought(
+                after.user_id, plan.offer_type_ids, after.id, self.clock()
+            )
         if before is None:
             await self.orders.insert(after)
         else:
             await self.orders.save(after)
+            messages = (*messages, *await holder_messages.revocations(self.orders, before, after))
         if amounts := ledger_changes(before, after):
             await self.ledger.append(after, amounts, self.clock())
+        if after.guest_buyer is not None:
+            messages = for_guest_buyer(after.id, messages)
         if messages:
             await self.outbox.append(*messages, key=after.id, version=after.version)
         return True

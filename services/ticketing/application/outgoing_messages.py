@@ -15,11 +15,12 @@ from services.contracts.messages import (
     TicketTypeCreated,
     TicketTypeUpdated,
 )
+from services.ticketing.domain import holders
 from services.ticketing.domain.money import major
-from services.ticketing.domain.orders import SOLD, Order
+from services.ticketing.domain.orders import Order
 from services.ticketing.domain.ticket_types import TicketType
 
-RefundReason = Literal["amount", "returned"]
+RefundReason = Literal["amount", "returned", "resold"]
 
 
 def order_changed(
@@ -66,11 +67,11 @@ def order_changed(
             OrderRefundFailed(**ids, creator_id=creator_id, amount=owed, currency=after.currency)
         )
     elif after.refund_due > before.refund_due or _lost_tickets(before, after):
-        is_whole = not after.has_tickets(*SOLD)
-        keeps_tickets = has_other_tickets or any(ticket.counts_as_sold for ticket in after.tickets)
+        is_whole = not holders.has_tickets(after, after.user_id)
+        keeps_tickets = has_other_tickets or holders.attends(after, after.user_id)
         creator_to_notify = creator_id if _is_external_refund(before, after) else None
         amount = major(_total_refund(after) - _total_refund(before), after.currency)
-        if after.has_tickets(*SOLD) and not _lost_tickets(before, after):
+        if _count_unrevoked(after) and not _lost_tickets(before, after):
             reason = "amount"  # Also covers a partial refund in the provider's dashboard.
         retained = max(_retained(after) - _retained(before), 0)
         messages.append(
@@ -102,7 +103,8 @@ def _guest_order_changed(before: Order | None, after: Order) -> Sequence[Message
 
 
 def _retained(order: Order) -> int:
-    return min(sum(ticket.retained for ticket in order.tickets), order.refundable)
+    retained = sum(ticket.retained for ticket in order.tickets if not ticket.is_listed)
+    return min(retained, order.refundable)
 
 
 def _total_refund(order: Order) -> int:
@@ -110,10 +112,13 @@ def _total_refund(order: Order) -> int:
 
 
 def _lost_tickets(before: Order, after: Order) -> bool:
-    """Return whether a sold ticket was revoked or a completed order was cancelled."""
-    sold_before = sum(ticket.status in SOLD for ticket in before.tickets)
-    sold_after = sum(ticket.status in SOLD for ticket in after.tickets)
-    return sold_after < sold_before or (before.status, after.status) == ("COMPLETED", "CANCELLED")
+    """Return whether a sold or listed ticket was revoked, or a completed order was cancelled."""
+    is_cancelled = (before.status, after.status) == ("COMPLETED", "CANCELLED")
+    return is_cancelled or _count_unrevoked(after) < _count_unrevoked(before)
+
+
+def _count_unrevoked(order: Order) -> int:
+    return sum(holders.is_in_possession(ticket) for ticket in order.tickets)
 
 
 def _is_external_refund(before: Order, after: Order) -> bool:
@@ -134,6 +139,10 @@ def type_updated(ticket_type: TicketType, now: datetime) -> Message:
 
 def _offer(ticket_type: TicketType, now: datetime) -> dict[str, Any]:
     currency = ticket_type.currency
+    if ticket_type.is_hidden:
+        # Release 0.1.0 ignores `is_hidden`, but shows no price for a type whose sale is over.
+        state = {"is_hidden": True, "is_available": False, "is_sale_over": True}
+        return {"ticket_type_id": ticket_type.id, "price": 0.0, "currency": currency, **state}
     start = ticket_type.sale_start
     upcoming_price = None
     if start and now < start:

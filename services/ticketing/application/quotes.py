@@ -1,6 +1,6 @@
-"""Prices a selection of tickets before the buyer orders them."""
+"""Prices a selection of tickets, and shows what a promo code grants, before the buyer orders."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
 import msgspec
@@ -8,10 +8,14 @@ import msgspec
 from services.contracts.errors import NotFoundError
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.ticketing.application.ports import TicketTypes
+from services.ticketing.application.ports import Allotments, TicketTypes
+from services.ticketing.application.promo_codes.lookup import Client, CodeLookup
 from services.ticketing.application.ticket_types import TicketTypeUseCases
-from services.ticketing.domain.purchases import Item, priced_tickets
+from services.ticketing.domain.orders import AppliedCode, Ticket
+from services.ticketing.domain.promo_codes import PromoCode, is_unlocked, normalized
+from services.ticketing.domain.purchases import Item, applied_code, priced_tickets
 from services.ticketing.domain.refund_policies import RefundPolicy
+from services.ticketing.domain.ticket_types import TicketType
 from services.ticketing.domain.totals import Tax, taxes_of
 
 
@@ -21,37 +25,90 @@ class Quote(msgspec.Struct, frozen=True, kw_only=True):
     currency: str
     total: int
     booking_fee: int
+    discount: int
+    code: AppliedCode | None
+    tickets: Sequence[Ticket]
     taxes: tuple[Tax, ...]
     refund_policy: RefundPolicy
 
 
+class CodeOffer(msgspec.Struct, frozen=True, kw_only=True):
+    """A valid code, the ticket types that it shows, and its reserved tickets by type ID."""
+
+    code: PromoCode
+    ticket_types: Sequence[TicketType]
+    reserved: Mapping[str, int]
+
+
 @dataclass(frozen=True, kw_only=True)
 class QuoteUseCases:
-    """Prices tickets exactly as the checkout does, without reserving them."""
+    """Prices tickets exactly as the checkout does, without reserving them.
+
+    Args:
+        min_charge: returns the payment provider's minimum charge in a currency.
+    """
 
     ticket_types: TicketTypes
     ticket_type_use_cases: TicketTypeUseCases
+    allotments: Allotments
+    code_lookup: CodeLookup
+    min_charge: Callable[[str], int]
     clock: Clock = utc_now
 
     async def quote(
-        self, visitor: Identity | None, event_id: str, type_ids: Sequence[str]
+        self,
+        visitor: Identity | None,
+        event_id: str,
+        type_ids: Sequence[str],
+        code_text: str = "",
+        *,
+        ip_address: str = "",
     ) -> Quote:
         """Return the price of an order with one ticket for each entry of `type_ids`.
 
         Raises:
             ForbiddenError: the event is over, and the visitor is not one of its organizers.
-            NotFoundError: the event is unknown, or has no such ticket type.
+            NotFoundError: the event is unknown, or a ticket type is unknown or hidden.
+            ConflictError: the code is invalid, or does not allow this many tickets.
+            TooManyRequestsError: the visitor has entered too many invalid codes.
         """
         event = await self.ticket_type_use_cases.visible_event(visitor, event_id)
-        event_types = {item.id: item for item in await self.ticket_types.list_by_event(event_id)}
+        code = None
+        if normalized(code_text):
+            client = Client.of_visitor(visitor, ip_address)
+            code = await self.code_lookup.find(client, event_id, code_text)
+        event_types = {item.id: item for item in await self._unlocked_types(event_id, code)}
         if not set(type_ids) <= event_types.keys():
             raise NotFoundError("tickets: no such ticket type")
         items = [Item(type_id, "") for type_id in type_ids]
-        tickets = priced_tickets(items, event_types, self.clock())
+        currency = event_types[type_ids[0]].currency
+        tickets = priced_tickets(items, event_types, self.clock(), code, self.min_charge(currency))
         return Quote(
-            currency=event_types[type_ids[0]].currency,
+            currency=currency,
             total=sum(ticket.price for ticket in tickets),
             booking_fee=sum(ticket.booking_fee for ticket in tickets),
+            discount=sum(ticket.discount for ticket in tickets),
+            code=applied_code(code, tickets, event_types),
+            tickets=tickets,
             taxes=taxes_of((ticket.vat_rate, ticket.price) for ticket in tickets),
             refund_policy=event.refund_policy,
         )
+
+    async def offer(
+        self, visitor: Identity | None, event_id: str, code_text: str, *, ip_address: str
+    ) -> CodeOffer:
+        """Return what a code grants. Raises the same errors as `quote`."""
+        await self.ticket_type_use_cases.visible_event(visitor, event_id)
+        client = Client.of_visitor(visitor, ip_address)
+        code = await self.code_lookup.find(client, event_id, code_text)
+        allotment_id = code.allotment_id
+        allotments = await self.allotments.get_many([allotment_id]) if allotment_id else []
+        return CodeOffer(
+            code=code,
+            ticket_types=await self._unlocked_types(event_id, code),
+            reserved={allotment.type_id: allotment.remaining for allotment in allotments},
+        )
+
+    async def _unlocked_types(self, event_id: str, code: PromoCode | None) -> list[TicketType]:
+        ticket_types = await self.ticket_types.list_by_event(event_id)
+        return [ticket_type for ticket_type in ticket_types if is_unlocked(ticket_type, code)]

@@ -105,6 +105,8 @@ class UserData:
                         "isTransferred": ticket.holder_id is not None,
                         "usedAt": ticket.used_at and instant_text(ticket.used_at),
                         "generation": ticket.generation,
+                        "listedAt": ticket.listed_at and instant_text(ticket.listed_at),
+                        "resoldAt": ticket.resold_at and instant_text(ticket.resold_at),
                         "reissuedAt": [instant_text(at) for at in ticket.reissued_at],
                     }
                     for ticket in holders.as_seen_by_payer(order).tickets

@@ -7,6 +7,7 @@ import msgspec
 
 from services.contracts.errors import InvalidError
 from services.kit.database_context import DatabaseSettings
+from services.kit.http.client_address import ProxyCount
 from services.kit.runtime.settings import SettingsError, Url
 from services.ticketing.domain import money
 from services.ticketing.domain.fees import MAX_FEE_PERCENT, PaymentSettings
@@ -41,6 +42,8 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     users_url: Url
     require_verified_email: bool = True
     require_seller_approval: bool = False
+    sends_email: bool = True
+    trusted_hops: ProxyCount = 0
     wallet_certificate: str = ""
     wallet_key: str = ""
 

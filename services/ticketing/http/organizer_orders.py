@@ -43,7 +43,10 @@ COLUMNS = (
     "total",
     "refunded",
     "currency",
+    "promo code",
+    "discount",
 )
+GUEST_BUYER = "(guest buyer)"
 OrganizerOrders = NamedDependency[OrganizerOrderUseCases]
 State = Annotated[str | None, QueryParameter(name="orderState")]
 
@@ -200,12 +203,14 @@ async def _lines(orders: AsyncIterator[OrderDetails]) -> AsyncIterator[str]:
             order.number,
             instant_text(order.created_at),
             escape_formulas(order.checkout.title or ""),
-            escape_formulas(buyer.name),
+            GUEST_BUYER if order.guest_buyer else escape_formulas(buyer.name),
             escape_formulas(" / ".join(attendees)),
             len(order.tickets),
             order.status,
             major(order.total, order.currency),
             major(order.returned_amount, order.currency),
             order.currency,
+            order.code.text if order.code else "",
+            major(order.discount, order.currency),
         )
         yield csv_line(values)

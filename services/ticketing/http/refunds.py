@@ -1,10 +1,11 @@
 """Routes for quotes, refund policies, returns and receipts."""
 
 import re
+from collections import Counter
 from typing import Annotated
 
 from litestar import Controller, Response, get, post, put
-from litestar.di import NamedDependency
+from litestar.di import NamedDependency, Provide
 from litestar.params import FromPath, JSONBody, QueryParameter
 
 from services.contracts.errors import InvalidError
@@ -18,15 +19,18 @@ from services.kit.http.app import (
     Visitor,
     reject_unknown_parameters,
 )
+from services.kit.http.client_address import ClientAddress, provide_client_address
 from services.kit.http.schemas import View, about
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
 from services.ticketing.application.events import EventUseCases
 from services.ticketing.application.money_reports import MoneyReports
-from services.ticketing.application.quotes import QuoteUseCases
+from services.ticketing.application.quotes import Quote, QuoteUseCases
 from services.ticketing.domain.orders import MAX_TICKETS
+from services.ticketing.domain.returns import ReturnQuote
 from services.ticketing.http import schemas
 from services.ticketing.http.orders import Orders
+from services.ticketing.http.promo_codes import CodeText
 from services.ticketing.http.refund_schemas import (
     MoneyView,
     RefundPolicyInput,
@@ -47,11 +51,26 @@ Selection = Annotated[str, QueryParameter(name="tickets")]
 TicketIds = Annotated[str, QueryParameter(name="ticketIds", max_length=MAX_LIST_LENGTH)]
 
 
+class QuoteLineView(View, frozen=True, kw_only=True):
+    """Tickets of one type at one price. A selection can span several price phases."""
+
+    ticket_type_id: Annotated[str, about("ID of the ticket type.")]
+    quantity: Annotated[int, about("Number of tickets.")]
+    price: Annotated[MoneyView, about("Price of one ticket, before the discount and booking fee.")]
+
+
 class QuoteView(View, frozen=True, kw_only=True):
     """What an order would cost now."""
 
     total: Annotated[MoneyView, about("Amount to pay. Send it as `expectedTotal`.")]
     booking_fee: Annotated[MoneyView, about("Platform fee that `total` includes.")]
+    lines: Annotated[
+        list[QuoteLineView], about("Their sum, minus `discount`, plus `bookingFee` is `total`.")
+    ]
+    discount: Annotated[MoneyView, about("Discount already deducted from `total`.")]
+    promo_code: Annotated[
+        str | None, about("The code in upper case. Absent if it has no effect on this selection.")
+    ] = None
     net: Annotated[MoneyView, about("`total` without VAT.")]
     taxes: Annotated[list[TaxView], about("VAT in `total`, for each rate above 0.")]
     refund_policy: RefundPolicyView
@@ -65,7 +84,17 @@ class RefundController(Controller):
 
     @get(
         "/events/{event_id:str}/quote",
-        responses=documented(400, 403, 404, 503),
+        dependencies={"client_address": Provide(provide_client_address, sync_to_thread=False)},
+        responses=documented(
+            400,
+            403,
+            404,
+            503,
+            codes={
+                409: ["invalid-promo-code", "promo-code-ticket-limit"],
+                429: ["too-many-guesses"],
+            },
+        ),
         summary="Get the price of tickets",
         opt=team_permission(Permission.READ_EVENTS),
         operation_id="getQuote",
@@ -76,13 +105,19 @@ class RefundController(Controller):
         visitor: Visitor,
         quotes: NamedDependency[QuoteUseCases],
         selection: Selection,
+        client_address: ClientAddress,
+        code: CodeText = "",
     ) -> QuoteView:
         """Return the total, booking fee and VAT of a selection of tickets, without reserving it.
 
         The fixed part of the fee applies once, so the total can be below the sum of the prices.
         """
-        quote = await quotes.quote(visitor, event_id, _type_ids(selection))
+        type_ids = _type_ids(selection)
+        quote = await quotes.quote(visitor, event_id, type_ids, code, ip_address=client_address)
         return QuoteView(
+            lines=_lines(quote),
+            discount=money(quote.discount, quote.currency),
+            promo_code=quote.code.text if quote.code else None,
             total=money(quote.total, quote.currency),
             booking_fee=money(quote.booking_fee, quote.currency),
             net=money(sum(tax.net for tax in quote.taxes), quote.currency),
@@ -122,14 +157,7 @@ class RefundController(Controller):
     ) -> ReturnQuoteView:
         """Return what the buyer would get back now, under the policy or after a move."""
         chosen_ids = ticket_ids.split(",") if ticket_ids else None
-        quote = await refunds.quote_return(caller, order_id, chosen_ids)
-        return ReturnQuoteView(
-            ticket_ids=quote.ticket_ids,
-            amount=money(quote.amount, quote.order.currency),
-            percent=quote.percent,
-            reason=quote.reason,
-            valid_until=instant_text(quote.valid_until),
-        )
+        return return_quote_view(await refunds.quote_return(caller, order_id, chosen_ids))
 
     @post(
         "/orders/{order_id:str}/return",
@@ -169,6 +197,28 @@ class RefundController(Controller):
         """Return the document to the buyer or the seller. Every download is identical."""
         receipt, pdf = await reports.receipt_pdf(caller, receipt_id)
         return document(pdf, f"{receipt.kind}-{receipt.number}.pdf")
+
+
+def return_quote_view(quote: ReturnQuote) -> ReturnQuoteView:
+    """Convert the quote for returning tickets to its response schema."""
+    return ReturnQuoteView(
+        ticket_ids=quote.ticket_ids,
+        amount=money(quote.amount, quote.order.currency),
+        percent=quote.percent,
+        reason=quote.reason,
+        valid_until=instant_text(quote.valid_until),
+    )
+
+
+def _lines(quote: Quote) -> list[QuoteLineView]:
+    quantities = Counter(
+        (ticket.type_id, ticket.price - ticket.booking_fee + ticket.discount)
+        for ticket in quote.tickets
+    )
+    return [
+        QuoteLineView(ticket_type_id=type_id, quantity=quantity, price=money(price, quote.currency))
+        for (type_id, price), quantity in quantities.items()
+    ]
 
 
 def _type_ids(selection: str) -> list[str]:

@@ -61,6 +61,25 @@ from services.ticketing.http.urls import SameSiteReturnUrls
 PDF = "application/pdf"
 PKPASS = "application/vnd.apple.pkpass"
 SIGNATURE = "stripe-signature"
+CHECKOUT_ERRORS = {
+    409: [
+        "sold-out",
+        "in-carts",
+        "own-hold",
+        "buyer-limit",
+        "too-many-unpaid",
+        "price-changed",
+        "policy-changed",
+        "sale-not-started",
+        "sale-ended",
+        "sales-stopped",
+        "payment-rejected",
+        "invalid-promo-code",
+        "promo-code-buyer-limit",
+        "promo-code-ticket-limit",
+    ],
+    429: ["cool-down", "too-many-guesses"],
+}
 Checkouts = NamedDependency[CheckoutUseCases]
 Payments = NamedDependency[PaymentUseCases]
 Tickets = NamedDependency[TicketUseCases]
@@ -88,20 +107,7 @@ class CheckoutController(Controller):
             503,
             codes={
                 403: ["email-not-verified"],
-                409: [
-                    "sold-out",
-                    "in-carts",
-                    "own-hold",
-                    "buyer-limit",
-                    "too-many-unpaid",
-                    "price-changed",
-                    "policy-changed",
-                    "sale-not-started",
-                    "sale-ended",
-                    "sales-stopped",
-                    "payment-rejected",
-                ],
-                429: ["cool-down"],
+                **CHECKOUT_ERRORS,
             },
         ),
         summary="Create a Checkout Session",
@@ -205,7 +211,7 @@ class OrderController(Controller):
     async def pdf(
         self, order_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> Response[bytes]:
-        """Return the order's tickets as a PDF with one page per ticket."""
+        """Return a PDF with one page for each ticket that the buyer has not transferred."""
         return document(await tickets.order_pdf(caller, order_id), f"order-{order_id}.pdf")
 
     @post(
@@ -297,9 +303,10 @@ class TicketController(Controller):
     async def ticket(
         self, ticket_id: FromPath[str], caller: Caller, tickets: Tickets
     ) -> TicketView:
-        """Return a ticket. Only its buyer can read it."""
+        """Return a ticket. Only its holder can read it."""
         order_and_ticket = await tickets.get(caller, ticket_id)
-        return schemas.ticket_view(order_and_ticket, await tickets.get_qr_urls([order_and_ticket]))
+        codes = await tickets.get_qr_urls([order_and_ticket])
+        return schemas.held_ticket_view(order_and_ticket, codes)
 
     @get(
         "/pdf",
@@ -454,10 +461,10 @@ class UserController(Controller):
         limit: Number = None,
         offset: Number = None,
     ) -> TicketPage:
-        """Return the caller's tickets, newest first."""
+        """Return the tickets that the caller holds, newest order first."""
         page_window = window(limit, offset)
         items, total = await tickets.list_by_user(caller, user_id, event_id, page_window)
-        to_view = partial(schemas.ticket_view, codes=await tickets.get_qr_urls(items))
+        to_view = partial(schemas.held_ticket_view, codes=await tickets.get_qr_urls(items))
         return TicketPage.of(page_from_total(items, page_window, total), to_view, total_items=total)
 
     @get(

@@ -1,0 +1,1 @@
+"""Use cases for promo codes (ADR 78)."""

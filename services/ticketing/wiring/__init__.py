@@ -1,0 +1,1 @@
+"""Builds the use cases of single features for `app.py`."""
