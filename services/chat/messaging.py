@@ -7,6 +7,7 @@ from msgspec.structs import replace
 from services.chat.application.ports import Contacts
 from services.chat.domain import Contact, User
 from services.contracts import texts
+from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.messages import (
     Block,
     BlockCreated,
@@ -14,9 +15,11 @@ from services.contracts.messages import (
     Follow,
     FollowCreated,
     FollowDeleted,
+    OrderClaimed,
     OrderConfirmed,
     OrderRefunded,
     RestrictionUpdated,
+    TicketHolderUpdated,
     UserCreated,
     UserDeleted,
     UserProfile,
@@ -80,11 +83,14 @@ async def _follows_changed(use_cases: UseCases, batch: Batch[Follow]) -> None:
     await use_cases.contacts.record(contacts)
 
 
-@subscriptions.on_batch(OrderConfirmed, idempotent=True)
-async def _orders_confirmed(use_cases: UseCases, batch: Batch[OrderConfirmed]) -> None:
+@subscriptions.on_batch(OrderConfirmed, OrderClaimed, idempotent=True)
+async def _orders_confirmed(
+    use_cases: UseCases, batch: Batch[OrderConfirmed | OrderClaimed]
+) -> None:
     contacts = []
     for message, delivery in batch:
-        if message.creator_id:
+        # Release 0.1.0 publishes a guest buyer's order like that of an account.
+        if message.creator_id and not is_guest_buyer(message.user_id):
             contact = Contact(
                 organization_id=message.creator_id,
                 user_id=message.user_id,
@@ -102,6 +108,24 @@ async def _order_refunded(use_cases: UseCases, message: OrderRefunded, delivery:
     is_free_return = message.is_whole and message.amount == 0
     if is_free_return and (contact := await use_cases.contacts.get(message.order_id)):
         await use_cases.contacts.record([(replace(contact, active=False), delivery.version)])
+
+
+@subscriptions.on(TicketHolderUpdated, idempotent=True)
+async def _ticket_holder_updated(
+    use_cases: UseCases, message: TicketHolderUpdated, delivery: Delivery
+) -> None:
+    # A payer stays a contact through the order. Only a transfer names the organization.
+    if message.is_payer or (message.has_order_tickets and not message.creator_id):
+        return
+    contact = Contact(
+        organization_id=message.creator_id or "",
+        user_id=message.user_id,
+        kind="buyer",
+        active=message.has_order_tickets,
+        order_id=message.order_id,
+        is_recipient=True,
+    )
+    await use_cases.contacts.record([(contact, delivery.version)])
 
 
 @subscriptions.on(RestrictionUpdated, idempotent=True)

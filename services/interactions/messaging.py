@@ -3,6 +3,7 @@
 from datetime import UTC, datetime
 from typing import NamedTuple
 
+from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.messages import (
     EventCancelled,
     EventCompleted,
@@ -12,9 +13,11 @@ from services.contracts.messages import (
     EventPublished,
     EventRef,
     EventUpdated,
+    OrderClaimed,
     OrderConfirmed,
     OrderRefunded,
     RestrictionUpdated,
+    TicketHolderUpdated,
     UserCreated,
     UserDeleted,
     UserProfile,
@@ -115,10 +118,15 @@ async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery
     await use_cases.event_erasure.run_pass(message.event_id)
 
 
-@subscriptions.on_batch(OrderConfirmed, idempotent=True)
-async def _orders_confirmed(use_cases: UseCases, batch: Batch[OrderConfirmed]) -> None:
+@subscriptions.on_batch(OrderConfirmed, OrderClaimed, idempotent=True)
+async def _orders_confirmed(
+    use_cases: UseCases, batch: Batch[OrderConfirmed | OrderClaimed]
+) -> None:
     buyers_by_event: dict[str, dict[str, datetime]] = {}
     for message, delivery in batch:
+        # Release 0.1.0 publishes a guest buyer's order like that of an account.
+        if is_guest_buyer(message.user_id):
+            continue
         at = parse_instant(delivery.occurred_at)
         buyers = buyers_by_event.setdefault(message.event_id, {})
         buyers[message.user_id] = max(at, buyers.get(message.user_id, at))
@@ -128,9 +136,24 @@ async def _orders_confirmed(use_cases: UseCases, batch: Batch[OrderConfirmed]) -
 
 @subscriptions.on(OrderRefunded)
 async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Delivery) -> None:
-    if not message.keeps_tickets:
+    if not message.keeps_tickets and not is_guest_buyer(message.user_id):
         await use_cases.attendance.record_refund(
             message.event_id, message.user_id, delivery.occurred_at
+        )
+
+
+@subscriptions.on(TicketHolderUpdated, idempotent=True)
+async def _ticket_holder_updated(
+    use_cases: UseCases, message: TicketHolderUpdated, delivery: Delivery
+) -> None:
+    attendance = use_cases.attendance
+    at = parse_instant(delivery.occurred_at)
+    if message.change == "received":
+        await attendance.record_orders(message.event_id, {message.user_id: at})
+    elif not message.has_event_tickets:
+        is_transfer = message.change == "transferred"
+        await attendance.record_loss(
+            message.event_id, message.user_id, delivery.occurred_at, is_transfer=is_transfer
         )
 
 

@@ -34,9 +34,17 @@ ListedKind = Literal[
     "collaboration-invited",
     "organizer-message",
     "ticket-reissued",
+    "waiting-list-offer",
+    "waiting-list-updated",
+    "resale-updated",
+    "ticket-received",
+    "received-ticket-reissued",
+    "received-ticket-revoked",
+    "transfer-accepted",
+    "transfer-expired",
 ]
 EmailOnlyKind = Literal[
-    "payout-updated", "complimentary-tickets", "team-invitation", "moderation-notice"
+    "guest-code", "payout-updated", "complimentary-tickets", "team-invitation", "moderation-notice"
 ]
 Kind = ListedKind | EmailOnlyKind | Literal["message", "message-updated", "message-deleted"]
 # These kinds are only emailed. They are never listed or sent to a socket.
@@ -44,6 +52,12 @@ PAYOUT: Final = "payout-updated"
 COMPLIMENTARY: Final = "complimentary-tickets"
 TEAM_INVITATION: Final = "team-invitation"
 MODERATION_NOTICE: Final = "moderation-notice"
+GUEST_CODE: Final = "guest-code"
+# The kinds about waiting lists and resales.
+OFFER: Final = "waiting-list-offer"
+WAITING_LIST: Final = "waiting-list-updated"
+RESALE: Final = "resale-updated"
+WAITING_LIST_KINDS: Final = frozenset({OFFER, WAITING_LIST, RESALE})
 # Web push covers chat messages as well as the listed notification kinds.
 PushedKind = ListedKind | Literal["message"]
 ListVersion = Literal["v1", "v2"]
@@ -60,7 +74,17 @@ REMINDER_LEAD_TIME = timedelta(hours=6)
 URGENT: Final[frozenset[ListedKind]] = frozenset({"event-changed", "event-cancelled", "reminder"})
 # These kinds are always emailed, whatever the user's preferences are.
 TRANSACTIONAL: Final = frozenset(
-    {"order-confirmed", "order-refunded", "payment-failed", "refund-failed", "ticket-reissued"}
+    {
+        "order-confirmed",
+        "order-refunded",
+        "payment-failed",
+        "refund-failed",
+        "ticket-reissued",
+        "ticket-received",
+        "received-ticket-reissued",
+        "received-ticket-revoked",
+        "transfer-accepted",
+    }
 )
 # These kinds are always emailed to users who have tickets for the event.
 TRANSACTIONAL_FOR_BUYERS: Final = frozenset({"event-changed", "event-cancelled"})
@@ -205,6 +229,11 @@ class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     quiet_hours: QuietHours | None = None
     time_zone: str = "UTC"
 
+    @property
+    def pushed_kinds(self) -> frozenset[PushedKind]:
+        """`pushed` and waiting list offers, which are lost if the user does not notice them."""
+        return self.pushed | {OFFER}
+
     def due(self, kind: Kind, now: datetime, mailed_at: datetime | None) -> Due:
         """Return when a new notification is due by email and by web push.
 
@@ -213,7 +242,7 @@ class Preferences(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """
         local_time = now.astimezone(ZoneInfo(self.time_zone))
         due_times: dict[Channel, datetime] = {}
-        if kind in self.pushed:
+        if kind in self.pushed_kinds:
             # Chat notifications are never marked as read. They are due immediately, even in quiet
             # hours, so that the worker can skip users who are online now.
             due_times["push"] = now if kind in CHAT else self.after_quiet_hours(local_time)
@@ -314,6 +343,14 @@ class Interest(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     active: bool
     creator_id: str | None = None
     is_order: bool = False
+
+
+def guest_subject_id(event_id: str) -> str:
+    """Return the `Interest.subject_id` of guest buyers' orders for an event.
+
+    It differs from the event's ID, or release 0.1.0 would notify guest buyers like accounts.
+    """
+    return f"guests:{event_id}"
 
 
 class Profile(msgspec.Struct, frozen=True):

@@ -20,12 +20,21 @@ from services.contracts.messages import (
     EventUpdated,
     FollowCreated,
     FollowDeleted,
+    GuestCodeRequested,
+    GuestOrderConfirmed,
+    GuestOrderDisputed,
+    GuestOrderRefunded,
+    GuestOrderRefundFailed,
+    GuestOrderRejected,
+    GuestOrderResendRequested,
+    GuestOrderTicketReissued,
     LikeCreated,
     LikeDeleted,
     MessageCreated,
     MessageDeleted,
     MessageUpdated,
     ModerationNoticeCreated,
+    OrderClaimed,
     OrderConfirmed,
     OrderDisputed,
     OrderRefunded,
@@ -36,30 +45,40 @@ from services.contracts.messages import (
     OrganizerMessageCreated,
     PayoutUpdated,
     PrivacyUpdated,
+    ResaleUpdated,
     RestrictionUpdated,
     ReviewCreated,
     ReviewDeleted,
     ReviewReplied,
     ReviewReplyDeleted,
     TeamMemberInvited,
+    TicketHolderUpdated,
+    TicketTransferExpired,
     UserDeleted,
     UserUpdated,
+    WaitingListEntryUpdated,
 )
 from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Batch, Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.storage.ports import Blocks, Replica
-from services.notifications.application import guest_texts, payloads
+from services.notifications.application import guest_texts, payloads, waiting_list
 from services.notifications.application.announcements import AnnouncementUseCases
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.moderation import ModerationUseCases
 from services.notifications.application.notifier import Notifier
-from services.notifications.application.orders import OrderChange, OrderUseCases, order_metadata
+from services.notifications.application.orders import (
+    OrderChange,
+    OrderUseCases,
+    order_metadata,
+    ticket_metadata,
+)
 from services.notifications.application.payouts import PayoutChange, PayoutUseCases
 from services.notifications.application.ports import Announcements, Events, Interests, Notifications
 from services.notifications.domain import (
     COMPLIMENTARY,
+    GUEST_CODE,
     MODERATION_NOTICE,
     TEAM_INVITATION,
     Event,
@@ -204,7 +223,7 @@ async def _review_deleted(use_cases: UseCases, message: ReviewDeleted, _: Delive
     await delete_by_kind("review-replied", event_id, user_id=message.user_id)
 
 
-@subscriptions.on_batch(OrderConfirmed, OrderRefunded)
+@subscriptions.on_batch(OrderConfirmed, OrderRefunded, GuestOrderConfirmed, GuestOrderRefunded)
 async def _orders_changed(
     use_cases: UseCases, batch: Batch[OrderConfirmed | OrderRefunded]
 ) -> None:
@@ -212,7 +231,7 @@ async def _orders_changed(
     await use_cases.orders.apply_batch(changes)
 
 
-@subscriptions.on(OrderResendRequested)
+@subscriptions.on(OrderResendRequested, GuestOrderResendRequested)
 async def _resend_requested(
     use_cases: UseCases, message: OrderResendRequested, delivery: Delivery
 ) -> None:
@@ -220,7 +239,7 @@ async def _resend_requested(
     await use_cases.notifier.email("order-confirmed", message.user_id, metadata, key=delivery.id)
 
 
-@subscriptions.on(OrderTicketReissued)
+@subscriptions.on(OrderTicketReissued, GuestOrderTicketReissued)
 async def _ticket_reissued(
     use_cases: UseCases, message: OrderTicketReissued, delivery: Delivery
 ) -> None:
@@ -228,6 +247,42 @@ async def _ticket_reissued(
     await use_cases.notifier.notify(
         "ticket-reissued", [message.user_id], metadata, message.order_id, key=delivery.id
     )
+
+
+@subscriptions.on(TicketHolderUpdated)
+async def _ticket_holder_updated(
+    use_cases: UseCases, message: TicketHolderUpdated, delivery: Delivery
+) -> None:
+    await use_cases.orders.apply_holder_change(message, delivery.version)
+
+
+@subscriptions.on(TicketTransferExpired)
+async def _ticket_transfer_expired(
+    use_cases: UseCases, message: TicketTransferExpired, _: Delivery
+) -> None:
+    await use_cases.notifier.notify(
+        "transfer-expired", [message.user_id], ticket_metadata(message), message.transfer_id
+    )
+
+
+@subscriptions.on(OrderClaimed)
+async def _order_claimed(use_cases: UseCases, message: OrderClaimed, delivery: Delivery) -> None:
+    await use_cases.orders.apply_claim(message, delivery.version)
+
+
+@subscriptions.on_batch(GuestCodeRequested)
+async def _guest_codes_requested(use_cases: UseCases, batch: Batch[GuestCodeRequested]) -> None:
+    emails = [
+        email
+        for message, _ in batch
+        for email in use_cases.notifier.create(
+            GUEST_CODE,
+            [DELETED_USER_ID],  # The recipient has no account.
+            {"confirmationId": message.confirmation_id},
+            key=message.confirmation_id,
+        )
+    ]
+    await use_cases.notifier.email_queue.add(emails)
 
 
 @subscriptions.on(ComplimentaryOrderUpdated)
@@ -245,6 +300,17 @@ async def _complimentary_order_updated(
     }
     key = f"{message.order_id}:{message.outcome}"
     await use_cases.notifier.email(COMPLIMENTARY, DELETED_USER_ID, metadata, key=key)
+
+
+@subscriptions.on_batch(WaitingListEntryUpdated)
+async def _entries_updated(use_cases: UseCases, batch: Batch[WaitingListEntryUpdated]) -> None:
+    messages = [(message, delivery.version) for message, delivery in batch]
+    await waiting_list.notify_entries(use_cases.notifier, messages)
+
+
+@subscriptions.on(ResaleUpdated)
+async def _resale_updated(use_cases: UseCases, message: ResaleUpdated, delivery: Delivery) -> None:
+    await waiting_list.notify_resale(use_cases.notifier, message, delivery.version)
 
 
 @subscriptions.on(OrganizerMessageCreated)
@@ -265,7 +331,7 @@ async def _organizer_message_created(
     )
 
 
-@subscriptions.on(OrderRefundFailed)
+@subscriptions.on(OrderRefundFailed, GuestOrderRefundFailed)
 async def _refund_failed(
     use_cases: UseCases, message: OrderRefundFailed, delivery: Delivery
 ) -> None:
@@ -275,7 +341,7 @@ async def _refund_failed(
     )
 
 
-@subscriptions.on(OrderRejected)
+@subscriptions.on(OrderRejected, GuestOrderRejected)
 async def _rejected(use_cases: UseCases, message: OrderRejected, _: Delivery) -> None:
     """Notify the buyer of a failed payment. An abandoned checkout needs no notification."""
     if message.payment_failed:
@@ -283,7 +349,7 @@ async def _rejected(use_cases: UseCases, message: OrderRejected, _: Delivery) ->
         await notify("payment-failed", [message.user_id], order_metadata(message), message.order_id)
 
 
-@subscriptions.on(OrderDisputed)
+@subscriptions.on(OrderDisputed, GuestOrderDisputed)
 async def _disputed(use_cases: UseCases, message: OrderDisputed, _: Delivery) -> None:
     user_ids = sorted({message.user_id, message.creator_id or message.user_id})
     outcome = message.outcome or ""

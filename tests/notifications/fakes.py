@@ -22,6 +22,7 @@ from services.notifications.domain import (
     Push,
     PushedKind,
     Subscription,
+    guest_subject_id,
 )
 
 
@@ -198,7 +199,7 @@ class Interests(Replica[Interest]):
         matches = [
             interest
             for _, interest in self.items()
-            if interest.active and interest.subject_id == subject_id
+            if interest.active and interest.subject_id in {subject_id, guest_subject_id(subject_id)}
         ]
         return sorted(interest.user_id for interest in matches if interest.user_id > after)[:limit]
 
@@ -206,7 +207,8 @@ class Interests(Replica[Interest]):
         return {row.subject_id for _, row in self.items() if row.active}.intersection(user_ids)
 
     async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
-        orders = [row for _, row in self.items() if row.is_order and row.subject_id == event_id]
+        subject_ids = {event_id, guest_subject_id(event_id)}
+        orders = [row for _, row in self.items() if row.is_order and row.subject_id in subject_ids]
         return {row.user_id for row in orders if row.active and row.user_id in among}
 
     async def list_subject_ids(self, user_id: str) -> Sequence[str]:

@@ -8,6 +8,7 @@ import pytest
 from notifications.test_use_cases import Context, as_caller, like
 from services.contracts.contact import Contact
 from services.contracts.errors import UnavailableError
+from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.contracts.messages import (
     BlockCreated,
     EventCancelled,
@@ -17,6 +18,7 @@ from services.contracts.messages import (
     OrderResendRequested,
     OrderTicketReissued,
     OrganizerMessageCreated,
+    TicketHolderUpdated,
 )
 from services.contracts.moderation import NoticeEmail
 from services.contracts.orders import GuestRecipient
@@ -52,6 +54,12 @@ class Mailroom(Context):
     async def recipient(self, order_id: str) -> GuestRecipient:
         return GuestRecipient(f"guest of {order_id}", "en", "Club")
 
+    async def guest_buyer(self, order_id: str) -> GuestBuyerContact:
+        return GuestBuyerContact(email=f"buyer of {order_id}", language="en", token="secret")
+
+    async def guest_code(self, confirmation_id: str) -> CodeEmail:
+        return CodeEmail(email=f"owner of {confirmation_id}", language="en", code="012345")
+
     async def invitation(self, invitation_id: str) -> InvitationEmail:
         return InvitationEmail(
             email=f"invitee of {invitation_id}",
@@ -70,6 +78,9 @@ class Mailroom(Context):
             link_path='/reports/r#"><b>',
             link_label="<b>Apri</b>",
         )
+
+    async def held_ticket_pdf(self, user_id: str, ticket_id: str) -> bytes:
+        return f"ticket {ticket_id} of {user_id}".encode()
 
     async def pdf(self, order_id: str) -> bytes:
         return f"tickets of {order_id}".encode()
@@ -201,6 +212,25 @@ async def test_each_reissue_emails_new_tickets_to_holder(mailroom: Mailroom) -> 
         ((address, text, tickets),) = await mailroom.flush()
         assert (address, tickets) == ("anna", b"tickets of o")
         assert "the old one no longer works" in text
+
+
+async def test_recipient_of_transfer_is_emailed_only_their_ticket(mailroom: Mailroom) -> None:
+    await mailroom.flush()
+    for version, change in enumerate(("received", "reissued"), start=2):
+        message = TicketHolderUpdated(
+            order_id="o",
+            ticket_id="t",
+            user_id="bea",
+            event_id="e",
+            change=change,
+            has_order_tickets=True,
+            has_event_tickets=True,
+        )
+        for _ in range(2):
+            await mailroom.consume(message, version)
+        ((address, text, tickets),) = await mailroom.flush()
+        assert (address, tickets) == ("bea", b"ticket t of bea")
+        assert "en/tickets" in text
 
 
 async def test_organizer_message_is_emailed_once_per_holder_across_batches(

@@ -95,6 +95,7 @@ def variables_for(
         *(_mail(spec) if "mail" in service.needs else ()),
         *(_payments(spec) if "payments" in service.needs else ()),
         *(_seller_approval(spec) if "payments" in service.needs else ()),
+        *(_guest_checkout(spec) if "payments" in service.needs else ()),
         *(_contact(spec) if name == "users" or "host" in service.needs else ()),
         *(_wallet(spec.wallet) if spec.wallet and "wallet" in service.needs else ()),
         *(_map(spec.map) if spec.map and "host" in service.needs else ()),
@@ -290,6 +291,11 @@ def _seller_approval(spec: Spec) -> list[Variable]:
         # The 0.1.0 chart has no administrators who could approve a seller.
         return []
     return [Variable("REQUIRE_SELLER_APPROVAL", "false" if is_required is False else "true")]
+
+
+def _guest_checkout(spec: Spec) -> list[Variable]:
+    # A guest buyer's confirmation code cannot be delivered without an SMTP server.
+    return [Variable("SENDS_EMAIL", "false")] if spec.identity.realm.mail is None else []
 
 
 def _contact(spec: Spec) -> list[Variable]:

@@ -78,7 +78,7 @@ def _increase_per_step(selector: str) -> str:
 QUERIES: Final[Mapping[str, str]] = {
     "holds": 'max(eventonight_places{@,state="held"})',
     "sales": _increase_per_step(
-        'eventonight_messages_published_total{@,routing_key="payments.order.confirmed"}'
+        'eventonight_messages_published_total{@,routing_key=~"payments.(guest-)?order.confirmed"}'
     ),
     "payments": "max(eventonight_unpaid_orders{@})",
     "stock": 'max(eventonight_places{@,state="free"})',

@@ -44,6 +44,7 @@ class Identity(msgspec.Struct, frozen=True):
         permissions: The team member's permissions. Use `can` to test them.
         event_ids: The events that the team member is limited to, or ``None`` for all events.
         has_second_factor: The user entered a one-time code to sign in (``amr``, RFC 8176).
+        email: The token's ``email`` claim. It proves nothing unless `has_verified_email` is set.
     """
 
     subject: str
@@ -58,6 +59,14 @@ class Identity(msgspec.Struct, frozen=True):
     permissions: frozenset[Permission] = frozenset()
     event_ids: frozenset[str] | None = None
     has_second_factor: bool = False
+    email: str = ""
+
+    @property
+    def verified_email(self) -> str | None:
+        """The caller's email address in lower case, or ``None`` unless it is verified."""
+        # Some letters, such as the Kelvin sign, become the ASCII letters of another address.
+        is_proven = self.has_verified_email and self.email and self.email.isascii()
+        return self.email.lower() if is_proven else None
 
     def can(self, permission: Permission) -> bool:
         """Return whether the caller has a permission. An account acting as itself has them all."""
@@ -160,6 +169,7 @@ class _Claims(msgspec.Struct, frozen=True):
     nbf: float = 0.0
     typ: str = ""
     user_id: str | None = None
+    email: str = ""  # Absent for service accounts.
     email_verified: bool = False
     amr: tuple[str, ...] = ()
     realm_access: _Access = _Access()
@@ -281,6 +291,7 @@ class TokenVerifier:
             claims.iat,
             claims.email_verified,
             has_second_factor="otp" in claims.amr,
+            email=claims.email,
         )
 
     def _cache_identity(self, digest: bytes, identity: Identity) -> None:

@@ -6,6 +6,7 @@ from typing import Any
 
 import msgspec
 
+from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.runtime.clock import Clock, instant_text, utc_now
 from services.notifications.application import payloads
@@ -97,6 +98,8 @@ class Notifier:
 
     async def deliver(self, notifications: Sequence[Notification]) -> None:
         """Store notifications, and push the new ones to their users' sockets after the commit."""
+        # Guest buyers have no inbox. They get only transactional emails.
+        notifications = [item for item in notifications if not is_guest_buyer(item.user_id)]
         if notifications and (stored := await self.notifications.append(notifications)):
             # Broadcast only each user's newest notification. Pods read earlier ones from MongoDB.
             self.realtime.push({item.user_id: to_push(item) for item in stored})

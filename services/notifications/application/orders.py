@@ -8,12 +8,18 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
+from services.contracts.guest_buyers import is_guest_buyer, recipient_id
 from services.contracts.messages import (
     AttendanceCreated,
     Order,
+    OrderClaimed,
     OrderConfirmed,
     OrderRefunded,
     OrderRefundFailed,
+    TicketHolderUpdated,
+    TicketTransferExpired,
 )
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica
@@ -29,8 +35,16 @@ from services.notifications.domain import (
     Kind,
     Notification,
     Privacy,
+    guest_subject_id,
     new_announcement,
 )
+
+HOLDER_KINDS: dict[str, Kind] = {
+    "received": "ticket-received",
+    "transferred": "transfer-accepted",
+    "revoked": "received-ticket-revoked",
+    "reissued": "received-ticket-reissued",
+}
 
 
 class OrderChange(NamedTuple):
@@ -55,6 +69,7 @@ class OrderUseCases:
 
     async def apply_batch(self, changes: Sequence[OrderChange]) -> None:
         """Notify buyers and organizers, and update the buyers' subscriptions to their events."""
+        changes = [_with_guest_recipient(change) for change in changes]
         orders = [change.order for change in changes]
         await self._store_interests(changes)
         await self._retract_attendance(orders)
@@ -78,11 +93,17 @@ class OrderUseCases:
             active = isinstance(order, OrderConfirmed) or (
                 order.keeps_tickets and not order.is_whole
             )
-            interest = Interest(
-                user_id=order.user_id, subject_id=order.event_id, active=active, is_order=True
-            )
-            # Message versions are per order, so each order needs its own interest record.
-            copies.append((f"{order.user_id}:{order.event_id}:{order.order_id}", interest, version))
+            copies.append(_interest_copy(order, order.user_id, version, active=active))
+        await self.interests.put_many(copies)
+
+    async def apply_claim(self, message: OrderClaimed, version: int) -> None:
+        """Move an order's subscription to its event from the guest buyer to the account."""
+        deleted_ids = await self.interests.deleted(message.user_id, message.event_id)
+        if message.event_id in deleted_ids:
+            return
+        copies = [_interest_copy(message, recipient_id(message.order_id), version, active=False)]
+        if not deleted_ids:
+            copies.append(_interest_copy(message, message.user_id, version, active=True))
         await self.interests.put_many(copies)
 
     async def _retract_attendance(self, orders: Sequence[Order]) -> None:
@@ -92,8 +113,38 @@ class OrderUseCases:
             if isinstance(order, OrderRefunded) and not order.keeps_tickets:
                 user_ids_by_event[order.event_id].append(order.user_id)
         for event_id, user_ids in user_ids_by_event.items():
-            await self.announcements.stop("friend-attending", event_id, user_ids)
-            await self.notifications.delete_by_kind("friend-attending", event_id, any_of=user_ids)
+            await self._retract(event_id, user_ids)
+
+    async def _retract(self, event_id: str, user_ids: Sequence[str]) -> None:
+        await self.announcements.stop("friend-attending", event_id, user_ids)
+        await self.notifications.delete_by_kind("friend-attending", event_id, any_of=user_ids)
+
+    async def apply_holder_change(self, message: TicketHolderUpdated, version: int) -> None:
+        """Notify a user of a transferred ticket, and update the subscription to its event."""
+        user_id = message.user_id
+        event_id = message.event_id
+        if not await self.interests.deleted(user_id, event_id):
+            interest = Interest(
+                user_id=user_id,
+                subject_id=event_id,
+                active=message.has_order_tickets,
+                is_order=True,
+            )
+            key = f"{user_id}:{event_id}:{message.order_id}"
+            await self.interests.put_many([(key, interest, version)])
+        if not message.has_event_tickets:
+            await self._retract(event_id, [user_id])
+        create = self.notifier.create
+        notifications = []
+        event = await self.events.get(event_id)
+        if event is not None and event.status == "CANCELLED" and message.change != "transferred":
+            # As for a buyer, the announcement of the cancellation can miss this holder.
+            notice = cancellation_metadata(event_id, event)
+            notifications += create(CANCELLED, [user_id], notice, key=f"{CANCELLED}:{event_id}")
+        if kind := HOLDER_KINDS.get(message.change):  # A resale has its own notification.
+            metadata = ticket_metadata(message)
+            notifications += create(kind, [user_id], metadata, message.ticket_id, key=str(version))
+        await self.notifier.notify_many(notifications, emailed_kinds=TRANSACTIONAL | {CANCELLED})
 
     def _notifications(self, change: OrderChange, event: Event | None) -> Iterator[Notification]:
         order = change.order
@@ -147,6 +198,34 @@ class OrderUseCases:
         }
         about = message.user_id, message.event_id
         return new_announcement("friend-attending", message.user_id, metadata, about, self.clock())
+
+
+def ticket_metadata(
+    message: TicketHolderUpdated | TicketTransferExpired,
+) -> payloads.TicketMetadata:
+    """Return the content of a notification about a ticket. It reveals nothing of the order."""
+    return {
+        "eventId": message.event_id,
+        "eventName": message.event_name,
+        "ticketId": message.ticket_id,
+    }
+
+
+def _interest_copy(
+    order: Order, user_id: str, version: int, *, active: bool
+) -> tuple[str, Interest, int]:
+    subject_id = guest_subject_id(order.event_id) if is_guest_buyer(user_id) else order.event_id
+    interest = Interest(user_id=user_id, subject_id=subject_id, active=active, is_order=True)
+    # Message versions are per order, so each order needs its own interest record.
+    return f"{user_id}:{order.event_id}:{order.order_id}", interest, version
+
+
+def _with_guest_recipient(change: OrderChange) -> OrderChange:
+    """Replace the guest buyer ID that a ticketing pod of release 0.1.0 publishes."""
+    if not is_guest_buyer(change.order.user_id):
+        return change
+    order = replace(change.order, user_id=recipient_id(change.order.order_id))
+    return OrderChange(order, change.message_id, change.version)
 
 
 def order_metadata(order: Order) -> payloads.OrderMetadata:

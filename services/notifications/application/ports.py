@@ -5,6 +5,7 @@ from datetime import datetime
 from typing import Protocol
 
 from services.contracts.contact import Contact
+from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.contracts.moderation import NoticeEmail
 from services.contracts.orders import GuestRecipient
 from services.contracts.teams import InvitationEmail
@@ -426,12 +427,39 @@ class EmailQueue(Protocol):
 class TicketDocuments(Protocol):
     """The tickets that are attached to order confirmations."""
 
+    async def guest_buyer(self, order_id: str) -> GuestBuyerContact:
+        """Return the recipient of the emails about a guest buyer's order.
+
+        Raises:
+            NotFoundError: the buyer has been erased.
+            UnavailableError: the ticketing service is unavailable.
+        """
+        ...
+
+    async def guest_code(self, confirmation_id: str) -> CodeEmail:
+        """Return a confirmation code and its recipient.
+
+        Raises:
+            NotFoundError: the code is no longer valid.
+            UnavailableError: the ticketing service is unavailable.
+        """
+        ...
+
     async def recipient(self, order_id: str) -> GuestRecipient:
         """Return the recipient of complimentary tickets.
 
         Raises:
             NotFoundError: the order has no recipient, or the recipient has been erased.
             UnavailableError: the ticketing service is unavailable.
+        """
+        ...
+
+    async def held_ticket_pdf(self, user_id: str, ticket_id: str) -> bytes:
+        """Return one ticket as a PDF.
+
+        Raises:
+            NotFoundError: the ticket is not valid, or the user no longer holds it.
+            UnavailableError: the ticketing service is unavailable or busy.
         """
         ...
 

@@ -10,11 +10,19 @@ import msgspec
 from babel.dates import format_date
 from babel.numbers import format_currency
 
+from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.contracts.moderation import NoticeEmail
 from services.contracts.orders import GuestRecipient
 from services.contracts.teams import InvitationEmail
 from services.kit.runtime.clock import local_text
-from services.notifications.application import guest_texts, money_texts, team_texts
+from services.notifications.application import (
+    guest_buyer_texts,
+    guest_texts,
+    money_texts,
+    team_texts,
+    transfer_texts,
+    waiting_list_texts,
+)
 from services.notifications.domain import COMPLIMENTARY, GROUPED, PAYOUT, EmailContent, Event, Kind
 
 FALLBACK: Final = "en"
@@ -22,6 +30,10 @@ MAX_SUBJECT: Final = 150
 MAX_LINES: Final = 20
 # Placeholders are notification metadata fields. `when`, `where` and `entry` come from the event.
 LINES: Final[Mapping[Kind, Mapping[str, str]]] = {
+    "waiting-list-offer": waiting_list_texts.OFFER,
+    "waiting-list-updated": waiting_list_texts.LIST_UPDATE,
+    "resale-updated": waiting_list_texts.RESALE_UPDATE,
+    **transfer_texts.LINES,
     "like": {
         "en": "{userName} liked {eventName}",
         "it": "A {userName} piace {eventName}",
@@ -180,6 +192,11 @@ DISPUTE_OUTCOMES: Final[Mapping[str, Mapping[str, str]]] = {
         "fr": "Litige clos pour {eventName} : le paiement a été annulé",
     },
 }
+OUTCOME_LINES: Final[Mapping[Kind, Mapping[str, Mapping[str, str]]]] = {
+    "payment-disputed": DISPUTE_OUTCOMES,
+    "waiting-list-updated": waiting_list_texts.UPDATES,
+    "resale-updated": waiting_list_texts.RESALES,
+}
 # Replaces the "order-refunded" template when the refunded amount is zero.
 TICKETS_CANCELLED: Final = {
     "en": "Tickets for {eventName} were cancelled",
@@ -196,8 +213,10 @@ AMOUNT_REFUNDED: Final = {
     "es": "Se ha emitido un reembolso de {eventName} desde el proveedor de pagos",
     "fr": "Un remboursement pour {eventName} a été émis via le prestataire de paiement",
 }
-# The paragraph about the tickets that are attached to an email.
+# The second paragraph of an email, such as the one about the attached tickets.
 DETAILS: Final[Mapping[Kind, Mapping[str, str]]] = {
+    "waiting-list-offer": waiting_list_texts.OFFER_DETAILS,
+    **transfer_texts.DETAILS,
     "order-confirmed": {
         "en": "Your tickets are attached. Show the QR code at the door.",
         "it": "Trovi i biglietti in allegato. Mostra il codice QR all'ingresso.",
@@ -336,6 +355,7 @@ def render_line(item: Item, language: str) -> str:
     values["when"] = _format_time(event.date, event.time_zone, language)
     if item.kind == "event-changed" and event.end_date:  # Perhaps only the end changed.
         values["when"] += f" - {_format_time(event.end_date, event.time_zone, language)}"
+    values["expires"] = _format_time(item.metadata.get("expiresAt"), event.time_zone, language)
     place = event.location_name, event.location_address
     values["where"] = "".join(f", {part}" for part in place if part)
     rules = (MINIMUM_AGE, event.minimum_age), (LAST_ENTRY, event.last_entry)
@@ -358,7 +378,7 @@ def _line_template(item: Item) -> Mapping[str, str]:
         return AMOUNT_REFUNDED if item.kind == "tickets-refunded" else LINES[item.kind]
     if item.kind == "order-refunded" and metadata.get("amount") == 0:
         return TICKETS_CANCELLED
-    outcome_line = DISPUTE_OUTCOMES.get(metadata.get("outcome", ""))
+    outcome_line = OUTCOME_LINES.get(item.kind, {}).get(metadata.get("outcome", ""))
     return outcome_line or LINES.get(item.kind, {FALLBACK: MESSAGE})
 
 
@@ -437,6 +457,49 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
     """Return the email about an order, a booked event or a payout. `app_url` ends in a slash."""
     locale = _supported_language(language)
     metadata = item.metadata
+    blocks = _transactional_blocks(item, language)
+    if item.kind == "organizer-message":
+        profile_url = f"{app_url}{locale}/users/{metadata['creatorId']}"
+        blocks += [
+            _paragraph(translate(ORGANIZER_MESSAGE_FOOTER, language)),
+            _link(translate(ORGANIZER_PROFILE, language), profile_url),
+        ]
+    blocks.append(_link(translate(OPEN, language), f"{app_url}{locale}/{_page_path(item)}"))
+    return _email(blocks[0].text, blocks, locale)
+
+
+def guest_buyer_email(
+    item: Item, order_id: str, contact: GuestBuyerContact, app_url: str
+) -> EmailContent:
+    """Return a transactional email with the link to a guest buyer's order."""
+    locale = _supported_language(contact.language)
+    blocks = _transactional_blocks(item, locale)
+    if item.kind == "organizer-message":
+        blocks.append(_paragraph(translate(guest_buyer_texts.ORGANIZER_MESSAGE_FOOTER, locale)))
+    # Browsers do not send a URL's fragment, so the token reaches no access log.
+    url = f"{app_url}{locale}/guest/orders/{order_id}#{contact.token}"
+    blocks += [
+        _link(translate(guest_buyer_texts.VIEW_ORDER, locale), url),
+        _paragraph(translate(guest_buyer_texts.LINK_WARNING, locale)),
+    ]
+    return _email(blocks[0].text, blocks, locale)
+
+
+def guest_code_email(request: CodeEmail) -> EmailContent:
+    """Return the email with a confirmation code. It has no text that the requester can choose."""
+    locale = _supported_language(request.language)
+    subject = translate(guest_buyer_texts.CODE_SUBJECT, locale).format(code=request.code)
+    blocks = [
+        _paragraph(translate(guest_buyer_texts.CODE_INSTRUCTIONS, locale)),
+        _Block(request.code, f'<p style="font-size:2em"><b>{escape(request.code)}</b></p>'),
+        _paragraph(translate(guest_buyer_texts.CODE_WARNING, locale)),
+    ]
+    return _email(subject, blocks, locale)
+
+
+def _transactional_blocks(item: Item, language: str) -> list["_Block"]:
+    """Return the sections that do not depend on the recipient. The first one is the subject."""
+    metadata = item.metadata
     paragraphs = [render_line(item, language)]
     if item.kind in DETAILS:
         paragraphs.append(translate(DETAILS[item.kind], language))
@@ -447,15 +510,8 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
     blocks = [_paragraph(text) for text in paragraphs]
     if item.kind == "organizer-message":
         intro = translate(ORGANIZER_MESSAGE_INTRO, language).format(name=metadata["creatorName"])
-        profile_url = f"{app_url}{locale}/users/{metadata['creatorId']}"
-        blocks += [
-            _paragraph(intro),
-            _quote(metadata["text"]),
-            _paragraph(translate(ORGANIZER_MESSAGE_FOOTER, language)),
-            _link(translate(ORGANIZER_PROFILE, language), profile_url),
-        ]
-    blocks.append(_link(translate(OPEN, language), f"{app_url}{locale}/{_page_path(item)}"))
-    return _email(paragraphs[0], blocks, locale)
+        blocks += [_paragraph(intro), _quote(metadata["text"])]
+    return blocks
 
 
 def team_invitation_email(invitation: InvitationEmail, app_url: str) -> EmailContent:
@@ -515,6 +571,10 @@ def _page_path(item: Item) -> str:
     """Return the path of the web page that an email links to, after the language prefix."""
     if item.kind == PAYOUT:
         return "organizer/payouts"
+    if item.kind == "waiting-list-offer":
+        return f"events/{item.metadata['eventId']}/tickets"
+    if item.kind in {"waiting-list-updated", "resale-updated", *transfer_texts.LINES}:
+        return "tickets"
     if order_id := item.metadata.get("orderId"):
         return f"orders/{order_id}"
     if item.kind == "event-changed" and item.withdrawal_deadline:

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from services.contracts.errors import NotFoundError, UnavailableError
+from services.contracts.guest_buyers import is_guest_buyer, order_id_of
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Restrictions
@@ -24,6 +25,7 @@ from services.notifications.application.ports import (
 )
 from services.notifications.domain import (
     COMPLIMENTARY,
+    GUEST_CODE,
     MODERATION_NOTICE,
     PAYOUT,
     TEAM_INVITATION,
@@ -117,14 +119,49 @@ class TransactionalEmails:
             notice = await self.notices.notice(metadata["noticeId"])
             content = templates.moderation_email(notice, self.app_url)
             return await mailer.send(notice.email, content, unsubscribe_url=None)
-        contact = await self.contacts.get(notification.user_id)
+        if notification.type == GUEST_CODE:
+            code = await self.tickets.guest_code(metadata["confirmationId"])
+            content = templates.guest_code_email(code)
+            return await mailer.send(code.email, content, unsubscribe_url=None)
+        if is_guest_buyer(notification.user_id):
+            return await self._send_to_guest_buyer(mailer, notification, event)
+        return await self._send_to_account(mailer, notification.user_id, notification, event)
+
+    async def _send_to_guest_buyer(
+        self, mailer: Mailer, notification: Notification, event: Event | None
+    ) -> bool:
+        # A ticketing pod of release 0.1.0 publishes a buyer ID that does not name the order.
+        order_id = notification.metadata.get("orderId") or order_id_of(notification.user_id)
+        contact = await self.tickets.guest_buyer(order_id)
+        if contact.account_id is not None:  # The order was claimed while the email was queued.
+            return await self._send_to_account(mailer, contact.account_id, notification, event)
+        item = self._item(notification, event)
+        content = templates.guest_buyer_email(item, order_id, contact, self.app_url)
+        tickets = await self._attachment(notification)
+        return await mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
+
+    async def _send_to_account(
+        self, mailer: Mailer, user_id: str, notification: Notification, event: Event | None
+    ) -> bool:
+        contact = await self.contacts.get(user_id)
+        item = self._item(notification, event)
+        content = templates.transactional_email(item, contact.language, self.app_url)
+        tickets = await self._attachment(notification)
+        return await mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
+
+    async def _attachment(self, notification: Notification) -> bytes | None:
+        metadata = notification.metadata
         tickets = None
         if notification.type in {"order-confirmed", "ticket-reissued"}:
             tickets = await self.tickets.pdf(metadata["orderId"])
+        if notification.type in {"ticket-received", "received-ticket-reissued"}:
+            tickets = await self.tickets.held_ticket_pdf(notification.user_id, metadata["ticketId"])
+        return tickets
+
+    def _item(self, notification: Notification, event: Event | None) -> templates.Item:
         deadline = event.withdrawal_deadline(self.clock()) if event else None
-        item = templates.Item(notification.id, notification.type, metadata, event, deadline)
-        content = templates.transactional_email(item, contact.language, self.app_url)
-        return await mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
+        metadata = notification.metadata
+        return templates.Item(notification.id, notification.type, metadata, event, deadline)
 
     async def _send_to_guest(
         self, mailer: Mailer, notification: Notification, event: Event | None

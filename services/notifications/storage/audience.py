@@ -13,7 +13,7 @@ from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import MongoReplica
-from services.notifications.domain import Announcement, Event, Interest, Kind
+from services.notifications.domain import Announcement, Event, Interest, Kind, guest_subject_id
 
 INTERESTS = "interests"
 EVENTS = "events"
@@ -52,7 +52,7 @@ class MongoInterests(MongoReplica[Interest]):
 
         The result starts after the user ID `after`. A user appears once per like, follow or order.
         """
-        query: Document = {"subjectId": subject_id, "active": True, "userId": {"$gt": after}}
+        query = {"subjectId": _with_guests(subject_id), "active": True, "userId": {"$gt": after}}
         rows = self._rows.find(query, {"userId": 1}, session=mongo.session())
         return [row["userId"] async for row in rows.sort("userId").limit(limit)]
 
@@ -64,7 +64,7 @@ class MongoInterests(MongoReplica[Interest]):
     async def buyers(self, event_id: str, among: Collection[str]) -> Collection[str]:
         """Return the user IDs in `among` that have tickets for an event."""
         query = {
-            "subjectId": event_id,
+            "subjectId": _with_guests(event_id),
             "active": True,
             "userId": {"$in": list(among)},
             "isOrder": True,
@@ -108,8 +108,12 @@ class MongoInterests(MongoReplica[Interest]):
         Return the count. One call handles only as many documents as the transaction's write budget
         allows.
         """
-        query = {"$or": [{"userId": entity_id}, {"subjectId": entity_id}]}
+        query = {"$or": [{"userId": entity_id}, {"subjectId": _with_guests(entity_id)}]}
         return await mongo.delete_within_budget(self._rows, query)
+
+
+def _with_guests(subject_id: str) -> Document:
+    return {"$in": [subject_id, guest_subject_id(subject_id)]}
 
 
 class MongoEvents(MongoReplica[Event]):

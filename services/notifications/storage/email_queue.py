@@ -8,12 +8,14 @@ from typing import get_args
 import msgspec
 from pymongo import IndexModel, UpdateOne
 
+from services.contracts.guest_buyers import is_guest_buyer
 from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.notifications.domain import (
     TRANSACTIONAL_FOR_BUYERS,
+    WAITING_LIST_KINDS,
     EmailOnlyKind,
     EmailRecord,
     Notification,
@@ -25,8 +27,11 @@ RETENTION = timedelta(days=30)
 LEASE = timedelta(minutes=3)
 # Query limit, well above the number of emails about one order.
 MAX_PER_ORDER = 500
+# MongoDB sorts null before strings, and strings before booleans. A confirmation code (null) is
+# therefore sent before all tickets.
+GUEST_BUYER_PRIORITY = "guest-buyer"
 # Listing all values lets the index seek by due time.
-ANY_PRIORITY: Document = {"isBulk": {"$in": [None, False, True]}}
+ANY_PRIORITY: Document = {"isBulk": {"$in": [None, GUEST_BUYER_PRIORITY, False, True]}}
 INDEXES: Indexes = {
     COLLECTION: [
         IndexModel(["isBulk", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
@@ -122,7 +127,9 @@ class MongoEmailQueue:
 def _insert_if_missing(notification: Notification) -> UpdateOne:
     # Release 0.1.0 cannot decode these kinds, and it claims only emails whose `isBulk` is a
     # boolean. With null, the email waits for a newer pod during an upgrade or rollback (ADR 61).
-    is_new_kind = notification.type in get_args(EmailOnlyKind)
+    is_new_kind = notification.type in {*get_args(EmailOnlyKind), *WAITING_LIST_KINDS}
     is_bulk = None if is_new_kind else notification.type == "organizer-message"
     document = {**to_document(notification), "dueAt": notification.created_at, "isBulk": is_bulk}
+    if is_bulk is False and is_guest_buyer(notification.user_id):
+        document["isBulk"] = GUEST_BUYER_PRIORITY  # Release 0.1.0 would find no address.
     return UpdateOne({"_id": notification.id}, {"$setOnInsert": document}, upsert=True)

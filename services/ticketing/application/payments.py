@@ -15,6 +15,7 @@ from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.ticketing.application import outgoing_messages
+from services.ticketing.application.buyer_orders import list_counted_orders
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import (
     CancelLinks,
@@ -25,7 +26,7 @@ from services.ticketing.application.ports import (
 )
 from services.ticketing.domain import buyer_limits, orders
 from services.ticketing.domain.events import Event
-from services.ticketing.domain.orders import SOLD, Due, Order, Payment
+from services.ticketing.domain.orders import Due, Order, Payment
 
 DUE_WORKERS = 4
 
@@ -107,7 +108,7 @@ class PaymentUseCases:
         after = orders.with_dispute_history(before, after, self.clock())
         after = replace(after, version=before.version + 1)
         # Only refund messages mention the buyer's other tickets, so ordinary sales skip the query.
-        may_refund = before.has_tickets(*SOLD) or after.refund_due > before.refund_due
+        may_refund = before.status == "COMPLETED" or after.refund_due > before.refund_due
         messages = outgoing_messages.order_changed(
             before,
             after,
@@ -117,7 +118,7 @@ class PaymentUseCases:
         return after if await self.order_writer.write(before, after, *messages) else None
 
     async def _exceeds_buyer_limit(self, order: Order, event: Event) -> bool:
-        other_orders = await self.orders.list_by_buyer_and_event(order.user_id, order.event_id)
+        other_orders = await list_counted_orders(self.orders, order)
         ticket_types = await self.ticket_types.get_many(orders.type_ids_of(order, *other_orders))
         excess = buyer_limits.find_excess(order, other_orders, event, ticket_types.values())
         return excess is not None

@@ -16,6 +16,7 @@ from services.kit.storage.ports import Replica, Restrictions, Transaction
 from services.ticketing.application.door.account_check_in import AccountCheckIn
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.ports import Events, Orders
+from services.ticketing.domain import holders
 from services.ticketing.domain.door.verdicts import Verdict, assigned_gate
 from services.ticketing.domain.events import Event, User
 from services.ticketing.domain.orders import (
@@ -155,7 +156,7 @@ class TicketUseCases:
     clock: Clock = utc_now
 
     async def get(self, caller: Identity, ticket_id: str) -> tuple[Order, Ticket]:
-        """Return the caller's ticket and its order.
+        """Return a ticket that the caller holds, and its order, which may be another user's.
 
         Raises:
             ForbiddenError: the ticket belongs to another user.
@@ -164,8 +165,9 @@ class TicketUseCases:
         order = await self.orders.find_by_ticket(ticket_id)
         if order is None:
             raise NotFoundError("no such ticket")
-        caller.check_self(order.user_id)
-        return order, order.ticket(ticket_id)
+        ticket = order.ticket(ticket_id)
+        caller.check_self(order.holder_of(ticket))
+        return order, ticket
 
     async def order(self, caller: Identity, order_id: str) -> Order:
         """Return the caller's order.
@@ -236,7 +238,8 @@ class TicketUseCases:
             NotFoundError: the event is unknown, or the user has no order for it.
         """
         _, total = await self.list_by_user(caller, user_id, event_id, Window(1, 0))
-        if not total:
+        # A payer who has transferred every ticket still has the order.
+        if not total and not await self.orders.list_by_buyer_and_event(user_id, event_id):
             raise NotFoundError("no such event")
         return await get_event(self.events, event_id, user_id)
 
@@ -378,7 +381,7 @@ class TicketUseCases:
         return await self.wallet.package(printable, language)
 
     async def order_pdf(self, caller: Identity, order_id: str) -> bytes:
-        """Return all tickets of the caller's order as a PDF.
+        """Return the tickets of the caller's order as a PDF, without the transferred ones.
 
         Raises:
             ForbiddenError: the order belongs to another user.
@@ -386,21 +389,41 @@ class TicketUseCases:
             TooManyRequestsError: the PDF renderer is busy.
         """
         order = await self.order(caller, order_id)
-        return await self._pdf([(order, ticket) for ticket in order.tickets])
+        tickets = holders.tickets_of(order, order.user_id)
+        if not tickets:
+            raise NotFoundError("all tickets of this order were transferred")
+        return await self._pdf([(order, ticket) for ticket in tickets])
+
+    async def held_ticket_pdf(self, user_id: str, ticket_id: str) -> bytes:
+        """Return one ticket as a PDF, for an email to its holder.
+
+        Raises:
+            NotFoundError: the ticket is unknown or not valid, or the user no longer holds it.
+            TooManyRequestsError: the PDF renderer is busy.
+        """
+        order = await self.orders.find_by_ticket(ticket_id)
+        if order is None:
+            raise NotFoundError("no such ticket")
+        ticket = order.ticket(ticket_id)
+        if order.holder_of(ticket) != user_id or ticket.status not in SOLD:
+            raise NotFoundError("no such ticket")
+        return await self._pdf([(order, ticket)])
 
     async def confirmation_pdf(self, order_id: str) -> bytes:
         """Return the valid tickets of an order as a PDF, for the confirmation email.
 
         Raises:
-            NotFoundError: the order is unknown, or all its tickets were refunded.
+            NotFoundError: the order is unknown, or all its tickets were refunded or transferred.
             TooManyRequestsError: the PDF renderer is busy.
         """
         order = await self.orders.get(order_id)
-        if order is None or not order.has_tickets(*SOLD):
+        if order is None:
             raise NotFoundError("no valid tickets")
-        return await self._pdf(
-            [(order, ticket) for ticket in order.tickets if ticket.status in SOLD]
-        )
+        tickets = holders.tickets_of(order, order.user_id)
+        valid = [(order, ticket) for ticket in tickets if ticket.status in SOLD]
+        if not valid:
+            raise NotFoundError("no valid tickets")
+        return await self._pdf(valid)
 
     async def event_pdf(self, caller: Identity, user_id: str, event_id: str) -> bytes:
         """Return a user's active tickets for an event as a PDF.
@@ -426,11 +449,12 @@ class TicketUseCases:
     async def _print_data(
         self, tickets: Sequence[tuple[Order, Ticket]]
     ) -> tuple[Sequence[PrintableTicket], str]:
-        """Return the print data for tickets of one buyer and event, and the buyer's language."""
-        order, _ = tickets[0]
+        """Return the print data for tickets of one holder and event, and that user's language."""
+        order, first_ticket = tickets[0]
+        holder_id = order.holder_of(first_ticket)
         event = await self.events.get(order.event_id) or Event(title=order.checkout.title)
-        users = await self.users.get_many([order.user_id, event.creator_id])
-        user = users.get(order.user_id, User())
+        users = await self.users.get_many([holder_id, event.creator_id])
+        user = users.get(holder_id, User())
         seller = users.get(event.creator_id, User())
         settings = await self.check_in.settings.get(order.event_id)
 
@@ -441,7 +465,7 @@ class TicketUseCases:
 
         printable = [
             PrintableTicket(
-                order=order,
+                order=holders.part_held_by(order, holder_id) if ticket.holder_id else order,
                 ticket=ticket,
                 event=event,
                 qr_url=self.ticket_urls.qr_url(order.event_id, ticket),
@@ -450,4 +474,5 @@ class TicketUseCases:
             )
             for order, ticket in tickets
         ]
-        return printable, order.checkout.language if order.guest else user.language
+        has_no_profile = order.guest is not None or order.guest_buyer is not None
+        return printable, order.checkout.language if has_no_profile else user.language

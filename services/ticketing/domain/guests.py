@@ -150,11 +150,11 @@ def check_email_limits(recent: Sequence[SentEmail], email: str, now: datetime) -
             retry_after=max(math.ceil((until - now).total_seconds()), 1),
             code="daily-limit",
         )
-    mailbox = _mailbox(email)
-    check_daily_limit([sent.sent_at for sent in recent if _mailbox(sent.email) == mailbox], now)
+    target = mailbox(email)
+    check_daily_limit([sent.sent_at for sent in recent if mailbox(sent.email) == target], now)
 
 
-def _mailbox(email: str) -> str:
+def mailbox(email: str) -> str:
     """Return an address without the dots and the "+tag" that many mail providers ignore."""
     local_part, _, domain = email.rpartition("@")
     return f"{local_part.partition('+')[0].replace('.', '')}@{domain}"

@@ -9,6 +9,7 @@ from services.contracts.messages import EventStatus
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.schemas import Date, NaiveTimestamp, View, about
+from services.ticketing.domain.events import Event
 from services.ticketing.http.tickets import Tickets
 
 
@@ -39,7 +40,11 @@ async def booked_event(
     user_id: FromPath[str], event_id: FromPath[str], caller: Caller, tickets: Tickets
 ) -> BookedEventView:
     """Return an event that the caller has an order for, even if an administrator has hidden it."""
-    event = await tickets.booked_event(caller, user_id, event_id)
+    return booked_event_view(event_id, await tickets.booked_event(caller, user_id, event_id))
+
+
+def booked_event_view(event_id: str, event: Event) -> BookedEventView:
+    """Convert an event to the facts that its tickets show."""
     return BookedEventView(
         id=event_id,
         status=event.status,

@@ -48,11 +48,15 @@ class MongoOrganizerMessages:
         return [from_document(row, OrganizerMessage) async for row in page]
 
     async def count_recipients(self, event_id: str) -> int:
-        """Count the accounts that hold tickets for an event."""
+        """Count the accounts that hold tickets for an event, and the orders of guest buyers."""
+        recipient = {"$cond": ["$guestBuyer.email", "$_id", orders.HOLDER_ID]}
         query = {"eventId": event_id, "status": "COMPLETED", "tickets.status": {"$in": [*SOLD]}}
         stages: list[Document] = [
-            {"$match": {**query, "userId": {"$ne": DELETED_USER_ID}}},
-            {"$group": {"_id": "$userId"}},
+            {"$match": query},
+            {"$unwind": "$tickets"},
+            {"$match": query},
+            {"$group": {"_id": recipient}},
+            {"$match": {"_id": {"$ne": DELETED_USER_ID}}},
             {"$count": "count"},
         ]
         rows = await (await self._orders.aggregate(stages)).to_list()

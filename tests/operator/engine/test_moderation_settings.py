@@ -58,3 +58,10 @@ def test_crd_adds_no_defaults_that_release_0_1_0_rejects() -> None:
     assert "default" not in sections["identity"]["properties"]["administrators"]
     assert "default" not in sections["abuseProtection"]["properties"]["requireSellerApproval"]
     assert "requireSellerApproval" not in sections["abuseProtection"]["default"]
+
+
+def test_guest_checkout_is_switched_off_only_without_smtp_server() -> None:
+    document = changed("spec/abuseProtection", {})
+    assert values_by_service(document, "SENDS_EMAIL") == {}
+    del document["spec"]["identity"]["realm"]["mail"]
+    assert values_by_service(document, "SENDS_EMAIL") == {"ticketing": "false"}

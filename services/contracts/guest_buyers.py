@@ -1,0 +1,49 @@
+"""IDs and internal routes for guest buyers, who buy tickets without an account (ADR 81)."""
+
+from typing import Final
+
+import msgspec
+
+# No account ID has this prefix.
+ID_PREFIX: Final = "guest_"
+# Both routes respond with null if there is nothing to send. A 404 comes from release 0.1.0, which
+# lacks the routes, so the caller must retry.
+CONTACT_PATH = "/internal/guest-orders/{order_id}/contact"
+CODE_EMAIL_PATH = "/internal/guest-confirmations/{confirmation_id}/email"
+
+
+class GuestBuyerContact(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The recipient of the emails about a guest buyer's order.
+
+    Args:
+        token: the secret in the order's link.
+        account_id: the account that has claimed the order. The other fields are then empty.
+    """
+
+    email: str = ""
+    language: str = ""
+    token: str = ""
+    account_id: str | None = None
+
+
+class CodeEmail(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A code that confirms an email address, and its recipient."""
+
+    email: str
+    language: str
+    code: str
+
+
+def is_guest_buyer(user_id: str) -> bool:
+    """Return whether an ID stands for a guest buyer instead of an account."""
+    return user_id.startswith(ID_PREFIX)
+
+
+def recipient_id(order_id: str) -> str:
+    """Return the ID that stands for an order's guest buyer outside the ticketing service."""
+    return ID_PREFIX + order_id
+
+
+def order_id_of(recipient: str) -> str:
+    """Return the order ID in the result of `recipient_id`."""
+    return recipient.removeprefix(ID_PREFIX)

@@ -1,0 +1,164 @@
+"""Confirms a guest buyer's email address with a six-digit code (ADR 81)."""
+
+import hmac
+import uuid
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Protocol
+
+from prometheus_client import Counter
+
+from services.contracts.errors import ConflictError, InvalidError, NotFoundError
+from services.contracts.guest_buyers import CodeEmail
+from services.contracts.messages import GuestCodeRequested
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Restrictions, Transaction
+from services.ticketing.application.guest_secrets import GuestSecrets
+from services.ticketing.application.ports import Events
+from services.ticketing.domain import guest_buyers, guests
+from services.ticketing.domain.events import check_sales_allowed, is_visible
+from services.ticketing.domain.guest_buyers import Confirmation, ConfirmedAddress, Scope
+
+REQUESTED_CODES = Counter(
+    "eventonight_guest_codes_total", "Confirmation codes that guest buyers requested."
+)
+WRONG_CODES = Counter(
+    "eventonight_guest_code_failures_total", "Wrong confirmation codes that were entered."
+)
+
+
+class Confirmations(Protocol):
+    """The pending confirmations, and the times at which codes were sent."""
+
+    async def get(self, confirmation_id: str) -> Confirmation | None:
+        """Return a confirmation, or None."""
+        ...
+
+    async def insert(self, confirmation: Confirmation) -> None:
+        """Store a new confirmation in the caller's transaction."""
+        ...
+
+    async def take_attempt(self, confirmation_id: str, now: datetime) -> Confirmation | None:
+        """Count an attempt atomically. Return None if the code has expired or none is left."""
+        ...
+
+    async def mark_used(self, confirmation_id: str, now: datetime, until: datetime) -> None:
+        """Record the first use, return the attempt, and make the code expire by `until`."""
+        ...
+
+    async def sent_since(self, key: str, since: datetime) -> Sequence[datetime]:
+        """Return when codes were counted under a rate limit key, newest first."""
+        ...
+
+    async def set_sent(self, key: str, times: Sequence[datetime]) -> None:
+        """Replace the times of a rate limit key. Concurrent transactions for one key conflict."""
+        ...
+
+
+@dataclass(frozen=True, kw_only=True)
+class GuestConfirmations:
+    """Sends codes and exchanges them for guest tokens. It never looks up an account or an order.
+
+    Args:
+        is_available: whether the installation has an SMTP server.
+    """
+
+    confirmations: Confirmations
+    events: Events
+    secrets: GuestSecrets
+    restrictions: Restrictions
+    outbox: Outbox
+    transaction: Transaction
+    is_available: bool
+    clock: Clock = utc_now
+
+    async def request_code(
+        self, email: str, language: str, event_id: str | None, client_address: str
+    ) -> Confirmation:
+        """Queue an email with a new code.
+
+        Raises:
+            InvalidError: a field is invalid, or the event is not on sale.
+            NotFoundError: no such event.
+            ConflictError: the installation sends no email, or the event's sales are stopped.
+            TooManyRequestsError: the mailbox or the client has requested too many codes.
+        """
+        if not self.is_available:
+            message = "this installation sends no email: sign in to buy tickets"
+            raise ConflictError(message, code="guest-checkout-unavailable")
+        email = guests.email_address(email)
+        language = guests.language(language)
+        if event_id is not None:
+            await self._check_on_sale(event_id)
+        mailbox = guests.mailbox(email)
+        keys: Mapping[Scope, str] = {
+            "mailbox": self.secrets.digest("mailbox", mailbox),
+            "sender": self.secrets.digest("sender", f"{mailbox} {client_address}"),
+            "client": self.secrets.digest("client", client_address),
+        }
+        confirmation = await self.transaction(lambda: self._create(email, language, keys))
+        REQUESTED_CODES.inc()
+        return confirmation
+
+    async def _check_on_sale(self, event_id: str) -> None:
+        event = await self.events.get(event_id)
+        if event is None or not is_visible(event_id, event, None, self.restrictions.active):
+            raise NotFoundError("eventId: no such event")
+        check_sales_allowed(event_id, event, self.restrictions.active)
+        if not event.is_on_sale_at(self.clock()):
+            raise InvalidError("eventId: the event is not on sale", field="eventId")
+
+    async def _create(self, email: str, language: str, keys: Mapping[Scope, str]) -> Confirmation:
+        now = self.clock()
+        since = now - guest_buyers.DAY
+        sent = {scope: await self.confirmations.sent_since(keys[scope], since) for scope in keys}
+        guest_buyers.check_send_limits(sent, now)
+        for scope, key in keys.items():
+            await self.confirmations.set_sent(key, [now, *sent[scope]])
+        confirmation = Confirmation(
+            id=f"confirmation_{uuid.uuid4()}",
+            email=email,
+            language=language,
+            expires_at=now + guest_buyers.CODE_LIFETIME,
+            attempts_left=guest_buyers.allowed_attempts(sent["mailbox"]),
+        )
+        await self.confirmations.insert(confirmation)
+        message = GuestCodeRequested(confirmation_id=confirmation.id)
+        await self.outbox.append(message, key=confirmation.id, version=1)
+        return confirmation
+
+    async def confirm(self, confirmation_id: str, code: str) -> tuple[str, ConfirmedAddress]:
+        """Exchange a code for a guest token. A retry within a minute succeeds too.
+
+        Raises:
+            InvalidError: the code is wrong (``wrong-code``), or it has expired, was used or has
+                no attempts left (``code-expired``).
+        """
+        now = self.clock()
+        # The attempt is counted before the comparison, so concurrent guesses cannot exceed it.
+        confirmation = await self.confirmations.take_attempt(confirmation_id, now)
+        if confirmation is None:
+            raise _expired_error()
+        if not hmac.compare_digest(code.encode(), self.secrets.code(confirmation_id).encode()):
+            WRONG_CODES.inc()
+            if not confirmation.attempts_left:
+                raise _expired_error()
+            raise InvalidError("code: is wrong", code="wrong-code", field="code")
+        await self.confirmations.mark_used(confirmation_id, now, now + guest_buyers.RETRY_WINDOW)
+        expires_at = (confirmation.used_at or now) + guest_buyers.TOKEN_LIFETIME
+        address = ConfirmedAddress(confirmation.email, confirmation.language, expires_at)
+        return self.secrets.guest_token(address), address
+
+    async def code_email(self, confirmation_id: str) -> CodeEmail | None:
+        """Return the content of the email with a code, or None if the code is no longer valid."""
+        confirmation = await self.confirmations.get(confirmation_id)
+        if confirmation is None or confirmation.used_at or confirmation.expires_at <= self.clock():
+            return None
+        code = self.secrets.code(confirmation_id)
+        return CodeEmail(email=confirmation.email, language=confirmation.language, code=code)
+
+
+def _expired_error() -> InvalidError:
+    message = "code: is no longer valid: request a new code"
+    return InvalidError(message, code="code-expired", field="code")

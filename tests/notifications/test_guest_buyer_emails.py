@@ -1,0 +1,120 @@
+"""Emails to guest buyers."""
+
+from typing import Any
+
+import pytest
+
+from notifications.test_transactional_emails import Mailroom
+from services.contracts import messages
+from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
+from services.kit.http.paging import Window
+from services.kit.runtime.clock import utc_now
+from services.kit.storage.mongo import Mongo
+from services.notifications.application import templates
+from services.notifications.domain import GUEST_CODE, Interest, guest_subject_id, notification
+from services.notifications.storage.audience import MongoInterests
+from services.notifications.storage.email_queue import COLLECTION, MongoEmailQueue
+
+IDS: dict[str, Any] = {"order_id": "o", "user_id": "guest_o", "event_id": "e"}
+LINK = "http://app/en/guest/orders/o#secret"
+ANNOUNCEMENT = messages.OrganizerMessageCreated(
+    message_id="m",
+    event_id="e",
+    event_name="Notte",
+    creator_id="club",
+    creator_name="Club",
+    subject="Door",
+    text="Use the garden gate.",
+)
+
+
+async def inbox(mailroom: Mailroom, user_id: str) -> list[str]:
+    store = mailroom.stores.notifications
+    return [item.type for item in await store.page(user_id, "v2", Window(9, 0), unread_only=False)]
+
+
+@pytest.fixture
+async def mailroom() -> Mailroom:
+    context = Mailroom()
+    await context.schedule(10)
+    await context.consume(messages.GuestOrderConfirmed(**IDS, creator_id="club"))
+    return context
+
+
+async def test_confirmation_has_tickets_and_link_and_notifies_only_organizer(
+    mailroom: Mailroom,
+) -> None:
+    ((address, text, tickets),) = await mailroom.flush()
+    assert (address, tickets, LINK in text) == ("buyer of o", b"tickets of o", True)
+    assert await inbox(mailroom, "club") == ["tickets-sold"]
+    assert await inbox(mailroom, "guest_o") == []
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        messages.GuestOrderResendRequested(**IDS),
+        messages.GuestOrderTicketReissued(**IDS, ticket_id="t", generation=1),
+        messages.GuestOrderRefunded(**IDS, keeps_tickets=False, amount=5, currency="EUR"),
+        messages.GuestOrderRefundFailed(**IDS, amount=5, currency="EUR"),
+        messages.GuestOrderRejected(**IDS, payment_failed=True),
+        messages.EventUpdated(event_id="e", status="PUBLISHED", date="2030-06-20T21:00:00"),
+        messages.EventCancelled(event_id="e"),
+        ANNOUNCEMENT,
+    ],
+    ids=lambda message: message.routing_key,
+)
+async def test_guest_buyer_gets_email_with_link_and_no_inbox_entry(
+    mailroom: Mailroom, message: messages.Message
+) -> None:
+    await mailroom.flush()
+    await mailroom.consume(message)
+    ((address, text, _),) = await mailroom.flush()
+    assert (address, LINK in text, "block" in text) == ("buyer of o", True, False)
+    assert await inbox(mailroom, "guest_o") == []
+
+
+async def test_claim_redirects_queued_and_later_emails_to_account(
+    mailroom: Mailroom, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def claimed(_: str) -> GuestBuyerContact:
+        return GuestBuyerContact(account_id="anna")
+
+    monkeypatch.setattr(mailroom, "guest_buyer", claimed)
+    await mailroom.consume(messages.OrderClaimed(order_id="o", user_id="anna", event_id="e"))
+    await mailroom.consume(ANNOUNCEMENT)
+    emails = await mailroom.flush()
+    assert [(address, "guest/" in text) for address, text, _ in emails] == [("anna", False)] * 2
+
+
+async def test_code_is_emailed_once() -> None:
+    mailroom = Mailroom()
+    for _ in range(2):
+        await mailroom.consume(messages.GuestCodeRequested(confirmation_id="c"))
+    ((address, text, _),) = await mailroom.flush()
+    assert (address, "012345" in text) == ("owner of c", True)
+
+
+def test_code_email_is_translated() -> None:
+    requests = [CodeEmail(email="a", language=language, code="1") for language in templates.OPEN]
+    emails = [templates.guest_code_email(request) for request in requests]
+    assert len({email.subject for email in emails}) == len({email.text for email in emails}) == 5
+
+
+async def test_code_overtakes_tickets_and_previous_release_claims_neither(database: Mongo) -> None:
+    queue = MongoEmailQueue(database)
+    await queue.add([notification("order-confirmed", "guest_o", {}, (), utc_now())])
+    await queue.add([notification(GUEST_CODE, "", {}, (), utc_now())])
+    assert await database[COLLECTION].count_documents({"isBulk": {"$in": [False, True]}}) == 0
+    claimed = [await queue.claim(utc_now()) for _ in range(2)]
+    assert [email and email.type for email in claimed] == [GUEST_CODE, "order-confirmed"]
+
+
+async def test_event_audience_includes_guest_buyers_until_deletion(database: Mongo) -> None:
+    interests = MongoInterests(database)
+    for user_id, subject_id in (("guest_o", guest_subject_id("e")), ("zoe", "e"), ("anna", "e")):
+        interest = Interest(user_id=user_id, subject_id=subject_id, active=True, is_order=True)
+        await interests.put_many([(user_id, interest, 1)])
+    assert await interests.users("e", "", 9) == ["anna", "guest_o", "zoe"]
+    assert await interests.buyers("e", ["guest_o"]) == ["guest_o"]
+    assert await interests.delete_all_for("e") == 3
