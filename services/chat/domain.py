@@ -39,10 +39,13 @@ class Contact(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     kind: Literal["follower", "buyer"]
     active: bool = True
     order_id: str = ""
+    is_recipient: bool = False
 
     @property
     def key(self) -> str:
-        """The contact's storage key: the order ID, or `organization_id:user_id` for a follow."""
+        """The storage key: one per follow, order, or recipient of an order's tickets."""
+        if self.is_recipient:
+            return f"{self.order_id}:{self.user_id}"
         return self.order_id or f"{self.organization_id}:{self.user_id}"
 
 

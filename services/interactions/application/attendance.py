@@ -131,9 +131,26 @@ class AttendanceUseCases:
         event = await self.events.get(event_id)
         if event is not None and event.had_started_by(parse_instant(at)):
             return  # An organizer must not be able to prevent a review with a refund.
-        if not await self.purchase_times.record(
-            event_id, {user_id: parse_instant(at)}, refund=True
-        ):
+        await self._remove(event_id, user_id, at)
+
+    async def record_loss(self, event_id: str, user_id: str, at: str, *, is_transfer: bool) -> None:
+        """Remove the attendance of a user whose last ticket was transferred or revoked.
+
+        Unlike a refund, a transfer also counts after the event's start. Otherwise, passing one
+        ticket around would give several users the right to review the event.
+        """
+
+        async def work() -> None:
+            if not is_transfer:
+                await self.record_refund(event_id, user_id, at)
+            elif not await self.users.deleted(event_id, user_id):
+                await self._remove(event_id, user_id, at)
+
+        await self.transactions.grouped(work)
+
+    async def _remove(self, event_id: str, user_id: str, at: str) -> None:
+        times = {user_id: parse_instant(at)}
+        if not await self.purchase_times.record(event_id, times, refund=True):
             await self.attendance.remove(event_id, user_id)
 
     async def list_for_event(

@@ -23,8 +23,8 @@ Outcome = Annotated[str, msgspec.Meta(extra_json_schema={"enum": ["won", "lost"]
 RefundReason = Annotated[
     str,
     about(
-        "`amount` if a refund leaves all tickets valid, or `returned` if the buyer returned "
-        "tickets. Otherwise absent."
+        "`amount` if a refund leaves all tickets valid, `returned` if the buyer returned "
+        "tickets, or `resold` if a listed ticket was resold. Otherwise absent."
     ),
 ]
 KIND = about("Notification type, which determines the fields of `metadata`.")
@@ -127,11 +127,58 @@ class OrderMetadata(TypedDict):
     ]
 
 
+class TicketMetadata(TypedDict):
+    """A ticket was offered or transferred, or a received ticket changed."""
+
+    eventId: EventId
+    eventName: EventName
+    ticketId: Annotated[str, about("ID of the ticket.")]
+
+
 class DisputeMetadata(OrderMetadata, total=False):
     """A buyer disputed a payment, or the dispute was decided."""
 
     disputeId: Annotated[str, about("The payment provider's ID of the dispute.")]
     outcome: Annotated[Outcome, about("`won` if the payment stands. Absent until the decision.")]
+
+
+WAITING_LIST_OUTCOMES = [
+    "offered",
+    "offer-expired",
+    "offer-withdrawn",
+    "list-closed",
+    "sale-closed",
+    "removed",
+]
+
+
+class WaitingListMetadata(TypedDict):
+    """The recipient's waiting list entry got an offer, lost it, or has ended."""
+
+    eventId: EventId
+    eventName: EventName
+    ticketTypeId: Annotated[str, about("ID of the ticket type.")]
+    ticketTypeName: Annotated[str, about("Name of the ticket type.")]
+    quantity: Annotated[int, about("Number of tickets that the recipient asked for.")]
+    outcome: Annotated[
+        str,
+        msgspec.Meta(extra_json_schema={"enum": WAITING_LIST_OUTCOMES}),
+        about("What happened. It is `offered` exactly for the type `waiting-list-offer`."),
+    ]
+    expiresAt: NotRequired[Annotated[Timestamp, about("End of the offer. Only for offers.")]]
+
+
+class ResaleMetadata(TypedDict):
+    """The listing of the recipient's ticket has ended."""
+
+    eventId: EventId
+    eventName: EventName
+    ticketId: Annotated[str, about("ID of the ticket.")]
+    outcome: Annotated[
+        str,
+        msgspec.Meta(extra_json_schema={"enum": ["resold", "unsold"]}),
+        about("`unsold` if the ticket is valid again, or `resold` if its payer is refunded."),
+    ]
 
 
 class MessageMetadata(TypedDict):
@@ -177,9 +224,17 @@ METADATA: Final[Mapping[Kind, type]] = {
     "payment-failed": OrderMetadata,
     "refund-failed": OrderMetadata,
     "ticket-reissued": OrderMetadata,
+    "ticket-received": TicketMetadata,
+    "received-ticket-reissued": TicketMetadata,
+    "received-ticket-revoked": TicketMetadata,
+    "transfer-accepted": TicketMetadata,
+    "transfer-expired": TicketMetadata,
     "tickets-sold": OrderMetadata,
     "tickets-refunded": OrderMetadata,
     "payment-disputed": DisputeMetadata,
+    "waiting-list-offer": WaitingListMetadata,
+    "waiting-list-updated": WaitingListMetadata,
+    "resale-updated": ResaleMetadata,
     "message": NewMessageMetadata,
     "message-updated": UpdatedMessageMetadata,
     "message-deleted": MessageMetadata,

@@ -197,8 +197,8 @@ class RefundUseCases:
             order = await self.orders.find_by_ticket(ticket_id)
             if order is None:
                 raise NotFoundError("no such ticket")
-            caller.check_self(order.user_id)
             ticket = order.ticket(ticket_id)
+            caller.check_self(order.holder_of(ticket))
             if ticket.price or ticket.status not in {"ACTIVE", "CANCELLED"}:
                 message = "ticketId: only an unused free ticket can be returned"
                 raise ConflictError(message, field="ticketId")

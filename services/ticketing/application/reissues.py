@@ -7,12 +7,13 @@ from msgspec.structs import replace
 from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, NotFoundError
-from services.contracts.messages import DELETED_USER_ID, OrderTicketReissued
+from services.contracts.messages import DELETED_USER_ID, Message, OrderTicketReissued
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.application.event_replica import get_event
+from services.ticketing.application.holder_messages import holder_updated
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Events, Orders
 from services.ticketing.domain.events import Event
@@ -68,7 +69,7 @@ class ReissueUseCases:
         check_daily_limit(ticket.reissued_at, now)
         reissued_at = (now, *ticket.reissued_at)[:DAILY_LIMIT]
         reissued = replace(ticket, generation=generation + 1, reissued_at=reissued_at)
-        message = OrderTicketReissued(
+        message: Message = OrderTicketReissued(
             order_id=order.id,
             order_number=order.number,
             user_id=order.user_id,
@@ -78,6 +79,11 @@ class ReissueUseCases:
             generation=reissued.generation,
         )
         changed = replace(order.with_ticket(reissued), version=order.version + 1)
+        if ticket.holder_id is not None:
+            # `OrderTicketReissued` would make the notifications service send the payer's tickets.
+            message = await holder_updated(
+                self.orders, changed, ticket_id, ticket.holder_id, "reissued"
+            )
         await self.record_revocation(ticket_id, generation)
         await audit.record_team_action(self.outbox, caller, "ticket.reissue", ticket_id)
         return await self.order_writer.write(order, changed, message)
@@ -88,7 +94,7 @@ def _check_reissuable(order: Order, ticket: Ticket, event: Event) -> None:
         reason = "expected a valid ticket that is not checked in"
     elif order.guest is not None:
         reason = "was given away: revoke the tickets and send new ones"
-    elif order.user_id == DELETED_USER_ID:
+    elif order.holder_of(ticket) == DELETED_USER_ID:
         reason = "the holder's account is deleted, so a new code cannot be delivered"
     elif ticket.generation >= MAX_GENERATION:
         reason = f"a code can be replaced at most {MAX_GENERATION} times"

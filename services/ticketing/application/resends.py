@@ -15,6 +15,7 @@ from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.application.event_replica import get_event
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Events, Orders
+from services.ticketing.domain import holders
 from services.ticketing.domain.organizer_messages import DAILY_LIMIT, check_daily_limit
 
 # A second request within this time is a double click or a retry.
@@ -52,8 +53,9 @@ class ResendUseCases:
         event = await get_event(self.events, order.event_id, caller.user_id)
         event.check_seller(caller.user_id)
         caller.check_event(order.event_id)
-        if not order.has_tickets("ACTIVE") or event.status == "CANCELLED":
-            raise ConflictError("orderId: has no unused valid tickets", field="orderId")
+        own_part = holders.part_held_by(order, order.user_id)
+        if not own_part.has_tickets("ACTIVE") or event.status == "CANCELLED":
+            raise ConflictError("orderId: the buyer holds no unused valid tickets", field="orderId")
         if order.guest is not None:
             message = "orderId: was given away: revoke the tickets and send new ones"
             raise ConflictError(message, field="orderId")

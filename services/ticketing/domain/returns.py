@@ -46,9 +46,11 @@ def quote(
         raise InvalidError("ticketIds: expected tickets of this order", field="ticketIds")
     if not order.payment.received or order.payment.disputed:
         raise _not_refundable("the order is unpaid, or its payment is disputed")
-    unused_ids = [ticket.id for ticket in chosen if ticket.status == "ACTIVE"]
+    unused_ids = [
+        ticket.id for ticket in chosen if ticket.status == "ACTIVE" and ticket.holder_id is None
+    ]
     if not unused_ids or (ticket_ids is not None and len(unused_ids) != len(chosen)):
-        raise _not_refundable("only valid, unused tickets can be returned")
+        raise _not_refundable("only valid, unused tickets that you still hold can be returned")
     percent, reason, valid_until = _terms(order, event, now)
     returned = orders.returned(order, unused_ids, percent)
     return ReturnQuote(

@@ -165,6 +165,8 @@ def type_name(printable: PrintableTicket, language: str) -> str:
 
 def order_facts(printable: PrintableTicket, language: str) -> dict[str, str]:
     """Return the details of the purchase by label key. A deleted seller's name is empty."""
+    if printable.ticket.holder_id:  # The price and the time of the purchase are the payer's data.
+        return {"order": printable.order.number, "seller": printable.seller_name}
     return {
         "order": printable.order.number,
         "ordered": _format_time(printable.order.created_at, printable.event, language),

@@ -102,7 +102,9 @@ class MongoSales:
 
     async def totals(self, event_id: str) -> Sequence[Total]:
         """Return an event's ticket counts and revenue, grouped by ticket type and status."""
-        key = {"typeId": "$tickets.typeId", "status": "$tickets.status"}
+        # A ticket that is listed for resale is stored as CANCELLED, but has not been refunded.
+        status = {"$cond": ["$tickets.listedAt", "ACTIVE", "$tickets.status"]}
+        key = {"typeId": "$tickets.typeId", "status": status}
         stages = [
             *with_revenue_share({"eventId": event_id}),
             *_tickets(event_id, {}),
@@ -155,9 +157,11 @@ class MongoSales:
     async def search_attendees(
         self, event_id: str, name: str, window: Window
     ) -> tuple[Sequence[Attendee], int]:
-        """Return a page of tickets whose attendee or buyer matches a name, and the total count."""
+        """Return a page of tickets whose attendee or holder matches a name, and the total count."""
         stages = _attendees(event_id)
-        ids = await self._matching_ids(stages, "$tickets.id", ["$tickets.attendeeName"], name)
+        # The payer's name must not find a ticket that the payer has transferred.
+        by_holder = [*stages, {"$set": {"userId": orders.HOLDER_ID}}]
+        ids = await self._matching_ids(by_holder, "$tickets.id", ["$tickets.attendeeName"], name)
         page = {
             "$match": {"tickets.id": {"$in": ids[window.offset : window.offset + window.limit]}}
         }

@@ -8,7 +8,7 @@ from services.contracts.errors import NotFoundError
 from services.ticketing.application.door.sessions import DeviceSession
 from services.ticketing.application.ports import Orders
 from services.ticketing.application.tickets import Keys
-from services.ticketing.domain import ticket_codes
+from services.ticketing.domain import holders, ticket_codes
 from services.ticketing.domain.door.verdicts import Verdict
 from services.ticketing.domain.orders import Order, Ticket
 
@@ -49,10 +49,12 @@ class CodeReader:
             return scanned
         if scanned.generation < scanned.ticket.generation:
             return NotFound("replaced")
+        if not any(ticket.id == ticket_id for ticket in _group(scanned).tickets):
+            return NotFound("unknown")
         return _by_id(scanned.order, ticket_id)
 
     async def order(self, session: DeviceSession, code: str) -> Order:
-        """Return the order of a code.
+        """Return the order of a code, reduced to the tickets of the code's holder.
 
         Raises:
             UnauthenticatedError: the device is revoked or expired.
@@ -62,7 +64,7 @@ class CodeReader:
         scanned = await self._verify(session, code)
         if isinstance(scanned, NotFound) or scanned.generation < scanned.ticket.generation:
             raise NotFoundError("code: expected a current code of this event", field="code")
-        return scanned.order
+        return _group(scanned)
 
     async def _verify(self, session: DeviceSession, text: str) -> Found | NotFound:
         code = ticket_codes.parse(text)
@@ -80,6 +82,11 @@ class CodeReader:
         if order.event_id != event_id:
             return NotFound("other-event", order.event_id)
         return Found(order, ticket, code.generation)
+
+
+def _group(scanned: Found) -> Order:
+    """Return the part of an order that a code can admit: the tickets of the same holder."""
+    return holders.part_held_by(scanned.order, scanned.order.holder_of(scanned.ticket))
 
 
 def _by_id(order: Order, ticket_id: str) -> Found | NotFound:

@@ -151,7 +151,7 @@ class DoorManagement:
         order = await self.orders.find_by_ticket(ticket_id)
         if order is None:
             raise NotFoundError("no such ticket")
-        caller.check_self(order.user_id)
+        caller.check_self(order.holder_of(order.ticket(ticket_id)))
         settings = await self.settings.get(order.event_id)
         type_id = order.ticket(ticket_id).type_id
         return assigned_gate(settings.gates, ticket_id, type_id) if settings.is_strict else None

@@ -259,7 +259,7 @@ class DoorTicketRow(View, frozen=True, kw_only=True):
     scanned_at: Annotated[int | None, about("Time of the scan that caused `presence`.")] = None
     gate_id: Annotated[str | None, about("Gate of the scan that caused `presence`.")] = None
     name: Annotated[str | None, about("For a lead, the attendee's name.")] = None
-    group: Annotated[str | None, about("For a lead, equal for the tickets of one order.")] = None
+    group: Annotated[str | None, about("For a lead, equal for one holder in an order.")] = None
     is_guest: Annotated[bool, about("For a lead, whether this is a guest list entry.")] = False
 
 
@@ -279,13 +279,17 @@ def ticket_row(order: Order, ticket: Ticket, *, is_lead: bool) -> DoorTicketRow:
     )
     if not is_lead:
         return row
-    group = hashlib.sha256(order.id.encode()).hexdigest()[:12]
+    group = hashlib.sha256(f"{order.id}{ticket.holder_id or ''}".encode()).hexdigest()[:12]
     return msgspec.structs.replace(
         row,
         name=ticket.attendee_name,
-        group=group if len(order.tickets) > 1 else None,
+        group=group if _group_size(order, ticket) > 1 else None,
         is_guest=order.guest is not None and order.guest.kind == "guest-list",
     )
+
+
+def _group_size(order: Order, ticket: Ticket) -> int:
+    return sum(other.holder_id == ticket.holder_id for other in order.tickets)
 
 
 def ticket_rows(session: DeviceSession, *orders: Order) -> list[DoorTicketRow]:
@@ -319,7 +323,7 @@ class DoorVerdictView(View, frozen=True, kw_only=True):
     verdict: Annotated[Verdict, about("`accepted`, or the reason for the rejection.")]
     ticket: Annotated[DoorTicketRow | None, about("The ticket after the scan.")] = None
     assigned_gate_id: Annotated[str | None, about("The ticket's gate in strict mode.")] = None
-    order_size: Annotated[int | None, about("Number of tickets in the order.")] = None
+    order_size: Annotated[int | None, about("The holder's tickets in the order.")] = None
     other_event: Annotated[DoorEventView | None, about("The event of an `other-event`.")] = None
     server_time: ServerTime
 
@@ -336,7 +340,7 @@ def verdict_view(session: DeviceSession, result: ScanResult, server_time: int) -
         verdict=result.verdict,
         ticket=ticket_row(order, ticket, is_lead=session.device.is_lead),
         assigned_gate_id=gate.id if gate and session.rules.is_strict else None,
-        order_size=len(order.tickets),
+        order_size=_group_size(order, ticket),
         server_time=server_time,
     )
 

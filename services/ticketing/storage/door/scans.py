@@ -143,7 +143,9 @@ class MongoScanQueries:
             "as": "scan",
         }
         stages: list[Document] = [
-            {"$match": {"userId": user_id}},
+            {"$match": orders.held_by(user_id, {})},
+            {"$unwind": "$tickets"},
+            {"$match": {"$expr": {"$eq": [orders.HOLDER_ID, {"$literal": user_id}]}}},
             {"$lookup": lookup},
             {"$unwind": "$scan"},
             {"$replaceWith": "$scan"},

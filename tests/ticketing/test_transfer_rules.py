@@ -1,0 +1,49 @@
+"""The states of a ticket that allow a transfer."""
+
+from typing import Any
+
+import pytest
+from msgspec.structs import replace
+
+from services.contracts.errors import ConflictError
+from services.ticketing.domain import holders, ticket_transfers
+from services.ticketing.domain.events import Event
+from services.ticketing.domain.orders import Dispute, DoorState, Payment
+from ticketing.test_orders import NOW, order_of
+
+
+@pytest.mark.parametrize(
+    ("ticket_fields", "event", "code"),
+    [
+        ({"status": "USED"}, Event(), "not-transferable"),
+        ({"door": DoorState(presence="outside")}, Event(), "not-transferable"),
+        ({"status": "CANCELLED", "listed_at": NOW}, Event(), "not-transferable"),
+        ({"transfer_count": ticket_transfers.MAX_TRANSFERS}, Event(), "transfer-limit"),
+        ({"generation": 255}, Event(), "transfer-limit"),
+        ({}, Event(blocks_transfers=True), "transfers-disabled"),
+        ({}, Event(status="CANCELLED"), "not-transferable"),
+        ({}, Event(date="2001-01-01T20:00:00"), "not-transferable"),
+    ],
+)
+def test_transfer_with_obstacle_is_rejected(
+    ticket_fields: dict[str, Any], event: Event, code: str
+) -> None:
+    order = order_of(1_000)
+    ticket = replace(order.tickets[0], status="ACTIVE")
+    ticket_transfers.check_transferable(order, ticket, Event(), NOW)
+    with pytest.raises(ConflictError) as raised:
+        ticket_transfers.check_transferable(order, replace(ticket, **ticket_fields), event, NOW)
+    assert raised.value.code == code
+
+
+def test_transfer_with_disputed_payment_is_rejected() -> None:
+    order = replace(order_of(1_000), payment=Payment(disputes=(Dispute(id="d", amount=1),)))
+    ticket = replace(order.tickets[0], status="ACTIVE")
+    with pytest.raises(ConflictError):
+        ticket_transfers.check_transferable(order, ticket, Event(), NOW)
+
+
+def test_listed_ticket_is_in_possession_until_it_is_refunded() -> None:
+    listed = replace(order_of(1_000).tickets[0], status="CANCELLED", listed_at=NOW)
+    assert holders.is_in_possession(listed)
+    assert not holders.is_in_possession(replace(listed, status="REFUNDED"))
