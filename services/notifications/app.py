@@ -135,6 +135,7 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
         interests=stores.interests,
         events=stores.events,
         blocks=stores.blocks,
+        clock=clock,
     )
     return UseCases(
         notifier=notifier,

@@ -29,6 +29,7 @@ from services.ticketing.storage.reconciliation import MongoMatches
 from services.ticketing.storage.sellers import MongoSellers
 from services.ticketing.storage.settlements import MongoSettlements
 from services.ticketing.storage.ticket_types import MongoTicketTypes
+from services.ticketing.storage.waiting_list import MongoWaitingList
 
 
 async def statement(mongo_url: str, event_id: str) -> Statement:
@@ -38,6 +39,7 @@ async def statement(mongo_url: str, event_id: str) -> Statement:
         statements = StatementUseCases(
             ticket_types=MongoTicketTypes(database),
             allotments=MongoAllotments(database),
+            waiting_entries=MongoWaitingList(database),
             orders=MongoOrders(database),
             ledger=MongoLedger(database),
             snapshot=database.snapshot,

@@ -6,6 +6,7 @@ after 40 attempts.
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from functools import partial
 
 from prometheus_client import Counter
@@ -100,6 +101,7 @@ class PendingNotifications:
     interests: Interests
     events: Events
     blocks: Blocks
+    clock: Clock = utc_now
 
     async def load(self, recipient: Recipient, kinds: Collection[PushedKind]) -> Sequence[Item]:
         """Return a recipient's unread notifications that are not outdated, newest first.
@@ -138,6 +140,7 @@ class PendingNotifications:
                 _interest_id(notification) not in ended
                 and blocked_ids.isdisjoint(notification.about)
                 and _is_relevant(notification, event)
+                and not _is_expired_offer(notification, self.clock())
             ):
                 items.setdefault(
                     _deduplication_key(notification),
@@ -189,6 +192,13 @@ def _interest_id(notification: Notification) -> str | None:
         if notification.type == "follow"
         else None
     )
+
+
+def _is_expired_offer(notification: Notification, now: datetime) -> bool:
+    """Return whether a waiting list offer has expired, for example during quiet hours."""
+    if notification.type != "waiting-list-offer":
+        return False
+    return datetime.fromisoformat(notification.metadata["expiresAt"]) <= now
 
 
 def _is_relevant(notification: Notification, event: Event | None) -> bool:

@@ -54,6 +54,13 @@ REFUND_REASONS: Final[Mapping[str, Mapping[str, str]]] = {
         "es": "Este reembolso no afecta a tus entradas.",
         "fr": "Ce remboursement ne change rien à tes billets.",
     },
+    "resold": {
+        "en": "A ticket from your order was resold and is no longer valid.",
+        "it": "Un biglietto del tuo ordine è stato rivenduto e non è più valido.",
+        "de": "Ein Ticket aus deiner Bestellung wurde weiterverkauft und ist nicht mehr gültig.",
+        "es": "Una entrada de tu pedido se ha revendido y ya no es válida.",
+        "fr": "Un billet de ta commande a été revendu et n'est plus valable.",
+    },
     "returned": {
         "en": "The tickets that you returned are no longer valid.",
         "it": "I biglietti che hai restituito non sono più validi.",

@@ -106,7 +106,7 @@ class WebPushUseCases:
 
         Return False if the device had no pending notifications.
         """
-        items = await self.pending.load(recipient, recipient.preferences.pushed)
+        items = await self.pending.load(recipient, recipient.preferences.pushed_kinds)
         if not items:
             return False
         newest = items[0]

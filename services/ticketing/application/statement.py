@@ -8,6 +8,7 @@ import msgspec
 
 from services.kit.storage.ports import Transaction
 from services.ticketing.application.ports import Allotments, Ledger, Orders, TicketTypes
+from services.ticketing.application.waiting_list.ports import EntryTotals
 from services.ticketing.domain.money import DIGITS, major
 from services.ticketing.domain.orders import SOLD, Order, count_held_and_sold
 from services.ticketing.domain.ticket_types import TicketType, currency_of, with_event_capacity
@@ -73,6 +74,7 @@ class StatementUseCases:
 
     ticket_types: TicketTypes
     allotments: Allotments
+    waiting_entries: EntryTotals
     orders: Orders
     ledger: Ledger
     snapshot: Transaction
@@ -88,6 +90,9 @@ class StatementUseCases:
             for type_id, allotted, listed in await self.allotments.totals(event_id):
                 tally.allotted[type_id] = allotted
                 tally.listed[type_id] = listed
+            for total in await self.waiting_entries.totals(event_id):
+                if total.state == "waiting":
+                    tally.waiting[total.type_id] = total.tickets
             return _statement(event_id, types, tally, await self.ledger.balances(event_id))
 
         return await self.snapshot(work)
@@ -101,6 +106,7 @@ class _Tally:
     sold: Counter[str] = field(default_factory=Counter)
     allotted: Counter[str] = field(default_factory=Counter)
     listed: Counter[str] = field(default_factory=Counter)
+    waiting: Counter[str] = field(default_factory=Counter)
     currencies: set[str] = field(default_factory=set)
     underpaid: list[str] = field(default_factory=list)
     received: int = 0
@@ -146,6 +152,7 @@ def _statement(
         stock_problems=[
             *_stock_problems(types, tally.held, tally.sold),
             *_allotment_problems(types, tally.allotted, tally.listed),
+            *_waiting_problems(types, tally.waiting),
             *_capacity_problems(types),
             *_missing_types(types, tally.held + tally.sold),
         ],
@@ -178,6 +185,15 @@ def _allotment_problems(
         f"{allotted[item.id]} tickets, of which {listed[item.id]} are listed for resale)"
         for item in types
         if (item.allotted, item.listed) != (allotted[item.id], listed[item.id])
+    ]
+
+
+def _waiting_problems(types: Sequence[TicketType], waiting: Counter[str]) -> Sequence[str]:
+    return [
+        f"PROBLEM {item.name}: the waiting list counter is {item.waiting}, but the entries "
+        f"request {waiting[item.id]} tickets"
+        for item in types
+        if item.waiting != waiting[item.id]
     ]
 
 

@@ -20,18 +20,32 @@ COOL_DOWN_MINUTES = (0, 0, 5, 30, 120, 480)
 def find_excess(
     new_order: Order, others: Sequence[Order], event: Event, ticket_types: Collection[TicketType]
 ) -> ConflictError | None:
-    """Return an error if one buyer's orders exceed the limit of the event or of a ticket type.
+    """Return an error if one buyer's orders exceed the limit of the event or of a ticket type."""
+    ordered_ids = {ticket.type_id for ticket in new_order.tickets}
+    return find_count_excess(count_tickets([new_order, *others]), ordered_ids, event, ticket_types)
+
+
+def count_tickets(orders: Sequence[Order]) -> Counter[str]:
+    """Count the tickets that the limits apply to, by type. A listed ticket can be taken back."""
+    return Counter(
+        ticket.type_id
+        for order in orders
+        for ticket in order.tickets
+        if ticket.status in HELD | SOLD or ticket.is_listed
+    )
+
+
+def find_count_excess(
+    counts: Counter[str],
+    ordered_ids: Collection[str],
+    event: Event,
+    ticket_types: Collection[TicketType],
+) -> ConflictError | None:
+    """Return an error if ticket counts exceed the limit of the event or of an ordered type.
 
     A type with a higher limit of its own is exempt from the default limit, but not from an event
     limit that the organizer has set.
     """
-    counts = Counter(
-        ticket.type_id
-        for order in (new_order, *others)
-        for ticket in order.tickets
-        if ticket.status in HELD | SOLD
-    )
-    ordered_ids = {ticket.type_id for ticket in new_order.tickets}
     for ticket_type in ticket_types:
         is_exceeded = ticket_type.buyer_limit and counts[ticket_type.id] > ticket_type.buyer_limit
         if is_exceeded and ticket_type.id in ordered_ids:

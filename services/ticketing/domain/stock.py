@@ -15,6 +15,7 @@ from services.ticketing.domain.orders import HELD, Order, Ticket
 
 AllotmentKind = Literal["offer", "code", "guest-list", "resale"]
 GUEST_LIST_OWNER: Final = "guest-list"
+OFFER_OWNER_PREFIX: Final = "offer:"
 
 
 class Allotment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -54,10 +55,15 @@ class Allotment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
         """Return a copy after the end of its offer. A listed ticket stays for resale."""
         return replace(self, owner_id="") if self.kind == "resale" else self.closed()
 
+    def without_ticket(self) -> "Allotment":
+        """Return a copy of a listing whose ticket has been refunded. An offer stays valid."""
+        allotment = replace(self, kind="offer", listed_ticket_id=None, is_resold=False)
+        return allotment if self.owner_id else allotment.closed()
+
 
 def offer_owner(user_id: str) -> str:
     """Return the `owner_id` of the allotments in a user's waiting list offers."""
-    return f"offer:{user_id}"
+    return OFFER_OWNER_PREFIX + user_id
 
 
 def owners_of(before: Order | None, after: Order) -> list[str]:
@@ -75,6 +81,8 @@ class StockChange(msgspec.Struct, frozen=True):
     Args:
         public: how many of the tickets are taken by the general sale, which comes after the
             waiting list.
+        taken_back: how many of the sold tickets return from a listing to their holder. They are
+            not newly issued, so a lower quantity or a withdrawn ticket type does not stop them.
         needs_open_sale: whether the change is rejected unless the ticket type is on sale.
         version: if set, the change is rejected unless the ticket type has this version.
     """
@@ -87,6 +95,7 @@ class StockChange(msgspec.Struct, frozen=True):
     waiting: int = 0
     given_away: int = 0
     public: int = 0
+    taken_back: int = 0
     needs_open_sale: bool = False
     version: int | None = None
 
@@ -120,6 +129,7 @@ class StockChange(msgspec.Struct, frozen=True):
             waiting=self.waiting + other.waiting,
             given_away=self.given_away + other.given_away,
             public=self.public + other.public,
+            taken_back=self.taken_back + other.taken_back,
             needs_open_sale=self.needs_open_sale or other.needs_open_sale,
         )
 
@@ -180,6 +190,15 @@ def movements(before: Order | None, after: Order) -> list[Movement]:
     return result
 
 
+def ended_listing_ids(before: Order | None, after: Order) -> set[str]:
+    """Return the IDs of the listings whose tickets were refunded between two states of an order."""
+    return {
+        ticket.allotment_id
+        for ticket in (before.tickets if before else ())
+        if ticket.is_listed and ticket.allotment_id and after.ticket(ticket.id).listed_at is None
+    }
+
+
 class StockPlan(msgspec.Struct, frozen=True, kw_only=True):
     """What a change of an order does to the stock.
 
@@ -219,6 +238,7 @@ def plan(
     for movement in movements(before, after):
         if not planner.add(movement):
             return None
+    planner.end_listings(ended_listing_ids(before, after))
     return planner.finish()
 
 
@@ -256,6 +276,7 @@ class _Planner:
             self._order = self._order.with_ticket(
                 replace(ticket, allotment_id=None, listed_at=None)
             )
+            change = replace(change, taken_back=1)
         elif movement.takes_stock:
             source = self._choose_source(ticket.type_id)
             is_public = not is_given_away and not (source and source.owner_id)
@@ -267,6 +288,10 @@ class _Planner:
             self._allotments[source.id] = _after_movement(source, movement)
         self._changes.append(change)
         return True
+
+    def end_listings(self, listing_ids: Collection[str]) -> None:
+        for listing_id in self._allotments.keys() & listing_ids:
+            self._allotments[listing_id] = self._allotments[listing_id].without_ticket()
 
     def _choose_source(self, type_id: str) -> Allotment | None:
         for owner_id in self._owner_ids:

@@ -696,7 +696,7 @@ def ticket_view(
         purchase_date=instant_text(order.created_at),
         status=TicketStatusView("CANCELLED" if ticket.status == "DISPUTED" else ticket.status),
         is_disputed=ticket.status == "DISPUTED" or None,
-        resale_status="listed" if ticket.is_listed else ticket.resold_at and "resold",
+        resale_status=_resale_status(ticket),
         used_at=_format_time(ticket.used_at),
         is_transferred=ticket.holder_id is not None or None,
         generation=ticket.generation,
@@ -720,6 +720,12 @@ def held_ticket_view(
         is_received=True,
         is_free=not ticket.price,
     )
+
+
+def _resale_status(ticket: Ticket) -> Literal["listed", "resold"] | None:
+    if ticket.is_listed:
+        return "listed"
+    return "resold" if ticket.resold_at else None
 
 
 def event_view(

@@ -14,10 +14,12 @@ COLLECTION = "allotments"
 # A safety limit. An owner has one allotment per ticket type, plus the listed tickets in an offer.
 MAX_OWNED = 1_000
 OLDEST = ["createdAt", "_id"]
+LISTINGS: Document = {"kind": "resale"}
 INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel(["typeId", "ownerId", *OLDEST]),
         IndexModel(["eventId", "kind"]),
+        IndexModel(["typeId", "remaining"], partialFilterExpression=LISTINGS),
         IndexModel("isResold", partialFilterExpression={"isResold": True}),
     ]
 }

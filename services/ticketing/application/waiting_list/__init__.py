@@ -1,0 +1,1 @@
+"""The waiting list and the resale of tickets (ADR 79)."""

@@ -1,0 +1,90 @@
+"""The rules of resale at face value (ADR 79).
+
+A listed ticket is CANCELLED and retains its whole price. The door therefore rejects it, and the
+order's money does not change until the next buyer has paid.
+"""
+
+from datetime import datetime
+from typing import Final
+
+from msgspec.structs import replace
+
+from services.contracts.errors import ConflictError
+from services.ticketing.domain import orders
+from services.ticketing.domain.events import Event
+from services.ticketing.domain.orders import Order, Ticket, TicketStatus
+from services.ticketing.domain.stock import Allotment
+from services.ticketing.domain.ticket_types import TicketType
+from services.ticketing.domain.waiting_list import is_sale_closed
+
+# Each listing can cause an offer and its withdrawal, so the limit protects the users who wait.
+MAX_LISTINGS: Final = 3
+
+
+def check_listable(
+    order: Order, ticket: Ticket, ticket_type: TicketType | None, event: Event | None, now: datetime
+) -> None:
+    """Check that a ticket can be listed for resale.
+
+    Raises:
+        ConflictError: the ticket or its sale does not allow a listing.
+    """
+    if ticket.status != "ACTIVE" or order.payment.disputed:
+        raise ConflictError("only a valid, unused ticket can be resold", code="not-resellable")
+    if not order.payment.received or resold(order, ticket.id, now).refundable == order.refundable:
+        raise ConflictError("there is no payment to refund for this ticket", code="not-resellable")
+    if ticket_type is None or is_sale_closed(ticket_type, event, now):
+        raise ConflictError("the event has started or its sale is closed", code="resale-closed")
+    # Other listed tickets do not count, or only the first ticket of an order could be listed.
+    if ticket_type.free_for_sale > ticket_type.waiting:
+        raise ConflictError("the ticket type is not sold out", code="not-sold-out")
+    if ticket.listing_count >= MAX_LISTINGS:
+        message = f"a ticket can be listed at most {MAX_LISTINGS} times"
+        raise ConflictError(message, code="listing-limit")
+
+
+def new_listing(order: Order, ticket: Ticket) -> Allotment:
+    """Return the empty allotment that a ticket is released into when it is listed."""
+    return Allotment(
+        id=f"resale_{ticket.id}_{ticket.listing_count}",
+        event_id=order.event_id,
+        type_id=ticket.type_id,
+        kind="resale",
+        owner_id="",
+        size=1,
+        remaining=0,
+        listed_ticket_id=ticket.id,
+    )
+
+
+def listed(order: Order, ticket: Ticket, listing: Allotment, now: datetime) -> Order:
+    """Return a copy of an order with a ticket listed for resale."""
+    return order.with_ticket(
+        replace(
+            ticket,
+            status="CANCELLED",
+            retained=ticket.price,
+            listed_at=now,
+            allotment_id=listing.id,
+            listing_count=ticket.listing_count + 1,
+        )
+    )
+
+
+def taken_back(order: Order, ticket: Ticket) -> Order:
+    """Return a copy of an order in which a listed ticket is valid again.
+
+    `stock.plan` takes the ticket from its listing, and then clears `listed_at`.
+    """
+    if order.status != "COMPLETED":
+        # Release 0.1.0 does not end a listing when it cancels a refunded order.
+        return order.with_ticket(ticket.revoked("REFUNDED"))
+    status: TicketStatus = "DISPUTED" if order.payment.disputed else "ACTIVE"
+    return order.with_ticket(replace(ticket, status=status, retained=0))
+
+
+def resold(order: Order, ticket_id: str, now: datetime) -> Order:
+    """Return a copy of an order with a ticket's whole share of the payment marked for refund."""
+    changed = orders.returned(order, [ticket_id], 100)
+    ticket = changed.ticket(ticket_id).revoked("REFUNDED")
+    return changed.with_ticket(replace(ticket, resold_at=now))

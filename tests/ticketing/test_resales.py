@@ -1,0 +1,176 @@
+"""Resale at face value, on a real MongoDB and the payment simulator."""
+
+import asyncio
+from functools import partial
+
+import pytest
+from msgspec.structs import replace
+
+from services.contracts.errors import ConflictError, ForbiddenError
+from services.ticketing.domain.orders import Order
+from services.ticketing.storage.sales import MongoSales
+from ticketing import money_harness
+from ticketing.money_audit import audit
+from ticketing.money_harness import CLUB, WITH_FEE, Platform, as_user, drain
+from ticketing.waiting_harness import EVENT, Sale
+
+pytestmark = pytest.mark.shared_database
+platform = money_harness.platform
+
+
+async def list_ticket(platform: Platform, order: Order, user_id: str = "") -> None:
+    caller = as_user(user_id or order.user_id)
+    await platform.pod.waiting_list.resales.list_ticket(caller, order.tickets[0].id)
+
+
+async def take_back(platform: Platform, order: Order, user_id: str = "") -> None:
+    caller = as_user(user_id or order.user_id)
+    await platform.pod.waiting_list.resales.take_back(caller, order.tickets[0].id)
+
+
+async def result(platform: Platform, order: Order) -> tuple[str, list[int]]:
+    """Return the status of an order's first ticket, and the provider's refunds of the order."""
+    ticket = (await platform.order(order.id)).tickets[0]
+    refunds = [refund["amount"] for refund in platform.refunds(order.payment.id)]
+    return "listed" if ticket.is_listed else ticket.status, refunds
+
+
+async def test_payer_is_refunded_once_with_booking_fee_after_the_next_buyer_has_paid(
+    platform: Platform,
+) -> None:
+    platform.restart(WITH_FEE)
+    sale = await Sale.open(platform, 1, passes_fee=True)
+    order = await sale.buy("anna")
+    await sale.join("bruno")
+    await asyncio.gather(list_ticket(platform, order), list_ticket(platform, order))
+    await sale.run_jobs()
+    assert await platform.pod.orders.event_ids("anna") == [EVENT]
+    totals = await MongoSales(platform.database).totals(EVENT)
+    assert [(total.status, total.amount) for total in totals] == [("ACTIVE", order.total)]
+
+    unpaid = await sale.check_out("bruno")
+    await sale.run_jobs()
+    with pytest.raises(ConflictError, match="is paying"):
+        await take_back(platform, order)
+    assert await result(platform, order) == ("listed", [])
+
+    await sale.pay(unpaid)
+    with pytest.raises(ConflictError, match="has been resold"):
+        await take_back(platform, order)
+    jobs = [platform.new_pod().waiting_list.resales for _ in range(3)]
+    await asyncio.gather(*(drain(job.process_next) for job in jobs))
+    await sale.run_jobs()
+
+    assert order.booking_fee > 0
+    assert await result(platform, order) == ("REFUNDED", [order.total])
+    (refund,) = await sale.published("payments.order.refunded")
+    assert (refund["userId"], refund["reason"], refund["keepsTickets"]) == ("anna", "resold", False)
+    with pytest.raises(ConflictError, match="has been resold"):
+        await take_back(platform, order)
+    assert await platform.database["allotments"].count_documents({}) == 0
+    await audit(platform)
+
+
+async def test_only_the_holder_lists_and_the_payer_gets_the_refund(platform: Platform) -> None:
+    sale = await Sale.open(platform, 1)
+    order = await sale.buy("anna")
+    transferred = order.with_ticket(replace(order.tickets[0], holder_id="bruno"))
+    await platform.database.transaction(partial(platform.pod.orders.save, transferred))
+    with pytest.raises(ForbiddenError):
+        await list_ticket(platform, order, "anna")
+    await list_ticket(platform, order, "bruno")
+    with pytest.raises(ForbiddenError):
+        await take_back(platform, order, "anna")
+    # Nobody waits, so the ticket is on general sale. The payer's account no longer exists.
+    await platform.database.transaction(partial(platform.pod.orders.anonymize_buyer, "anna"))
+    await sale.buy("stranger")
+    await sale.run_jobs()
+    assert await result(platform, order) == ("REFUNDED", [order.total])
+    assert await sale.outcomes("resale") == {("bruno", "resold"): 1}
+
+
+async def test_take_back_withdraws_the_offer_and_restores_the_place(platform: Platform) -> None:
+    sale = await Sale.open(platform, 2)
+    order = await sale.buy("anna", 2)
+    await sale.join("pair", 2)
+    await sale.join("later", 2)
+    await sale.change(3)
+    for _ in range(3):
+        await list_ticket(platform, order)
+        await sale.run_jobs()
+        assert await sale.states("pair", "later") == ["offered", "waiting"]
+        await asyncio.gather(take_back(platform, order), take_back(platform, order))
+        await sale.run_jobs()
+        assert await result(platform, order) == ("ACTIVE", [])
+    assert await sale.outcomes() == {("pair", "offered"): 3, ("pair", "offer-withdrawn"): 3}
+    with pytest.raises(ConflictError, match="at most 3 times"):
+        await list_ticket(platform, order)
+
+
+async def test_unsold_tickets_return_at_the_start_even_if_the_type_is_overbooked(
+    platform: Platform,
+) -> None:
+    sale = await Sale.open(platform, 3)
+    ordered, unordered, _ = [await sale.buy(user_id) for user_id in ("anna", "bruno", "carla")]
+    await list_ticket(platform, ordered)
+    await list_ticket(platform, unordered)
+    platform.clock.advance(hours=23, minutes=50)
+    await sale.check_out("stranger")
+    await sale.change(1)
+    await sale.run_jobs(minutes=10)
+    assert await result(platform, unordered) == ("ACTIVE", [])
+    assert await result(platform, ordered) == ("listed", [])
+    await sale.run_jobs(minutes=30)
+    assert await result(platform, ordered) == ("ACTIVE", [])
+    assert await sale.outcomes("resale") == {("anna", "unsold"): 1, ("bruno", "unsold"): 1}
+
+
+async def test_cancellation_refunds_each_listed_ticket_once(platform: Platform) -> None:
+    sale = await Sale.open(platform, 3)
+    orders = [await sale.buy(name) for name in ("resold", "ordered", "listed")]
+    for order in orders:
+        await list_ticket(platform, order)
+    orders.append(await sale.buy("buyer"))
+    await sale.check_out("slow")
+    await platform.cancel(EVENT)
+    await sale.run_jobs()
+    for order in orders:
+        assert await result(platform, order) == ("REFUNDED", [order.total])
+    assert await sale.outcomes("resale") == {}
+    assert await platform.database["allotments"].count_documents({}) == 0
+    await audit(platform)
+
+
+async def test_refund_or_chargeback_ends_the_listing_but_not_the_next_purchase(
+    platform: Platform,
+) -> None:
+    sale = await Sale.open(platform, 4)
+    orders = [await sale.buy(name) for name in ("resold", "ordered", "offered", "listed")]
+    resold, ordered, offered, listed = orders
+    await sale.join("waiting")
+    await list_ticket(platform, offered)
+    await sale.run_jobs()
+    for order in (resold, ordered, listed):
+        await list_ticket(platform, order)
+    await sale.buy("buyer")
+    unpaid = await sale.check_out("slow")
+
+    sessions = platform.simulator.sessions
+    await platform.pod.refunds.refund(as_user(CLUB), resold.id, None)
+    sessions.refund(ordered.payment.id, ordered.total)
+    for order in (offered, listed):
+        sessions.dispute(order.payment.id, "needs_response")
+        sessions.dispute(order.payment.id, "lost")
+    await platform.deliver_webhooks()
+    await take_back(platform, listed)
+    await sale.pay(unpaid)
+    await sale.buy("waiting")
+    await sale.run_jobs()
+
+    refunds = [[resold.total], [ordered.total], [], []]
+    assert [await result(platform, order) for order in orders] == [
+        ("REFUNDED", amounts) for amounts in refunds
+    ]
+    ticket_type = await sale.ticket_type()
+    assert (ticket_type.sold, ticket_type.allotted, ticket_type.free) == (3, 0, 1)
+    await audit(platform)
