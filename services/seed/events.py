@@ -59,6 +59,8 @@ class TicketType(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     Attributes:
         phases: the earlier prices, keyed by how many days before the event each one ends.
+        first: the prices of the first tickets, keyed by how many tickets are sold when each ends.
+        is_hidden: whether only a promo code reveals the type.
     """
 
     name: str
@@ -66,6 +68,43 @@ class TicketType(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     quantity: int
     description: str | None = None
     phases: dict[int, float] = {}
+    first: dict[int, float] = {}
+    is_hidden: bool = False
+
+
+class PromoCode(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A code with a discount, or with access to the hidden types named in `ticket_types`."""
+
+    code: str
+    percent_off: float | None = None
+    max_uses: int | None = None
+    ticket_types: tuple[str, ...] = ()
+
+
+class Promoter(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A promoter. Each of the `buyers` buys one ticket through the link, with `code` if set."""
+
+    name: str
+    ref: str
+    buyers: tuple[str, ...]
+    code: str | None = None
+
+
+class SellingTools(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The selling tools of a demo event.
+
+    Attributes:
+        waiting: how many tickets of the first ticket type each member on the waiting list wants.
+        has_resale: whether a holder lists a ticket for resale.
+        transfer_to: the member who receives a ticket from another holder.
+    """
+
+    capacity: int | None = None
+    codes: tuple[PromoCode, ...] = ()
+    promoters: tuple[Promoter, ...] = ()
+    waiting: dict[str, int] = {}
+    has_resale: bool = False
+    transfer_to: str = ""
 
 
 class Review(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -120,6 +159,7 @@ class DemoEvent(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     message: dict[str, str] | None = None
     reviews: dict[str, Review] = {}
     door: Door | None = None
+    selling_tools: SellingTools | None = None
 
 
 def demo_events() -> list[DemoEvent]:

@@ -21,6 +21,7 @@ from services.seed.journal import Journal
 from services.seed.moderation import Moderation
 from services.seed.sales import Sale
 from services.seed.schedule import Schedule, backdated_schedule_of, schedule_of, set_times
+from services.seed.selling_tools import SellingToolsSeed
 
 PAGE_SIZE = 20
 MAX_PAGES = 50
@@ -218,6 +219,8 @@ class Seed:
         self._new_orders += new_orders
         if event.door:
             await door.set_up(self._api, event.door, event_id, self._sessions[event.organizer])
+        if is_new and event.selling_tools:
+            await SellingToolsSeed(sale, event.selling_tools).run()
         if event.state == "cancelled":
             headers = self._sessions[event.organizer].headers
             await self._api.call("DELETE", f"events/{event_id}", headers=headers, expected={200})

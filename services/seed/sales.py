@@ -110,6 +110,13 @@ class Sale:
         return sum(placed)
 
     async def _create_type(self, ticket_type: TicketType) -> str:
+        quantity_phases = [
+            {"quantity": quantity, "price": price} for quantity, price in ticket_type.first.items()
+        ]
+        date_phases = [
+            {"until": (self.start - timedelta(days=days)).isoformat(), "price": price}
+            for days, price in ticket_type.phases.items()
+        ]
         body = {
             "type": ticket_type.name,
             "description": ticket_type.description,
@@ -118,10 +125,8 @@ class Sale:
             "quantity": ticket_type.quantity,
             "vatRate": self._seller.vat_rate,
             "passesFee": self._seller.passes_fee,
-            "phases": [
-                {"until": (self.start - timedelta(days=days)).isoformat(), "price": price}
-                for days, price in ticket_type.phases.items()
-            ],
+            "isHidden": ticket_type.is_hidden,
+            "phases": [*quantity_phases, *date_phases],
         }
         path = f"{self._path}/ticket-types"
         headers = self._organizer.headers

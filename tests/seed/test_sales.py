@@ -13,10 +13,11 @@ from servers import Servers
 from services.kit.runtime.settings import load
 from services.seed import door, sellers
 from services.seed.api import Api, Session
-from services.seed.demo_accounts import ACCOUNTS
+from services.seed.demo_accounts import ACCOUNTS, MEMBERS
 from services.seed.events import demo_events
 from services.seed.journal import Journal
 from services.seed.sales import Sale, planned_orders
+from services.seed.selling_tools import SellingToolsSeed
 
 EVENT = next(event for event in demo_events() if event.returns)
 ORGANIZATION = ACCOUNTS[EVENT.organizer]
@@ -105,6 +106,45 @@ async def test_sale_seeded_twice_creates_orders_and_return_once(
     if mode != "none":
         assert len(order["refundPolicy"]) == 2
         assert [refund["amount"]["amount"] for refund in order["refunds"]] == [16]
+
+
+@pytest.mark.parametrize("mode", ["manual"])
+async def test_selling_tools_seed_creates_promoter_sales_transfer_and_waiting_list(
+    installation: Backend, api: Api
+) -> None:
+    usernames = [ORGANIZATION.username, *(member.username for member in MEMBERS)]
+    people = {name: await installation.register(ACCOUNTS[name].role) for name in usernames}
+    sessions = {name: Session(person.id, person.auth) for name, person in people.items()}
+    organizer = sessions[ORGANIZATION.username]
+    date = local_date(days=15)
+    paths = []
+    for event in demo_events():
+        if event.selling_tools:
+            event_id = await installation.create_event(people[event.organizer], date=date)
+            await installation.drain()
+            sale = Sale(
+                api=api,
+                sessions=sessions,
+                event=event,
+                event_id=event_id,
+                start=datetime.fromisoformat(date).replace(tzinfo=UTC),
+                settings=await sellers.load_settings(api),
+                can_charge=True,
+            )
+            await sale.run()
+            await SellingToolsSeed(sale, event.selling_tools).run()
+            paths.append(f"ticketing/events/{event_id}")
+
+    promoted, sold_out = paths
+    codes = (await api.get(f"{promoted}/promo-codes", organizer))["items"]
+    assert {code["code"]: code["uses"] for code in codes} == {"AMARENA20": 2, "CILIEGIA": 0}
+    promoters = (await api.get(f"{promoted}/promoters", organizer))["items"]
+    assert {promoter["ref"]: promoter["orders"] for promoter in promoters} == {"teo": 2, "lella": 1}
+    recipient = sessions["franka"]
+    (transfer,) = (await api.get(f"ticketing/users/{recipient.id}/transfers", recipient))["items"]
+    assert (transfer["direction"], transfer["status"]) == ("received", "accepted")
+    (totals,) = (await api.get(f"{sold_out}/waiting-list", organizer))["types"]
+    assert (totals["waitingEntries"], totals["listedTickets"]) == (3, 1)
 
 
 @pytest.mark.parametrize("mode", ["none"])

@@ -139,11 +139,21 @@ events:
   dress_code: Anything that catches the light
   tickets:
   - {name: General admission, price: 18, quantity: 90, phases: {5: 12, 1: 15}}
+  - {name: Friends of the house, price: 8, quantity: 15, is_hidden: true}
   - {name: Balcony, price: 35, quantity: 20, description: "Queue jump, cloakroom and a drink"}
   orders: 11
   refunds: 1
   reissues: 1
   regulars: [alice95]
+  selling_tools:
+    capacity: 115
+    codes:
+    - {code: AMARENA20, percent_off: 20, max_uses: 50}
+    - {code: CILIEGIA, ticket_types: [Friends of the house]}
+    promoters:
+    - {name: Teo Lampara, ref: teo, code: AMARENA20, buyers: [priya_n, dayo]}
+    - {name: Lella Lamé, ref: lella, buyers: [selin]}
+    transfer_to: franka
   message:
     subject: Set times and getting home
     text: Doors open at 23:00 and Donna Maraschino starts at 00:30, so come early. Bring photo ID. Our free shuttle runs to the central station every half hour from 03:00. See you under the mirror ball!
@@ -168,7 +178,7 @@ events:
   lineup: {Lodo Fanale: "23:45", Runa Kaltwerk: "01:30", Tornio Unit: "04:00"}
   tickets:
   - {name: Entry before 01:00, price: 14, quantity: 100}
-  - {name: General admission, price: 20, quantity: 400}
+  - {name: General admission, price: 20, quantity: 400, first: {100: 17}}
   description: |
     Our Berlin friends from Nachtpegel take over the depot. Their resident **Runa Kaltwerk** plays fast, rolling and percussive, and Tornio Unit closes with two hours of live hardware.
 
@@ -255,6 +265,9 @@ events:
   - {name: Floor cushion, price: 28, quantity: 30, description: Includes tea and a blanket}
   orders: 10
   regulars: [alice95]
+  selling_tools:
+    waiting: {niamh: 2, jonas_k: 3, marta_z: 2}
+    has_resale: true
   description: |
     Thirty cushions, four speakers and the city lights below. **Anouk Verdaline** performs her album *Slow Glass Weather* on harp and tape loops, in her only Italian show this year.
 
