@@ -58,6 +58,10 @@ OFFER: Final = "waiting-list-offer"
 WAITING_LIST: Final = "waiting-list-updated"
 RESALE: Final = "resale-updated"
 WAITING_LIST_KINDS: Final = frozenset({OFFER, WAITING_LIST, RESALE})
+# The emailed kinds about ticket transfers.
+TRANSFER_EMAIL_KINDS: Final = frozenset(
+    {"ticket-received", "received-ticket-reissued", "received-ticket-revoked", "transfer-accepted"}
+)
 # Web push covers chat messages as well as the listed notification kinds.
 PushedKind = ListedKind | Literal["message"]
 ListVersion = Literal["v1", "v2"]
@@ -80,10 +84,7 @@ TRANSACTIONAL: Final = frozenset(
         "payment-failed",
         "refund-failed",
         "ticket-reissued",
-        "ticket-received",
-        "received-ticket-reissued",
-        "received-ticket-revoked",
-        "transfer-accepted",
+        *TRANSFER_EMAIL_KINDS,
     }
 )
 # These kinds are always emailed to users who have tickets for the event.

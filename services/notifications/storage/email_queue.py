@@ -15,6 +15,7 @@ from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.notifications.domain import (
     TRANSACTIONAL_FOR_BUYERS,
+    TRANSFER_EMAIL_KINDS,
     WAITING_LIST_KINDS,
     EmailOnlyKind,
     EmailRecord,
@@ -127,7 +128,8 @@ class MongoEmailQueue:
 def _insert_if_missing(notification: Notification) -> UpdateOne:
     # Release 0.1.0 cannot decode these kinds, and it claims only emails whose `isBulk` is a
     # boolean. With null, the email waits for a newer pod during an upgrade or rollback (ADR 61).
-    is_new_kind = notification.type in {*get_args(EmailOnlyKind), *WAITING_LIST_KINDS}
+    new_kinds = {*get_args(EmailOnlyKind), *WAITING_LIST_KINDS, *TRANSFER_EMAIL_KINDS}
+    is_new_kind = notification.type in new_kinds
     is_bulk = None if is_new_kind else notification.type == "organizer-message"
     document = {**to_document(notification), "dueAt": notification.created_at, "isBulk": is_bulk}
     if is_bulk is False and is_guest_buyer(notification.user_id):
