@@ -114,7 +114,7 @@ from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
 from services.ticketing.storage.waiting_list import MongoListings, MongoWaitingList
 from services.ticketing.storage.webhook_events import MongoWebhookEvents
-from services.ticketing.wiring.guest_buyers import build_guest_checkout
+from services.ticketing.wiring.guest_buyers import LINK_REVOCATIONS, build_guest_checkout
 from services.ticketing.wiring.promo_codes import build_promo_codes
 from services.ticketing.wiring.ticket_transfers import build_transfers
 
@@ -315,6 +315,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         orders=orders,
         order_writer=order_writer,
         record_revocation=revoked_codes.add,
+        revoked_links=Revocations(database, LINK_REVOCATIONS),
         outbox=context.outbox,
         transaction=database.transaction,
     )

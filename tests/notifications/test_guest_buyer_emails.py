@@ -118,3 +118,14 @@ async def test_event_audience_includes_guest_buyers_until_deletion(database: Mon
     assert await interests.users("e", "", 9) == ["anna", "guest_o", "zoe"]
     assert await interests.buyers("e", ["guest_o"]) == ["guest_o"]
     assert await interests.delete_all_for("e") == 3
+
+
+async def test_announcement_follows_tickets_and_is_hidden_from_previous_release(
+    database: Mongo,
+) -> None:
+    queue = MongoEmailQueue(database)
+    await queue.add([notification("organizer-message", "guest_o", {}, (), utc_now())])
+    assert await database[COLLECTION].count_documents({"isBulk": {"$in": [False, True]}}) == 0
+    await queue.add([notification("order-confirmed", "anna", {}, (), utc_now())])
+    claimed = [await queue.claim(utc_now()) for _ in range(2)]
+    assert [email and email.type for email in claimed] == ["order-confirmed", "organizer-message"]

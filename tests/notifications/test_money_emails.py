@@ -126,6 +126,7 @@ async def test_move_email_offers_withdrawal_for_14_days(
     await mailroom.schedule(day, location_name="Hall", location_address=address)
     text = await only_email(mailroom)
     assert "until 15 May 2030, 12:00 UTC for a full refund" in text
+    assert "transferred to you cannot be returned for a refund" in text
     assert text.endswith("http://app/en/orders\n")
 
 

@@ -75,6 +75,9 @@ async def create_populated_account(product: Client) -> PopulatedAccount:
     collaboration, followed = await _add_collaboration(product, person)
     chat_text = await _add_chat(product, person)
     sale = await _add_sale(product, person, published)
+    promoter = {"name": "DJ Ponente", "ref": "ponente"}
+    path = f"/events/{published}/promoters"
+    (await product.ticketing("POST", path, json=promoter, headers=person.auth)).raise_for_status()
     return PopulatedAccount(
         person, name, bio, published, draft, cancelled, collaboration, followed, chat_text, sale
     )
@@ -134,10 +137,11 @@ async def _add_collaboration(product: Client, person: Person) -> tuple[str, str]
     event_id = str(await eventually(create_event))
     await product.accept_invitation(person, event_id)
 
-    order = await product.checkout(person, await product.sell(other, event_id, price=0))
+    free_type_id = await product.sell(other, event_id, price=0)
+    order = await product.checkout(person, free_type_id)
     assert order.status_code == 201, order.text
-    paid_order = await product.buy(person, await product.sell(other, event_id, type="VIP"))
-    await product.receipts(person, paid_order["id"])
+    await _add_discounted_order_and_waiting_list_entry(product, person, other, event_id)
+    await _add_received_ticket(product, person, free_type_id)
 
     async def in_feed() -> bool:
         response = await product.events("GET", "/feed", headers=person.auth)
@@ -148,6 +152,34 @@ async def _add_collaboration(product: Client, person: Person) -> tuple[str, str]
 
     await eventually(in_feed)
     return event_id, other.id
+
+
+async def _add_discounted_order_and_waiting_list_entry(
+    product: Client, person: Person, organizer: Person, event_id: str
+) -> None:
+    """Buy the only ticket of a type with a promo code, and join the type's waiting list."""
+    type_id = await product.sell(organizer, event_id, type="VIP", quantity=1)
+    code = {"code": "FRIENDS", "percentOff": 20}
+    path = f"/events/{event_id}/promo-codes"
+    (await product.ticketing("POST", path, json=code, headers=organizer.auth)).raise_for_status()
+    checkout = (await product.checkout(person, type_id, code="FRIENDS")).raise_for_status().json()
+    await product.submit_payment(checkout["redirectUrl"], "pay")
+    await product.receipts(person, checkout["orderId"])
+    path = f"/ticket-types/{type_id}/waiting-list-entry"
+    joined = await product.ticketing("PUT", path, json={"quantity": 1}, headers=person.auth)
+    joined.raise_for_status()
+
+
+async def _add_received_ticket(product: Client, person: Person, free_type_id: str) -> None:
+    """Transfer a new member's free ticket to `person`."""
+    sender = await product.register()
+    checkout = (await product.checkout(sender, free_type_id)).raise_for_status().json()
+    order = await product.order(sender, checkout["orderId"], "COMPLETED")
+    path = f"/tickets/{order['ticketIds'][0]}/transfer"
+    offer = (await product.ticketing("POST", path, headers=sender.auth)).raise_for_status().json()
+    body = {"token": offer["token"], "attendeeName": person.username}
+    path = "/transfer-acceptance"
+    (await product.ticketing("POST", path, json=body, headers=person.auth)).raise_for_status()
 
 
 def portrait() -> bytes:

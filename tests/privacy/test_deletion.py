@@ -53,6 +53,7 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     assert {"eventonight_events.user_relations", "eventonight_events.feeds"} <= places
     assert {"notifications_db.notifications", "notifications_db.interests"} <= places
     assert {"ticketing_db.orders", "ticketing_db.events", "ticketing_db.users"} <= places
+    assert {"ticketing_db.waiting_list", "ticketing_db.ticket_transfers"} <= places
     assert {"ticketing_db.sellers", "keycloak", "bucket"} <= places
     receipt = await wait_for_receipt(product, await delete_user(product, populated.person))
     assert receipt["waitingFor"] == []
@@ -65,7 +66,8 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     assert reports["interactions"]["removed"]["follows"] == 3
     assert reports["chat"]["removed"]["messages"] == reports["chat"]["retained"][0]["count"] == 1
     assert reports["notifications"]["removed"]["notifications"] > 0
-    assert reports["ticketing"]["removed"]["seller details"] == 1
+    for kind in ("seller details", "waiting list entries", "ticket transfers", "promoters"):
+        assert reports["ticketing"]["removed"][kind] == 1
     retained = {entry["kind"]: entry["count"] for entry in reports["ticketing"]["retained"]}
     assert retained["orders"] == 2
     # The credit note for the cancelled event can be issued before or after the erasure.

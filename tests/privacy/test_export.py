@@ -93,7 +93,13 @@ async def test_export_contains_data_from_every_service(
     assert [
         (order["eventId"], order["tickets"][0]["price"], order["receiptNumbers"])
         for order in sections["ticketing", "orders"]
-    ] == [(populated.collaboration, 0, []), (populated.collaboration, 15, ["000001"])]
+    ] == [(populated.collaboration, 0, []), (populated.collaboration, 12, ["000001"])]
+    assert [order["promoCode"] for order in sections["ticketing", "orders"]] == [None, "FRIENDS"]
+    for name in ("waiting list entries", "ticket transfers", "received tickets"):
+        assert [item["eventId"] for item in sections["ticketing", name]] == [
+            populated.collaboration
+        ]
+    assert [item["ref"] for item in sections["ticketing", "promoters"]] == ["ponente"]
     assert [entry["content"] for entry in sections["chat", "messages"]] == [populated.chat_text]
     assert [entry["key"] for entry in sections["media", "pictures"]] == [
         f"users/{person.id}/avatar.jpg"

@@ -3,7 +3,7 @@
 import asyncio
 from collections import Counter
 from dataclasses import dataclass, replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from typing import Any
 from unittest.mock import AsyncMock, Mock
 
@@ -11,11 +11,12 @@ import pytest
 
 from client import Person, random_ip_header
 from in_process.backend import Backend
-from services.contracts.errors import ConflictError, InvalidError
+from services.contracts.errors import ConflictError, InvalidError, TooManyRequestsError
 from services.contracts.messages import OrderConfirmed, UserDeleted
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import revocations
 from services.ticketing.application import buyer_orders
+from services.ticketing.domain import guest_buyers
 from ticketing.guest_buyer import Buyer, Link
 
 
@@ -199,6 +200,7 @@ async def test_only_verified_address_claims_order_once(shop: Shop) -> None:
     await shop.backend.publish(owner.id, UserDeleted(id=owner.id))
     await shop.backend.drain()
     assert "guest_" not in str(await shop.stored(link))
+    assert "purchaseDigest" not in await shop.stored(link)
 
 
 @pytest.mark.parametrize("is_guarded", [True, False])
@@ -293,3 +295,55 @@ async def test_confirmation_from_previous_release_creates_no_attendance(shop: Sh
     ):
         assert await shop.count(service, collection, userId="guest_1") == 0
     assert await shop.count("notifications", "interests", subjectId=f"guests:{shop.event_id}") == 1
+
+
+async def test_link_neither_shows_nor_erases_a_transferred_ticket(shop: Shop) -> None:
+    link = await Buyer(shop.backend).buy(shop.free, 2)
+    # The state after a restore to before the claim, which repeats a later transfer.
+    change = {"$set": {"tickets.0.holderId": "zelda", "tickets.0.attendeeName": "Zelda"}}
+    await shop.backend.databases["ticketing"]["orders"].update_one({"_id": link.order_id}, change)
+    transferred, own = (await shop.stored(link))["tickets"]
+    assert [item["id"] for item in (await link.call("GET")).json()["tickets"]] == [own["id"]]
+    assert "Zelda" not in (await link.call("GET", "/personal-data")).text
+    assert (await link.call("DELETE", "/personal-data")).status_code == 204
+    assert (await shop.stored(link))["tickets"][0] == transferred
+
+
+async def test_reissue_replaces_the_link(shop: Shop) -> None:
+    link = await Buyer(shop.backend).buy(shop.free)
+    (ticket_id,) = (await link.order())["ticketIds"]
+    await shop.as_club("POST", f"/tickets/{ticket_id}/reissue", json={"generation": 0})
+    assert (await link.call("GET")).status_code == 404
+    contact = await shop.backend.dependency("ticketing", "guest_buyers").contact(link.order_id)
+    assert (await replace(link, token=contact.token).call("GET")).status_code == 200
+    logged = f"guest order link:{link.order_id}:0"
+    assert await shop.count("ticketing", revocations.COLLECTION, _id=logged) == 1
+
+
+async def test_codes_are_limited_per_ipv6_network(
+    backend: Backend, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setitem(guest_buyers.SEND_LIMITS, "network", {guest_buyers.HOUR: 1})
+    addresses = ("2001:db8:68:1::1", "2001:db8:68:ff00::1", "2001:db8:69::1")
+    responses = [await Buyer(backend).request_code({"X-Forwarded-For": ip}) for ip in addresses]
+    assert [response.status_code for response in responses] == [202, 429, 202]
+
+
+async def test_installation_limit_counts_only_unconfirmed_codes(
+    backend: Backend, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(guest_buyers, "MAX_UNCONFIRMED_CODES", 1)
+    now = datetime(2100, 1, 1, 0, 59, tzinfo=UTC)
+    codes = replace(backend.dependency("ticketing", "guest_confirmations"), clock=lambda: now)
+
+    async def request() -> Any:
+        return await codes.request_code(Buyer(backend).email, "en", None, "installation")
+
+    first = await request()
+    await asyncio.gather(*(codes.confirm(first.id, codes.secrets.code(first.id)) for _ in range(3)))
+    await request()
+    with pytest.raises(TooManyRequestsError) as error:
+        await request()
+    assert error.value.retry_after == 60
+    now += timedelta(minutes=1)
+    await request()

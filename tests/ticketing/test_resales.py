@@ -7,7 +7,14 @@ import pytest
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, ForbiddenError
+from services.ticketing.application.door.recorder import account_scan
+from services.ticketing.application.promo_codes.management import CodeTerms
+from services.ticketing.application.ticket_types import PhaseTerms
+from services.ticketing.application.waiting_list.resales import ResaleUseCases
+from services.ticketing.domain.door.projection import matches_log, projected
+from services.ticketing.domain.door.scans import fold
 from services.ticketing.domain.orders import Order
+from services.ticketing.domain.promo_codes import Reservation, Rules
 from services.ticketing.storage.sales import MongoSales
 from ticketing import money_harness
 from ticketing.money_audit import audit
@@ -174,3 +181,115 @@ async def test_refund_or_chargeback_ends_the_listing_but_not_the_next_purchase(
     ticket_type = await sale.ticket_type()
     assert (ticket_type.sold, ticket_type.allotted, ticket_type.free) == (3, 0, 1)
     await audit(platform)
+
+
+async def upload_entry(platform: Platform, order: Order) -> None:
+    """Record an offline entry with an order's first ticket."""
+    ticket_id = order.tickets[0].id
+    folded = fold([account_scan(order, ticket_id, "in", order.created_at)], "never")
+    entered = projected(await platform.order(order.id), ticket_id, folded)
+    await platform.database.transaction(partial(platform.pod.orders.save, entered))
+
+
+async def test_uploaded_entry_ends_the_listing_and_prevents_the_refund(platform: Platform) -> None:
+    sale = await Sale.open(platform, 5)
+    names = ("resold", "ordered", "offered", "listed", "taken")
+    orders = [await sale.buy(name) for name in names]
+    resold, ordered, offered, listed, taken = orders
+    await sale.join("waiting")
+    await list_ticket(platform, offered)
+    await sale.run_jobs()
+    for order in (resold, ordered, listed, taken):
+        await list_ticket(platform, order)
+    paying = await sale.check_out("buyer")
+    await sale.check_out("slow")
+    for order in orders:
+        await upload_entry(platform, order)
+    await take_back(platform, taken)
+    assert await result(platform, taken) == ("USED", [])
+    assert matches_log((await platform.order(taken.id)).tickets[0])
+
+    await sale.pay(paying)
+    await sale.run_jobs()
+    assert [await result(platform, order) for order in (resold, ordered, offered, listed)] == [
+        (status, []) for status in ("CANCELLED", "listed", "USED", "USED")
+    ]
+    await sale.run_jobs(minutes=40)
+    assert await result(platform, ordered) == ("USED", [])
+    assert await sale.states("waiting") == ["waiting"]
+    assert await platform.database["allotments"].count_documents({}) == 0
+    await audit(platform)
+
+
+async def test_order_of_a_listed_ticket_cannot_be_paid_by_bank_debit(platform: Platform) -> None:
+    sale = await Sale.open(platform, 1)
+    order = await sale.buy("anna")
+    await list_ticket(platform, order)
+    unpaid = await sale.check_out("bruno")
+    # The repeated request creates the session from the stored order, with the same parameters.
+    assert (await sale.check_out("bruno")).checkout.id == unpaid.checkout.id
+    assert platform.simulator.sessions.pay_slowly(unpaid.checkout.id)["status"] == "open"
+    assert not order.checkout.requires_card
+
+
+async def test_listed_and_offered_tickets_do_not_reopen_an_earlier_phase(
+    platform: Platform,
+) -> None:
+    sale = await Sale.open(platform, 2, phases=[PhaseTerms(None, 5, 2)])
+    orders = [await sale.buy(user_id) for user_id in ("anna", "bruno")]
+    await sale.join("carla")
+    for order in orders:
+        await list_ticket(platform, order)
+    await sale.run_jobs()
+    assert [(await sale.buy(user_id)).total for user_id in ("stranger", "carla")] == [2_000] * 2
+
+
+async def test_discount_never_applies_to_a_listed_ticket(platform: Platform) -> None:
+    sale = await Sale.open(platform, 1)
+    codes = platform.pod.promotions.management
+    for text, percent in (("HALF", 50), ("FREE", 100)):
+        await codes.create(as_user(CLUB), EVENT, text, CodeTerms(Rules(), percent))
+    late = await sale.check_out("late", code="HALF")
+    await platform.pod.payments.cancel_order(late)
+    order = await sale.buy("anna")
+    await list_ticket(platform, order)
+
+    with pytest.raises(ConflictError, match="resale tickets"):
+        await sale.check_out("bruno", code="FREE")
+    platform.simulator.sessions.pay(late.checkout.id, late=True)
+    await platform.deliver_webhooks()
+    await sale.run_jobs()
+    assert (await platform.order(late.id)).status == "CANCELLED"
+    assert await result(platform, order) == ("listed", [])
+
+
+async def test_ticket_that_was_taken_back_returns_to_its_reservation(platform: Platform) -> None:
+    sale = await Sale.open(platform, 1)
+    reservation = Reservation(type_id=sale.type_id, quantity=1)
+    terms = CodeTerms(Rules(type_ids=(sale.type_id,), reservation=reservation), 0)
+    await platform.pod.promotions.management.create(as_user(CLUB), EVENT, "CREW", terms)
+    order = await sale.pay(await sale.check_out("anna", code="CREW"))
+    await list_ticket(platform, order)
+    await take_back(platform, order)
+    await platform.refund(order)
+    ticket_type = await sale.ticket_type()
+    assert (ticket_type.allotted, ticket_type.free) == (1, 0)
+
+
+async def test_failing_listing_does_not_stop_other_refunds(
+    platform: Platform, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    sale = await Sale.open(platform, 2)
+    broken, intact = [await sale.buy(user_id) for user_id in ("anna", "bruno")]
+    for order in (broken, intact):
+        await list_ticket(platform, order)
+    await sale.buy("carla", 2)
+    refund = ResaleUseCases._refund
+
+    async def refund_or_fail(self: ResaleUseCases, listing_id: str) -> bool:
+        assert broken.tickets[0].id not in listing_id
+        return await refund(self, listing_id)
+
+    monkeypatch.setattr(ResaleUseCases, "_refund", refund_or_fail)
+    await sale.run_jobs()
+    assert await result(platform, intact) == ("REFUNDED", [intact.total])

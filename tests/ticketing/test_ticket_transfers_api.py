@@ -150,6 +150,7 @@ async def test_payer_and_holder_see_only_their_own_data(backend: Backend, party:
     for user, ticket in ((payer, party.kept), (friend, party.given)):
         page = (await sale.get("/events/{event}/attendees", name=user.username)).json()
         assert [attendee["ticketId"] for attendee in page["items"]] == [ticket.id]
+        assert page["items"][0].get("isTransferred", False) is (user is friend)
     assert (await sale.get("/events/{event}/messages")).json()["recipientCount"] == 2
 
 

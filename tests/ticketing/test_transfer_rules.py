@@ -1,12 +1,14 @@
 """The states of a ticket that allow a transfer."""
 
+from datetime import timedelta
 from typing import Any
 
 import pytest
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError
-from services.ticketing.domain import holders, ticket_transfers
+from services.contracts.messages import DELETED_USER_ID
+from services.ticketing.domain import holders, resales, returns, ticket_transfers
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Dispute, DoorState, Payment
 from ticketing.test_orders import NOW, order_of
@@ -22,6 +24,8 @@ from ticketing.test_orders import NOW, order_of
         ({"generation": 255}, Event(), "transfer-limit"),
         ({}, Event(blocks_transfers=True), "transfers-disabled"),
         ({}, Event(status="CANCELLED"), "not-transferable"),
+        ({}, Event(status="COMPLETED"), "not-transferable"),
+        ({}, Event(date=f"{NOW - timedelta(hours=1):%Y-%m-%dT%H:%M:%S}"), "not-transferable"),
         ({}, Event(date="2001-01-01T20:00:00"), "not-transferable"),
     ],
 )
@@ -47,3 +51,21 @@ def test_listed_ticket_is_in_possession_until_it_is_refunded() -> None:
     listed = replace(order_of(1_000).tickets[0], status="CANCELLED", listed_at=NOW)
     assert holders.is_in_possession(listed)
     assert not holders.is_in_possession(replace(listed, status="REFUNDED"))
+
+
+def test_ticket_with_recorded_entry_cannot_be_listed_or_returned() -> None:
+    order = replace(order_of(1_000), status="COMPLETED", payment=Payment(received=1_000))
+    ticket = replace(order.tickets[0], status="ACTIVE", door=DoorState(presence="inside"))
+    order = order.with_ticket(ticket)
+    with pytest.raises(ConflictError, match="unused ticket"):
+        resales.check_listable(order, ticket, None, Event(), NOW)
+    with pytest.raises(ConflictError, match="unused ticket"):
+        returns.quote(order, Event(), None, NOW)
+
+
+def test_door_groups_of_deleted_accounts_stay_separate() -> None:
+    order = replace(order_of(1, 1, 1, 1), user_id=DELETED_USER_ID)
+    for ticket in order.tickets[2:]:
+        order = order.with_ticket(replace(ticket, holder_id=DELETED_USER_ID))
+    groups = [holders.door_group(order, ticket).tickets for ticket in order.tickets[1:]]
+    assert groups == [order.tickets[:2], order.tickets[2:3], order.tickets[3:]]

@@ -133,22 +133,32 @@ EVENT_CHANGED: Final = {
     "fr": "Tes billets restent valables. Ce changement n'entraîne aucun remboursement.",
 }
 # Names the time of the move, because an email about a later change also reaches newer buyers.
+# The email also reaches users who only received a ticket by transfer.
 EVENT_MOVED: Final = {
     "en": "The date or venue changed on {movedAt}. Your tickets remain valid. "
     "If you ordered before this change, you can return them in your order history until "
-    "{deadline} for a full refund, including fees.",
+    "{deadline} for a full refund, including fees. Tickets that were transferred to you cannot "
+    "be returned for a refund. Only their buyer can return them, after you transfer them back.",
     "it": "La data o il luogo sono cambiati il giorno {movedAt}. I tuoi biglietti restano validi. "
     "Se li hai ordinati prima della modifica, puoi restituirli dai tuoi ordini e ricevere il "
-    "rimborso completo, commissioni incluse. Scadenza: {deadline}.",
+    "rimborso completo, commissioni incluse. Scadenza: {deadline}. I biglietti che ti sono stati "
+    "trasferiti non ti danno diritto al rimborso: può restituirli solo chi li ha acquistati, se "
+    "glieli ritrasferisci.",
     "de": "Datum oder Ort wurden am {movedAt} geändert. Deine Tickets bleiben gültig. "
     "Wenn du vorher bestellt hast, kannst du sie bis zum {deadline} in deinen Bestellungen "
-    "zurückgeben und erhältst den vollen Preis inklusive Gebühren zurück.",
+    "zurückgeben und erhältst den vollen Preis inklusive Gebühren zurück. Für Tickets, die dir "
+    "übertragen wurden, erhältst du keine Erstattung. Zurückgeben kann sie nur, wer sie gekauft "
+    "hat, nachdem du sie zurückübertragen hast.",
     "es": "La fecha o el lugar cambiaron el {movedAt}. Tus entradas siguen siendo válidas. "
     "Si las pediste antes del cambio, puedes devolverlas desde tus pedidos hasta el {deadline} "
-    "y recibir el importe íntegro, gastos de gestión incluidos.",
+    "y recibir el importe íntegro, gastos de gestión incluidos. No puedes pedir el reembolso de "
+    "las entradas que te han transferido: solo puede devolverlas quien las compró, si se las "
+    "transfieres de nuevo.",
     "fr": "La date ou le lieu a changé le {movedAt}. Tes billets restent valables. "
     "Si tu as commandé avant ce changement, tu peux les rendre depuis tes commandes jusqu'au "
-    "{deadline} pour un remboursement intégral, frais inclus.",
+    "{deadline} pour un remboursement intégral, frais inclus. Les billets qui t'ont été "
+    "transférés ne peuvent pas t'être remboursés : seule la personne qui les a achetés peut les "
+    "rendre, si tu les lui retransfères.",
 }
 # The subjects of payout emails, keyed by outcome. "offset" is a payout that a debt reduced to 0.
 PAYOUT_SUBJECTS: Final[Mapping[str, Mapping[str, str]]] = {

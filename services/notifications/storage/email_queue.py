@@ -1,7 +1,7 @@
 """The queue of transactional emails. Sent emails stay stored, so that none is queued twice."""
 
 from collections.abc import Collection, Sequence
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import get_args
 
@@ -31,8 +31,12 @@ MAX_PER_ORDER = 500
 # MongoDB sorts null before strings, and strings before booleans. A confirmation code (null) is
 # therefore sent before all tickets.
 GUEST_BUYER_PRIORITY = "guest-buyer"
+# Dates sort after booleans, so an announcement to a guest buyer delays no tickets.
+GUEST_BUYER_BULK_PRIORITY = datetime(1970, 1, 1, tzinfo=UTC)
 # Listing all values lets the index seek by due time.
-ANY_PRIORITY: Document = {"isBulk": {"$in": [None, GUEST_BUYER_PRIORITY, False, True]}}
+ANY_PRIORITY: Document = {
+    "isBulk": {"$in": [None, GUEST_BUYER_PRIORITY, False, True, GUEST_BUYER_BULK_PRIORITY]}
+}
 INDEXES: Indexes = {
     COLLECTION: [
         IndexModel(["isBulk", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
@@ -132,6 +136,7 @@ def _insert_if_missing(notification: Notification) -> UpdateOne:
     is_new_kind = notification.type in new_kinds
     is_bulk = None if is_new_kind else notification.type == "organizer-message"
     document = {**to_document(notification), "dueAt": notification.created_at, "isBulk": is_bulk}
-    if is_bulk is False and is_guest_buyer(notification.user_id):
-        document["isBulk"] = GUEST_BUYER_PRIORITY  # Release 0.1.0 would find no address.
+    if is_bulk is not None and is_guest_buyer(notification.user_id):
+        # Release 0.1.0 would find no address.
+        document["isBulk"] = GUEST_BUYER_BULK_PRIORITY if is_bulk else GUEST_BUYER_PRIORITY
     return UpdateOne({"_id": notification.id}, {"$setOnInsert": document}, upsert=True)

@@ -14,7 +14,7 @@ from services.ticketing.application.guests import ERASURE_INTERVAL_SECONDS
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.payments import PaymentUseCases
 from services.ticketing.application.ports import Events, Orders
-from services.ticketing.domain import guest_buyers
+from services.ticketing.domain import guest_buyers, holders
 from services.ticketing.domain.orders import Order, refunded
 
 
@@ -53,7 +53,8 @@ class GuestBuyerData:
         if order is None or order.guest_buyer is None or not order.guest_buyer.email:
             return
         event = await self.events.get(order.event_id)
-        free_ids = [item.id for item in order.tickets if not item.price and item.status == "ACTIVE"]
+        own_tickets = holders.tickets_of(order, order.user_id)
+        free_ids = [item.id for item in own_tickets if not item.price and item.status == "ACTIVE"]
         changed = order
         if free_ids and event is not None and event.is_on_sale:
             changed = refunded(order, free_ids, "CANCELLED")

@@ -225,7 +225,7 @@ class GuestBuyerUseCases:
         return await self.order_writer.write(order, changed, *messages)
 
     async def reapply_revocations(self, _: Restore, __: Report) -> None:
-        """Invalidate the links of the orders that were claimed after a restore's target."""
+        """Invalidate the links that a claim or a reissue revoked after a restore's target."""
         async for subject in self.revoked_links.restored():
             order_id, _separator, generation = subject.rpartition(":")
             await self.transaction(partial(self._revoke_link, order_id, int(generation)))

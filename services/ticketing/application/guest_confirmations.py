@@ -12,6 +12,7 @@ from prometheus_client import Counter
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.contracts.guest_buyers import CodeEmail
 from services.contracts.messages import GuestCodeRequested
+from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.ticketing.application.guest_secrets import GuestSecrets
@@ -26,6 +27,11 @@ REQUESTED_CODES = Counter(
 WRONG_CODES = Counter(
     "eventonight_guest_code_failures_total", "Wrong confirmation codes that were entered."
 )
+CAPPED_CODES = Counter(
+    "eventonight_capped_guest_codes_total",
+    "Code requests rejected by the installation's hourly limit on unconfirmed codes.",
+)
+log = logs.get(__name__)
 
 
 class Confirmations(Protocol):
@@ -43,8 +49,16 @@ class Confirmations(Protocol):
         """Count an attempt atomically. Return None if the code has expired or none is left."""
         ...
 
-    async def mark_used(self, confirmation_id: str, now: datetime, until: datetime) -> None:
-        """Record the first use, return the attempt, and make the code expire by `until`."""
+    async def mark_used(self, confirmation_id: str, now: datetime, until: datetime) -> bool:
+        """Restore the attempt, and expire the code by `until`. Return True for the first use."""
+        ...
+
+    async def unconfirmed_count(self, hour: datetime) -> int:
+        """Return how many of the codes that were requested in a clock hour have not been used."""
+        ...
+
+    async def add_unconfirmed(self, hour: datetime, change: int) -> None:
+        """Change the number of unused codes of a clock hour, outside any transaction."""
         ...
 
     async def sent_since(self, key: str, since: datetime) -> Sequence[datetime]:
@@ -82,7 +96,7 @@ class GuestConfirmations:
             InvalidError: a field is invalid, or the event is not on sale.
             NotFoundError: no such event.
             ConflictError: the installation sends no email, or the event's sales are stopped.
-            TooManyRequestsError: the mailbox or the client has requested too many codes.
+            TooManyRequestsError: the mailbox, the client or the installation has reached a limit.
         """
         if not self.is_available:
             message = "this installation sends no email: sign in to buy tickets"
@@ -92,14 +106,27 @@ class GuestConfirmations:
         if event_id is not None:
             await self._check_on_sale(event_id)
         mailbox = guests.mailbox(email)
-        keys: Mapping[Scope, str] = {
+        keys: dict[Scope, str] = {
             "mailbox": self.secrets.digest("mailbox", mailbox),
             "sender": self.secrets.digest("sender", f"{mailbox} {client_address}"),
             "client": self.secrets.digest("client", client_address),
         }
+        if network := guest_buyers.network_of(client_address):
+            keys["network"] = self.secrets.digest("client", network)
+        await self._check_installation_limit()
         confirmation = await self.transaction(lambda: self._create(email, language, keys))
+        await self.confirmations.add_unconfirmed(_request_hour(confirmation), 1)
         REQUESTED_CODES.inc()
         return confirmation
+
+    async def _check_installation_limit(self) -> None:
+        # The count is approximate. In the transaction, it would make all requests conflict.
+        now = self.clock()
+        hour = guest_buyers.hour_of(now)
+        if await self.confirmations.unconfirmed_count(hour) >= guest_buyers.MAX_UNCONFIRMED_CODES:
+            CAPPED_CODES.inc()
+            log.warning("guest code rejected: too many unconfirmed codes in this hour")
+            raise guest_buyers.too_many_codes(hour + guest_buyers.HOUR - now)
 
     async def _check_on_sale(self, event_id: str) -> None:
         event = await self.events.get(event_id)
@@ -145,7 +172,9 @@ class GuestConfirmations:
             if not confirmation.attempts_left:
                 raise _expired_error()
             raise InvalidError("code: is wrong", code="wrong-code", field="code")
-        await self.confirmations.mark_used(confirmation_id, now, now + guest_buyers.RETRY_WINDOW)
+        retry_until = now + guest_buyers.RETRY_WINDOW
+        if await self.confirmations.mark_used(confirmation_id, now, retry_until):
+            await self.confirmations.add_unconfirmed(_request_hour(confirmation), -1)
         expires_at = (confirmation.used_at or now) + guest_buyers.TOKEN_LIFETIME
         address = ConfirmedAddress(confirmation.email, confirmation.language, expires_at)
         return self.secrets.guest_token(address), address
@@ -157,6 +186,10 @@ class GuestConfirmations:
             return None
         code = self.secrets.code(confirmation_id)
         return CodeEmail(email=confirmation.email, language=confirmation.language, code=code)
+
+
+def _request_hour(unused: Confirmation) -> datetime:
+    return guest_buyers.hour_of(unused.expires_at - guest_buyers.CODE_LIFETIME)
 
 
 def _expired_error() -> InvalidError:

@@ -13,6 +13,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.application.event_replica import get_event
+from services.ticketing.application.guest_buyers import RevocationLog
 from services.ticketing.application.holder_messages import holder_updated
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Events, Orders
@@ -32,6 +33,7 @@ class ReissueUseCases:
     orders: Orders
     order_writer: OrderWriter
     record_revocation: Callable[[str, int], Awaitable[None]]
+    revoked_links: RevocationLog
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -84,6 +86,11 @@ class ReissueUseCases:
             message = await holder_updated(
                 self.orders, changed, ticket_id, ticket.holder_id, "reissued"
             )
+        elif (buyer := order.guest_buyer) is not None:
+            # A leaked link would show the new code. The email with that code has the new link.
+            await self.revoked_links.add(f"{order.id}:{buyer.link_generation}")
+            buyer = replace(buyer, link_generation=buyer.link_generation + 1)
+            changed = replace(changed, guest_buyer=buyer)
         await self.record_revocation(ticket_id, generation)
         await audit.record_team_action(self.outbox, caller, "ticket.reissue", ticket_id)
         return await self.order_writer.write(order, changed, message)

@@ -1,5 +1,6 @@
 """Rules for guest buyers, who confirm an email address instead of signing in (ADR 81)."""
 
+import ipaddress
 import math
 from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
@@ -28,7 +29,8 @@ TOKEN_LIFETIME = timedelta(hours=1)
 RETENTION = timedelta(days=30)
 
 # A sender is one client IP address that requests codes for one mailbox.
-Scope = Literal["mailbox", "sender", "client"]
+# A network is an IPv6 /48, because one subscriber can have that many /64 client addresses.
+Scope = Literal["mailbox", "sender", "client", "network"]
 # The maximum number of codes per period. The limit per sender is below the limit per mailbox, so
 # one client cannot lock a mailbox. The mailbox has no daily limit, so any lock ends within an hour.
 # The limit per client is high, because a venue's Wi-Fi or a mobile carrier shares one IP address.
@@ -36,7 +38,11 @@ SEND_LIMITS: Final[Mapping[Scope, Mapping[timedelta, int]]] = {
     "mailbox": {HOUR: 6},
     "sender": {HOUR: 4, DAY: 8},
     "client": {HOUR: 200, DAY: 1_000},
+    "network": {HOUR: 1_000, DAY: 3_000},
 }
+NETWORK_PREFIX: Final = 48
+# The installation's limit per clock hour. Confirmed codes do not count, so a rush stays below it.
+MAX_UNCONFIRMED_CODES = 10_000
 
 
 class Confirmation(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -66,14 +72,32 @@ def check_send_limits(sent: Mapping[Scope, Sequence[datetime]], now: datetime) -
     """
     ends = [
         sent[scope][limit - 1] + period
-        for scope, limits in SEND_LIMITS.items()
-        for period, limit in limits.items()
+        for scope in sent
+        for period, limit in SEND_LIMITS[scope].items()
         if len(sent[scope]) >= limit
     ]
-    seconds = math.ceil((max(ends, default=now) - now).total_seconds())
-    if seconds > 0:
-        message = f"email: too many codes requested: try again in {math.ceil(seconds / 60)} min"
-        raise TooManyRequestsError(message, retry_after=seconds, code="too-many-codes")
+    if (end := max(ends, default=now)) > now:
+        raise too_many_codes(end - now)
+
+
+def too_many_codes(wait: timedelta) -> TooManyRequestsError:
+    """Return the error for a limit on codes that ends after `wait`."""
+    seconds = math.ceil(wait.total_seconds())
+    message = f"email: too many codes requested: try again in {math.ceil(seconds / 60)} min"
+    return TooManyRequestsError(message, retry_after=seconds, code="too-many-codes")
+
+
+def network_of(client_address: str) -> str | None:
+    """Return the /48 network of an IPv6 client, or None for any other client."""
+    try:
+        return str(ipaddress.IPv6Network(client_address).supernet(new_prefix=NETWORK_PREFIX))
+    except ValueError:
+        return None
+
+
+def hour_of(moment: datetime) -> datetime:
+    """Return the start of the clock hour that contains a moment."""
+    return moment.replace(minute=0, second=0, microsecond=0)
 
 
 def allowed_attempts(sent_to_mailbox: Sequence[datetime]) -> int:
@@ -107,12 +131,16 @@ def anonymized(order: Order) -> Order:
     """Return a copy of a guest buyer's order without the email address and the attendee names.
 
     `mailbox_id` remains until the event has ended, or erasing would reset the buyer's limits.
+    The name on a transferred ticket belongs to its holder.
     """
     return replace(
         order,
         user_id=DELETED_USER_ID,
         guest_buyer=GuestBuyer(),
-        tickets=tuple(replace(ticket, attendee_name="") for ticket in order.tickets),
+        tickets=tuple(
+            ticket if ticket.holder_id else replace(ticket, attendee_name="")
+            for ticket in order.tickets
+        ),
         purchase_digest="",  # The digest is a hash of the address and the names.
     )
 

@@ -32,6 +32,15 @@ def part_held_by(order: Order, user_id: str) -> Order:
     return replace(order, tickets=tickets_of(order, user_id), code=None)
 
 
+def door_group(order: Order, scanned: Ticket) -> Order:
+    """Return a copy with only the tickets that a ticket's code can admit. Never store it."""
+    # All deleted accounts have the same ID, so that ID does not identify a holder.
+    if scanned.holder_id == DELETED_USER_ID:
+        return replace(order, tickets=(scanned,), code=None)
+    tickets = tuple(ticket for ticket in order.tickets if ticket.holder_id == scanned.holder_id)
+    return replace(order, tickets=tickets, code=None)
+
+
 def as_seen_by_payer(order: Order) -> Order:
     """Return a copy without the names, generations and check-in times of transferred tickets."""
     tickets = tuple(

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError
 from services.ticketing.domain import orders
+from services.ticketing.domain.door.projection import door_state, has_entered
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Order, Ticket, TicketStatus
 from services.ticketing.domain.stock import Allotment
@@ -29,7 +30,7 @@ def check_listable(
     Raises:
         ConflictError: the ticket or its sale does not allow a listing.
     """
-    if ticket.status != "ACTIVE" or order.payment.disputed:
+    if ticket.status != "ACTIVE" or has_entered(ticket) or order.payment.disputed:
         raise ConflictError("only a valid, unused ticket can be resold", code="not-resellable")
     if not order.payment.received or resold(order, ticket.id, now).refundable == order.refundable:
         raise ConflictError("there is no payment to refund for this ticket", code="not-resellable")
@@ -54,6 +55,7 @@ def new_listing(order: Order, ticket: Ticket) -> Allotment:
         size=1,
         remaining=0,
         listed_ticket_id=ticket.id,
+        origin_id=ticket.allotment_id,
     )
 
 
@@ -72,15 +74,25 @@ def listed(order: Order, ticket: Ticket, listing: Allotment, now: datetime) -> O
 
 
 def taken_back(order: Order, ticket: Ticket) -> Order:
-    """Return a copy of an order in which a listed ticket is valid again.
+    """Return a copy of an order in which a listed ticket is valid again, or used.
 
     `stock.plan` takes the ticket from its listing, and then clears `listed_at`.
     """
     if order.status != "COMPLETED":
         # Release 0.1.0 does not end a listing when it cancels a refunded order.
         return order.with_ticket(ticket.revoked("REFUNDED"))
+    if has_entered(ticket):
+        door = door_state(ticket)
+        door = replace(door, used_at=door.scanned_at)
+        used = replace(ticket, status="USED", retained=0, used_at=door.used_at, door=door)
+        return order.with_ticket(used)
     status: TicketStatus = "DISPUTED" if order.payment.disputed else "ACTIVE"
     return order.with_ticket(replace(ticket, status=status, retained=0))
+
+
+def forfeited(order: Order, ticket: Ticket) -> Order:
+    """Return a copy of an order in which a resold ticket stays cancelled, without a refund."""
+    return order.with_ticket(replace(ticket, listed_at=None, allotment_id=None))
 
 
 def resold(order: Order, ticket_id: str, now: datetime) -> Order:

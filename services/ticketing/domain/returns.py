@@ -9,6 +9,7 @@ import msgspec
 from services.contracts.errors import ConflictError, InvalidError
 from services.contracts.moves import WITHDRAWAL_PERIOD
 from services.ticketing.domain import orders, refund_policies
+from services.ticketing.domain.door.projection import has_entered
 from services.ticketing.domain.events import Event, start_time
 from services.ticketing.domain.orders import Order
 
@@ -47,7 +48,9 @@ def quote(
     if not order.payment.received or order.payment.disputed:
         raise _not_refundable("the order is unpaid, or its payment is disputed")
     unused_ids = [
-        ticket.id for ticket in chosen if ticket.status == "ACTIVE" and ticket.holder_id is None
+        ticket.id
+        for ticket in chosen
+        if ticket.status == "ACTIVE" and ticket.holder_id is None and not has_entered(ticket)
     ]
     if not unused_ids or (ticket_ids is not None and len(unused_ids) != len(chosen)):
         raise _not_refundable("only valid, unused tickets that you still hold can be returned")

@@ -7,8 +7,8 @@ import msgspec
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError
-from services.ticketing.domain.door.projection import door_state
-from services.ticketing.domain.events import MAX_DURATION, Event, start_time
+from services.ticketing.domain.door.projection import has_entered
+from services.ticketing.domain.events import Event, start_time
 from services.ticketing.domain.orders import Order, Ticket
 from services.ticketing.domain.ticket_codes import MAX_GENERATION
 
@@ -49,17 +49,18 @@ class TicketTransfer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", 
 
 
 def expiry(event: Event, now: datetime) -> datetime:
-    """Return when a new offer expires: after 48 hours, or at the end of the event if earlier."""
-    start = start_time(event)
-    if start is None:
+    """Return when a new offer expires: after 48 hours, or when the event completes if earlier."""
+    end = datetime.fromisoformat(event.end_date) if event.end_date else start_time(event)
+    if end is None:
         return now + OFFER_DURATION
-    end = datetime.fromisoformat(event.end_date) if event.end_date else start + MAX_DURATION
     return min(now + OFFER_DURATION, end.replace(tzinfo=UTC))
 
 
 def _takes_place(event: Event | None, now: datetime) -> bool:
-    # An event without an end date is COMPLETED from its start, while its door is still open.
-    return event is not None and event.status != "CANCELLED" and not event.has_ended(now)
+    # Reviews open when an event completes, and each further holder could write one.
+    if event is None or event.status in {"CANCELLED", "COMPLETED"}:
+        return False
+    return now < expiry(event, now)
 
 
 def check_transferable(order: Order, ticket: Ticket, event: Event, now: datetime) -> None:
@@ -72,10 +73,10 @@ def check_transferable(order: Order, ticket: Ticket, event: Event, now: datetime
     if event.blocks_transfers:
         raise ConflictError("the organizer does not allow transfers", code="transfers-disabled")
     if not _takes_place(event, now):
-        raise not_transferable("the event is cancelled or has ended")
+        raise not_transferable("the event is cancelled or completed")
     if ticket.status != "ACTIVE" or order.payment.disputed:
         raise not_transferable("the ticket is used, listed for resale, disputed or not valid")
-    if door_state(ticket).presence is not None:
+    if has_entered(ticket):
         raise not_transferable("the ticket has been scanned at the door")
     if ticket.transfer_count >= MAX_TRANSFERS or ticket.generation >= MAX_GENERATION:
         message = f"a ticket can be transferred at most {MAX_TRANSFERS} times"

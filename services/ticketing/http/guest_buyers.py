@@ -26,6 +26,7 @@ from services.ticketing.application.guest_confirmations import GuestConfirmation
 from services.ticketing.application.money_reports import MoneyReports
 from services.ticketing.application.orders import OrderDetails
 from services.ticketing.application.tickets import TicketUseCases
+from services.ticketing.domain import holders
 from services.ticketing.domain.events import User
 from services.ticketing.domain.guest_buyers import ConfirmedAddress
 from services.ticketing.domain.orders import GuestBuyer, Order
@@ -335,7 +336,7 @@ class GuestOrderController(Controller):
     )
     async def export(self, access: Access) -> views.GuestDataView:
         """Return the personal data that is stored with this order. Needs the order token."""
-        order = access.order
+        order = holders.as_seen_by_payer(access.order)
         return views.GuestDataView(
             email=(order.guest_buyer or GuestBuyer()).email,
             language=order.checkout.language,
@@ -364,7 +365,8 @@ class GuestOrderController(Controller):
 async def _view(
     order: Order, guest_buyers: GuestBuyerUseCases, tickets: TicketUseCases
 ) -> views.GuestOrderView:
-    items = [(order, ticket) for ticket in order.tickets]
+    # A restore to before a claim can leave a guest order with transferred tickets.
+    items = [(order, ticket) for ticket in holders.tickets_of(order, order.user_id)]
     codes = await tickets.get_qr_urls(items)
     event = await guest_buyers.event_of(order)
     return views.GuestOrderView(

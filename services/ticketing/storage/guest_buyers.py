@@ -58,10 +58,21 @@ class MongoConfirmations:
         )
         return None if row is None else from_document(row, Confirmation)
 
-    async def mark_used(self, confirmation_id: str, now: datetime, until: datetime) -> None:
-        """Record the first use, return the attempt, and make the code expire by `until`."""
+    async def mark_used(self, confirmation_id: str, now: datetime, until: datetime) -> bool:
+        """Restore the attempt, and expire the code by `until`. Return True for the first use."""
         change = {"$min": {"usedAt": now, "expiresAt": until}, "$inc": {"attemptsLeft": 1}}
-        await self._rows.update_one({"_id": confirmation_id}, change)
+        before = await self._rows.find_one_and_update({"_id": confirmation_id}, change)
+        return before is not None and "usedAt" not in before
+
+    async def unconfirmed_count(self, hour: datetime) -> int:
+        """Return how many of the codes that were requested in a clock hour have not been used."""
+        row = await self._send_times.find_one(_hour_filter(hour))
+        return int(row["count"]) if row else 0
+
+    async def add_unconfirmed(self, hour: datetime, change: int) -> None:
+        """Change the number of unused codes of a clock hour, outside any transaction."""
+        update = {"$inc": {"count": change}, "$set": {"expiresAt": hour + DAY}}
+        await self._send_times.update_one(_hour_filter(hour), update, upsert=True)
 
     async def sent_since(self, key: str, since: datetime) -> Sequence[datetime]:
         """Return when codes were counted under a rate limit key, newest first."""
@@ -74,6 +85,10 @@ class MongoConfirmations:
         await self._send_times.update_one(
             {"_id": key}, change, upsert=True, session=mongo.session()
         )
+
+
+def _hour_filter(hour: datetime) -> Document:
+    return {"_id": f"unconfirmed:{hour:%Y-%m-%dT%H}"}
 
 
 class MongoGuestBuyerOrders:

@@ -48,6 +48,7 @@ BY_MAILBOX = [("mailboxId", ASCENDING), ("eventId", ASCENDING)]
 REFUND_DUE: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
 SETTLED: Document = {"status": {"$in": ["COMPLETED", "CANCELLED"]}}
 HAS_PENDING_REFUND: Document = {"payment.refunds.state": "pending"}
+HAS_LISTED_TICKET: Document = {"tickets.listedAt": {"$exists": True}}
 GIVEN_AWAY: Document = {"guest.kind": {"$exists": True}}
 IS_LISTED: Document = {"status": "CANCELLED", "listedAt": {"$type": "date"}}
 # The holder of a ticket, after `$unwind`.
@@ -60,6 +61,7 @@ INDEXES: mongo.Indexes = {
         IndexModel(BY_BUYER),
         IndexModel(BY_HOLDER, partialFilterExpression={"tickets.holderId": {"$exists": True}}),
         IndexModel([("eventId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
+        IndexModel("tickets.listedAt", partialFilterExpression=HAS_LISTED_TICKET),
         IndexModel("purchaseDigest", partialFilterExpression={"status": "PENDING"}),
         IndexModel(["status", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
         IndexModel(["eventId", "dueAt"], partialFilterExpression=REFUND_DUE),
@@ -392,7 +394,8 @@ class MongoOrders:
         # The name on a transferred ticket belongs to its holder.
         anonymize = {
             "$set": {"userId": DELETED_USER_ID, "tickets.$[own].attendeeName": ""},
-            "$unset": {"mailboxId": ""},
+            # The digest of a claimed order is a hash of the email address and the names.
+            "$unset": {"mailboxId": "", "purchaseDigest": ""},
         }
         result = await self._rows.update_many(
             await mongo.within_budget(self._rows, {"userId": user_id}),

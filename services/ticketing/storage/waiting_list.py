@@ -15,9 +15,9 @@ from services.kit.storage.documents import from_document, merge_update, to_docum
 from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.application.waiting_list.ports import EntryTotal
 from services.ticketing.domain.stock import OFFER_OWNER_PREFIX, Allotment
-from services.ticketing.domain.ticket_types import TicketType
-from services.ticketing.domain.waiting_list import ACTIVE, Entry, EntryState
-from services.ticketing.storage import allotments, ticket_types
+from services.ticketing.domain.ticket_types import MAX_TYPES, TicketType
+from services.ticketing.domain.waiting_list import ACTIVE, MAX_FAILED_CHECKOUTS, Entry, EntryState
+from services.ticketing.storage import allotments, orders, ticket_types
 
 COLLECTION = "waiting_list"
 RETENTION = timedelta(days=90)
@@ -29,6 +29,7 @@ INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel(["userId", "typeId"], unique=True, partialFilterExpression=IS_ACTIVE),
         IndexModel(["userId", "eventId"]),
+        IndexModel(["eventId", "number"]),
         IndexModel(["typeId", "state", "number"], partialFilterExpression=IS_ACTIVE),
         IndexModel(
             ["eventId", "number", "state", "typeId", "quantity"], partialFilterExpression=IS_ACTIVE
@@ -64,19 +65,17 @@ class MongoWaitingList:
         return await self._first({**OFFERED, "userId": user_id, "typeId": type_id})
 
     async def last_number(self, event_id: str) -> int:
-        """Return the highest number of an event's active entries, or 0."""
-        entry = await self._first({**IS_ACTIVE, "eventId": event_id}, [("number", DESCENDING)])
+        """Return the highest number of an event's entries, or 0. An ended entry can be requeued."""
+        entry = await self._first({"eventId": event_id}, [("number", DESCENDING)])
         return entry.number if entry else 0
 
-    async def first_fitting(
-        self, event_id: str, max_quantities: Mapping[str, int], excluded_user_ids: Collection[str]
-    ) -> Entry | None:
+    async def first_fitting(self, event_id: str, max_quantities: Mapping[str, int]) -> Entry | None:
         """Return the longest-waiting entry that is within the maximum of its ticket type."""
         fits = [
             {"typeId": type_id, "quantity": {"$lte": maximum}}
             for type_id, maximum in max_quantities.items()
         ]
-        query = {**WAITING, "eventId": event_id, "userId": {"$nin": list(excluded_user_ids)}}
+        query = {**WAITING, "eventId": event_id}
         return await self._first({**query, "$or": fits}, BY_NUMBER) if fits else None
 
     async def _first(
@@ -104,6 +103,20 @@ class MongoWaitingList:
             "$inc": {"version": 1},
         }
         await self._rows.update_many(query, change, session=mongo.session())
+
+    async def requeue_bought(self, user_id: str, order_id: str) -> Sequence[Entry]:
+        """Requeue and return the entries whose offers an order took, if the user has no new one."""
+        query = {"userId": user_id, "orderId": order_id}
+        requeued = [
+            entry.after_failed_checkout()
+            for entry in await self._page(query, BY_NUMBER, Window(MAX_TYPES, 0))
+            if entry.failed_checkouts < MAX_FAILED_CHECKOUTS
+            and not await self.find_active(user_id, entry.type_id)
+        ]
+        for entry in requeued:
+            await self.save(entry)
+            mongo.after_commit(self.poller.wake)
+        return requeued
 
     async def position(self, entry: Entry) -> int:
         """Return a waiting entry's place among those of its ticket type, starting at 1."""
@@ -171,6 +184,7 @@ class MongoListings:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[allotments.COLLECTION]
+        self._orders = database[orders.COLLECTION]
         self._types = database[ticket_types.COLLECTION]
 
     async def types_with_listings(self) -> Sequence[TicketType]:
@@ -181,6 +195,17 @@ class MongoListings:
     async def list_resold(self, limit: int) -> Sequence[Allotment]:
         """Return listings whose next buyer has paid."""
         return await self._find({"isResold": True}, limit)
+
+    async def entered_ids(self, limit: int) -> Sequence[str]:
+        """Return the IDs of the listings whose tickets have a recorded entry."""
+        entered = {"tickets.status": "CANCELLED", "tickets.door.presence": {"$exists": True}}
+        stages: list[Document] = [
+            {"$match": {**orders.HAS_LISTED_TICKET, **entered}},
+            {"$unwind": "$tickets"},
+            {"$match": {**orders.HAS_LISTED_TICKET, **entered}},
+            {"$limit": limit},
+        ]
+        return [row["tickets"]["allotmentId"] async for row in await self._orders.aggregate(stages)]
 
     async def list_unordered(self, type_id: str, limit: int) -> Sequence[Allotment]:
         """Return listings of a ticket type that no buyer has ordered. They can be in an offer."""

@@ -16,6 +16,8 @@ from services.ticketing.application.ports import Events, Orders
 from services.ticketing.domain.events import User
 from services.ticketing.storage.guest_buyers import MongoConfirmations, MongoGuestBuyerOrders
 
+LINK_REVOCATIONS = "guest order link"
+
 
 @dataclass(frozen=True, kw_only=True)
 class GuestCheckout:
@@ -59,7 +61,7 @@ def build_guest_checkout(  # noqa: PLR0913 - one named argument per dependency
             orders=orders,
             guest_buyer_orders=guest_buyer_orders,
             order_writer=order_writer,
-            revoked_links=Revocations(database, "guest order link"),
+            revoked_links=Revocations(database, LINK_REVOCATIONS),
             secrets=secrets,
             transaction=database.transaction,
         ),

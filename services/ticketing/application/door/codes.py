@@ -86,7 +86,7 @@ class CodeReader:
 
 def _group(scanned: Found) -> Order:
     """Return the part of an order that a code can admit: the tickets of the same holder."""
-    return holders.part_held_by(scanned.order, scanned.order.holder_of(scanned.ticket))
+    return holders.door_group(scanned.order, scanned.ticket)
 
 
 def _by_id(order: Order, ticket_id: str) -> Found | NotFound:

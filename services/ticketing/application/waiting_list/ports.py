@@ -31,6 +31,10 @@ class Offers(Protocol):
         """End a user's offered entries for these ticket types, in the caller's transaction."""
         ...
 
+    async def requeue_bought(self, user_id: str, order_id: str) -> Sequence[Entry]:
+        """Requeue and return the entries whose offers an order took, if the user has no new one."""
+        ...
+
 
 class EntryTotals(Protocol):
     """Sums up the waiting lists of an event."""
@@ -72,9 +76,7 @@ class Entries(EntryTotals, Protocol):
         self, type_id: str, states: Collection[EntryState], limit: int
     ) -> Sequence[Entry]: ...
     async def list_expired_offers(self, now: datetime, limit: int) -> Sequence[Entry]: ...
-    async def first_fitting(
-        self, event_id: str, max_quantities: Mapping[str, int], excluded_user_ids: Collection[str]
-    ) -> Entry | None:
+    async def first_fitting(self, event_id: str, max_quantities: Mapping[str, int]) -> Entry | None:
         """Return the longest-waiting entry that is within the maximum of its ticket type."""
         ...
 
@@ -96,6 +98,10 @@ class Listings(Protocol):
         ...
 
     async def list_resold(self, limit: int) -> Sequence[Allotment]: ...
+    async def entered_ids(self, limit: int) -> Sequence[str]:
+        """Return the IDs of the listings whose tickets have a recorded entry."""
+        ...
+
     async def list_unordered(self, type_id: str, limit: int) -> Sequence[Allotment]:
         """Return listings of a ticket type that no buyer has ordered. They can be in an offer."""
         ...

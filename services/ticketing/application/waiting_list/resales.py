@@ -10,21 +10,25 @@ from prometheus_client import Counter
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import Message, ResaleUpdated
 from services.kit.identity.verifier import Identity
+from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Restrictions, Transaction
 from services.ticketing.application import outgoing_messages
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Allotments, Events, Orders, TicketTypes
 from services.ticketing.application.stock import Stock
+from services.ticketing.application.waiting_list.attempts import attempt
 from services.ticketing.application.waiting_list.entry_writer import EntryWriter
 from services.ticketing.application.waiting_list.ports import Entries, Listings
 from services.ticketing.domain import resales
+from services.ticketing.domain.door.projection import has_entered
 from services.ticketing.domain.events import Event, check_sales_allowed
 from services.ticketing.domain.orders import Order, Ticket
 from services.ticketing.domain.stock import Allotment
 from services.ticketing.domain.waiting_list import is_sale_closed
 
 BATCH: Final = 20
+log = logs.get(__name__)
 
 RESALES = Counter(
     "eventonight_resales_total", "Listed tickets that were resold, and refunded to their payer."
@@ -125,13 +129,15 @@ class ResaleUseCases:
         await self.allotments.resale_poller.run(self.process_next)
 
     async def process_next(self) -> bool:
-        """End one batch of resold listings, and one of each closed sale. Return whether any did."""
+        """End a batch each of used, resold and unsold listings. Return whether any ended."""
         ticket_types = await self.listings.types_with_listings()
         if not ticket_types:
             return False
         ended = 0
+        for listing_id in await self.listings.entered_ids(BATCH):
+            ended += await self.transaction(partial(self._end_entered, listing_id))
         for listing in await self.listings.list_resold(BATCH):
-            if await self.transaction(partial(self._refund, listing.id)):
+            if await attempt(self.transaction, partial(self._refund, listing.id)):
                 RESALES.inc()
                 ended += 1
         events = await self.events.get_many(list({item.event_id for item in ticket_types}))
@@ -140,14 +146,36 @@ class ResaleUseCases:
             # A scheduled refund ends the listings itself, and must not be preceded by a revival.
             if is_closed and not await self.ticket_types.scheduled_refund_status(ticket_type.id):
                 for listing in await self.listings.list_unordered(ticket_type.id, BATCH):
-                    ended += await self.transaction(partial(self._return_unsold, listing.id))
+                    ended += await attempt(
+                        self.transaction, partial(self._return_unsold, listing.id)
+                    )
         return ended > 0
+
+    async def _end_entered(self, listing_id: str) -> bool:
+        """End the listing of a ticket that an offline door device has admitted."""
+        listing = await self._get_listing(listing_id)
+        # A listing in another buyer's order waits until that order is paid or released.
+        if listing is None or not (listing.remaining or listing.is_resold):
+            return False
+        found = await self._find_ticket_or_close(listing)
+        if found is None or not has_entered(found[1]):
+            return False
+        order, ticket = found
+        if listing.is_resold:
+            log.warning("resold ticket was used and is not refunded", ticket_id=ticket.id)
+            await self._write(order, resales.forfeited(order, ticket))
+        else:
+            await self._withdraw_offer(listing)
+            await self._write(order, resales.taken_back(order, ticket))
+        return True
 
     async def _refund(self, listing_id: str) -> bool:
         listing = await self._get_listing(listing_id)
         if listing is None or (found := await self._find_ticket_or_close(listing)) is None:
             return False
         order, ticket = found
+        if has_entered(ticket):  # `_end_entered` ends this listing without a refund.
+            return False
         # The order's write also deletes the listing, so no second refund is possible.
         changed = resales.resold(order, ticket.id, self.clock())
         messages = outgoing_messages.order_changed(

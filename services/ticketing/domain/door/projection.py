@@ -42,6 +42,11 @@ def door_state(ticket: Ticket) -> DoorState:
     return DoorState(presence="inside" if is_used else None, scanned_at=ticket.used_at)
 
 
+def has_entered(ticket: Ticket) -> bool:
+    """Return whether an entry is recorded for a ticket, whatever the ticket's status."""
+    return door_state(ticket).presence is not None
+
+
 def ticket_state(order: Order, ticket: Ticket) -> TicketState:
     """Return the input of the verdict function for a ticket."""
     revoked = REVOCATIONS.get(ticket.status)

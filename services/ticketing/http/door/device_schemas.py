@@ -13,6 +13,7 @@ from services.ticketing.application.door.scanning import (
     invalid_scan,
 )
 from services.ticketing.application.door.sessions import DeviceSession
+from services.ticketing.domain import holders
 from services.ticketing.domain.door.devices import DeviceKind
 from services.ticketing.domain.door.projection import door_state, ticket_state
 from services.ticketing.domain.door.scans import Action, ConflictKind, ScanReport
@@ -289,7 +290,7 @@ def ticket_row(order: Order, ticket: Ticket, *, is_lead: bool) -> DoorTicketRow:
 
 
 def _group_size(order: Order, ticket: Ticket) -> int:
-    return sum(other.holder_id == ticket.holder_id for other in order.tickets)
+    return len(holders.door_group(order, ticket).tickets)
 
 
 def ticket_rows(session: DeviceSession, *orders: Order) -> list[DoorTicketRow]:
