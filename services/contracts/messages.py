@@ -456,6 +456,7 @@ class WaitingListEntryUpdated(EventRef, frozen=True, kw_only=True, rename="camel
     - ``list-closed``: the event starts soon, so the remaining tickets go on general sale.
     - ``sale-closed``: the ticket type is no longer on sale.
     - ``removed``: the organizer removed the entry.
+    - ``buyer-limit``: the entry ended, because an offer would exceed the limit per buyer.
     """
 
     routing_key: ClassVar[str] = "waiting-list.entry.updated"

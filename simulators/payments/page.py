@@ -5,6 +5,7 @@ from html import escape
 from typing import Final
 
 from simulators.layout import page
+from simulators.payments.sessions import allows_delayed_payment
 from simulators.payments.store import Object
 
 DEFAULT_LANGUAGE: Final = "en"
@@ -173,7 +174,8 @@ def _choices(session: Object, texts: Mapping[str, str], total: str, *, declined:
             f"<p role=alert><strong>{texts['declined']}</strong></p>" if declined else ""
         )
         pay = f"<button name=do value=pay class=main>{texts['pay']} {total}</button>"
-        return decline_notice + _form(pay + _buttons(texts, "decline", "slow")) + back
+        others = ["decline", "slow"] if allows_delayed_payment(session) else ["decline"]
+        return decline_notice + _form(pay + _buttons(texts, *others)) + back
     if session["status"] == "expired":
         expiry_notice = f"<p role=status><strong>{texts['expired']}</strong></p>"
         return expiry_notice + _form(_buttons(texts, "late")) + back

@@ -16,6 +16,7 @@ MAX_SECONDS: Final = 24 * 3_600
 LEEWAY_SECONDS: Final = 30
 # Simulator-only flag: a Stripe session has no field that shows a failed delayed payment.
 FAILED: Final = {"has_failed": True}
+DELAYED_METHOD: Final = "sepa_debit"
 # Limits per payment, in minor units. 30 is Stripe's lowest minimum in any currency.
 MIN_AMOUNT = 30
 MAX_AMOUNT = 99_999_999
@@ -65,6 +66,9 @@ class Sessions:
             "url": f"{self.public_url}/{session_id}",
             **{key: params.get(key) for key in ("client_reference_id", "locale", "custom_text")},
             **{key: params.get(key) for key in ("metadata", "success_url", "cancel_url")},
+            "payment_method_types": params.get(
+                "allowed_payment_method_types", ["card", DELAYED_METHOD]
+            ),
             "lines": [
                 {
                     "name": price["product_data"]["name"],
@@ -108,7 +112,8 @@ class Sessions:
     def pay_slowly(self, session_id: str) -> Object:
         """Complete a Checkout Session with a delayed payment method, leaving it unpaid."""
         session = self.get(session_id)
-        return self._complete(session, "unpaid") if session["status"] == "open" else session
+        is_possible = session["status"] == "open" and allows_delayed_payment(session)
+        return self._complete(session, "unpaid") if is_possible else session
 
     def _complete(self, session: Object, payment_status: str) -> Object:
         payment_id = self.charges.create(session)["id"]
@@ -158,6 +163,11 @@ class Sessions:
 
     def _payment(self, payment_id: str) -> Object:
         return self._store.require("payment_intent", payment_id)
+
+
+def allows_delayed_payment(session: Object) -> bool:
+    """Return whether a Checkout Session offers a bank debit. Those of release 0.1.0 all do."""
+    return DELAYED_METHOD in session.get("payment_method_types", [DELAYED_METHOD])
 
 
 def _is_decided(session: Object) -> bool:

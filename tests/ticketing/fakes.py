@@ -208,14 +208,16 @@ class Allotments:
     async def oldest_listed(self, type_id: str, limit: int) -> Sequence[Allotment]:
         return [row for row in self.rows.values() if row.type_id == type_id and row.listed][:limit]
 
-    async def totals(self, event_id: str) -> Sequence[tuple[str, int, int]]:
+    async def totals(self, event_id: str) -> Sequence[tuple[str, int, int, int]]:
         allotted: Counter[str] = Counter()
         listed: Counter[str] = Counter()
+        resale: Counter[str] = Counter()
         for row in self.rows.values():
             if row.event_id == event_id:
                 allotted[row.type_id] += row.remaining
                 listed[row.type_id] += row.listed
-        return [(type_id, count, listed[type_id]) for type_id, count in allotted.items()]
+                resale[row.type_id] += row.awaiting_resale
+        return [(key, count, listed[key], resale[key]) for key, count in allotted.items()]
 
     async def save(self, allotment: Allotment) -> None:
         self.rows[allotment.id] = allotment

@@ -163,6 +163,29 @@ async def test_code_disabled_during_checkout_is_rejected(shop: Shop) -> None:
     assert await outcome(checkout) == "invalid-promo-code"
 
 
+async def test_code_edited_during_checkout_is_applied_with_its_new_rules(shop: Shop) -> None:
+    await shop.open()
+    edits = [CodeTerms(Rules(), 10)]
+
+    async def edit_once() -> None:
+        if edits:
+            update = shop.parts.management.update
+            await update(CLUB, EVENT, shop.code_id, edits.pop(), is_disabled=False)
+
+    purchase = Purchase(user_id="anna", items=[Item(shop.type_id, "Ada")], code="FRIENDS", **URLS)
+    order = await shop.first.checkouts.place(as_caller("anna"), purchase, check_login=edit_once)
+    assert (order.discount, (await shop.code()).uses) == (150, 1)
+
+
+async def test_code_period_is_checked_against_the_time_of_the_order(shop: Shop) -> None:
+    await shop.open()
+    orders = [await shop.buy(buyer) for buyer in ("anna", "ben")]
+    for order in orders:
+        await shop.expire(order)
+    await shop.edit(ends_at=orders[1].created_at - timedelta(milliseconds=1))
+    assert [(await shop.pay(order)).status for order in orders] == ["COMPLETED", "CANCELLED"]
+
+
 @pytest.mark.parametrize("limit", ["max_uses", "max_uses_per_buyer"])
 async def test_late_payment_needs_a_free_use(shop: Shop, limit: str) -> None:
     rules: dict[str, Any] = {limit: 1}

@@ -90,7 +90,9 @@ def test_plan_takes_offer_then_code_then_free_then_listed_tickets() -> None:
     plan = planned(None, order, *map(allotment_of, reversed(OWNERS)), free=1)
     assert sources(plan) == ["offer", "code", None, "resale"]
     assert plan.changes == [
-        StockChange(TYPE, held=4, allotted=-3, listed=-1, public=2, needs_open_sale=True)
+        StockChange(
+            TYPE, held=4, allotted=-3, listed=-1, awaiting_resale=-1, public=2, needs_open_sale=True
+        )
     ]
 
 

@@ -147,6 +147,7 @@ async def test_statement_detects_each_corrupted_counter(replica: Replica) -> Non
     corruptions: list[tuple[str, dict[str, int]]] = [
         *(("ticket_types", {name: 1, "free": -1}) for name in ("held", "sold", "allotted")),
         *(("ticket_types", {name: 1}) for name in ("free", "listed", "eventFree", "eventWaiting")),
+        ("ticket_types", {"awaitingResale": 1}),
         ("allotments", {"remaining": 1}),
     ]
     for collection, increments in corruptions:

@@ -6,10 +6,16 @@ from functools import partial
 
 import pytest
 
-from services.contracts.errors import ConflictError, NotFoundError, TooManyRequestsError
+from services.contracts.errors import (
+    ConflictError,
+    NotFoundError,
+    TooManyRequestsError,
+    UnavailableError,
+)
 from services.kit.storage.group_commit import GroupCommit
 from services.ticketing.application.waiting_list import offers
 from services.ticketing.domain.stock import StockChange
+from services.ticketing.storage import waiting_list
 from ticketing import money_harness
 from ticketing.money_harness import CLUB, Platform, as_user, drain
 from ticketing.waiting_harness import EVENT, Sale
@@ -179,7 +185,7 @@ async def test_moderation_and_erasure_prevent_offers(platform: Platform) -> None
         await sale.join("stranger")
     await platform.restrict("event", EVENT)
     await sale.run_jobs()
-    assert await sale.states(*users) == ["waiting", "left", "offered", "waiting"]
+    assert await sale.states(*users) == ["left", "left", "offered", "waiting"]
 
     # An offer that runs out while nothing can be bought does not cost the place.
     await platform.restrict("event", EVENT, "stop-sales")
@@ -202,9 +208,11 @@ async def test_concurrent_joins_in_group_commits_are_idempotent_and_limited(
     platform: Platform,
 ) -> None:
     sale, other = [await Sale.open(platform, 6) for _ in range(2)]
+    await sale.buy("first", 5)
+    # A party that is larger than the remaining stock would take that stock off the general sale.
     with pytest.raises(ConflictError, match="can be bought"):
-        await sale.join("anna", 6)
-    await sale.buy("first", 6)
+        await sale.join("anna", 2)
+    await sale.buy("first")
     await other.buy("second", 6)
     pods = [platform.new_pod() for _ in range(2)]
     for pod in pods:
@@ -227,3 +235,66 @@ async def test_concurrent_joins_in_group_commits_are_idempotent_and_limited(
         with pytest.raises(ConflictError, match="at most 10"):
             await other.join(user_id, 5)
     await sale.run_jobs()
+
+
+async def test_order_without_a_payment_page_restores_the_place_a_limited_number_of_times(
+    platform: Platform, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(waiting_list, "MAX_FAILED_CHECKOUTS", 1)
+    sale = await Sale.open(platform, 1)
+    await sale.buy("first")
+    await sale.join("anna")
+    await sale.change(2)
+    await sale.run_jobs()
+    for expected in (["offered", "waiting"], ["bought", "offered"]):
+        platform.network.lose("POST /v1/checkout/sessions", "request")
+        # With an idempotency key, the order is held until the job releases it.
+        with pytest.raises(UnavailableError):
+            await sale.check_out("anna", key=expected[0])
+        await sale.join("bruno")
+        await sale.run_jobs(minutes=2)
+        assert await sale.states("anna", "bruno") == expected
+    anna = (await platform.database["waiting_list"].find_one({"userId": "anna"})) or {}
+    assert await platform.pod.waiting_entries.last_number(EVENT) > anna["number"]
+
+
+async def test_two_unused_offers_block_joining(platform: Platform) -> None:
+    sale = await Sale.open(platform, 1)
+    await sale.buy("first")
+    await sale.join("anna")
+    await sale.change(2)
+    await sale.run_jobs()
+    await sale.join("bruno")
+    await sale.run_jobs(hours=6)
+    await sale.join("anna")
+    await sale.leave("bruno")
+    await sale.run_jobs()
+    await sale.join("carla")
+    await platform.pod.payments.cancel_order(await sale.check_out("anna"))
+    with pytest.raises(TooManyRequestsError, match="unused"):
+        await sale.join("anna")
+    await sale.join("bruno")
+
+
+async def test_entry_above_the_buyer_limit_ends_instead_of_getting_an_offer(
+    platform: Platform,
+) -> None:
+    sale, other = [await Sale.open(platform, quantity) for quantity in (2, 9)]
+    await sale.buy("first", 2)
+    await sale.join("anna", 2)
+    await sale.join("bruno", 2)
+    await other.buy("anna", 9)
+    await sale.change(4)
+    await sale.run_jobs()
+    assert await sale.outcomes() == {("anna", "buyer-limit"): 1, ("bruno", "offered"): 1}
+
+
+async def test_offer_above_a_lowered_quantity_does_not_cost_the_place(platform: Platform) -> None:
+    sale = await Sale.open(platform, 1)
+    await sale.buy("first")
+    await sale.join("anna")
+    await sale.change(2)
+    await sale.run_jobs()
+    await sale.change(1)
+    await sale.run_jobs(hours=6)
+    assert await sale.states("anna") == ["waiting"]

@@ -114,6 +114,26 @@ def test_daily_limit_counts_the_joins_of_24_hours() -> None:
     assert waiting_list.find_daily_limit(entries, NOW + timedelta(days=1)) is None
 
 
+def test_offer_limit_ends_a_day_after_the_last_unused_offer() -> None:
+    entry = Entry(
+        id="entry",
+        event_id="event",
+        type_id="type",
+        user_id="anna",
+        quantity=1,
+        state="waiting",
+        number=1,
+        joined_at=NOW,
+        type_name="Standard",
+    )
+    unused = [entry.offered(NOW).ended("expired", NOW), entry.offered(NOW).ended("left", NOW)]
+    assert waiting_list.find_offer_limit(unused, [], NOW + timedelta(hours=23))
+    assert not waiting_list.find_offer_limit(unused, [], NOW + timedelta(hours=25))
+    assert not waiting_list.find_offer_limit([entry.ended("left", NOW)] * 2, [], NOW)
+    bought = [replace(item, state="bought", order_id=PAID.id) for item in unused]
+    assert not waiting_list.find_offer_limit(bought, [PAID], NOW)
+
+
 def test_overbooked_type_holds_back_listed_tickets() -> None:
     assert waiting_list.offerable(replace(SOLD_OUT, free=-1, listed=3)) == 2
 

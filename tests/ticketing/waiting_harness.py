@@ -42,11 +42,15 @@ class Sale:
         all_terms = Terms(price=PRICE, quantity=quantity, **terms)
         await self.platform.pod.selling.change(as_user(CLUB), self.type_id, all_terms)
 
-    async def check_out(self, user_id: str, count: int = 1) -> Order:
+    async def check_out(
+        self, user_id: str, count: int = 1, code: str | None = None, key: str | None = None
+    ) -> Order:
         items = [Item(self.type_id, user_id)] * count
-        purchase = Purchase(user_id=user_id, items=items, success_url=URL, cancel_url=URL)
+        purchase = Purchase(
+            user_id=user_id, items=items, code=code, success_url=URL, cancel_url=URL
+        )
         checkouts = self.platform.pod.checkouts
-        return await checkouts.place(as_user(user_id), purchase, check_login=fakes.signed_in)
+        return await checkouts.place(as_user(user_id), purchase, key, check_login=fakes.signed_in)
 
     async def pay(self, order: Order) -> Order:
         self.platform.simulator.sessions.pay(order.checkout.id)

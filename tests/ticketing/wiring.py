@@ -57,7 +57,9 @@ class UseCases:
     seller_approvals: ports.SellerApprovals = Mock(is_verified=AsyncMock(return_value=False))
     restrictions: Restrictions = Mock(active=ActiveRestrictions())
     settlements: ports.SettlementSchedule = Mock(wake=AsyncMock())
-    waiting_entries: Offers = Mock(mark_bought=AsyncMock())
+    waiting_entries: Offers = Mock(
+        mark_bought=AsyncMock(), requeue_bought=AsyncMock(return_value=[])
+    )
     promoters: ports.EventPromoters = Mock(delete_by_event=AsyncMock())
 
     def wire(self, provider: ports.PaymentProvider | None) -> None:

@@ -149,6 +149,7 @@ WAITING_LIST_OUTCOMES = [
     "list-closed",
     "sale-closed",
     "removed",
+    "buyer-limit",
 ]
 
 

@@ -77,6 +77,28 @@ UPDATES: Final[Mapping[str, Mapping[str, str]]] = {
         "es": "Las entradas que esperabas ya no están a la venta: {eventName}",
         "fr": "Les billets que tu attendais ne sont plus en vente\u00a0: {eventName}",
     },
+    "buyer-limit": {
+        "en": (
+            "You are no longer on the waiting list for {eventName}, "
+            "because you would exceed the ticket limit per buyer"
+        ),
+        "it": (
+            "Non sei più nella lista d'attesa per {eventName} "
+            "perché supereresti il limite di biglietti a persona"
+        ),
+        "de": (
+            "Du stehst nicht mehr auf der Warteliste für {eventName}, "
+            "weil du das Ticketlimit pro Person überschreiten würdest"
+        ),
+        "es": (
+            "Ya no estás en la lista de espera de {eventName} "
+            "porque superarías el límite de entradas por persona"
+        ),
+        "fr": (
+            "Tu n'es plus sur la liste d'attente pour {eventName}, "
+            "car tu dépasserais la limite de billets par personne"
+        ),
+    },
     "removed": {
         "en": "The organizer removed you from the waiting list for {eventName}",
         "it": "L'organizzatore ti ha rimosso dalla lista d'attesa per {eventName}",

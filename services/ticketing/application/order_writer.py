@@ -13,7 +13,9 @@ from services.ticketing.application.promo_codes.uses import CodeUses
 from services.ticketing.application.stock import Stock
 from services.ticketing.application.waiting_list.ports import Offers
 from services.ticketing.domain.orders import Order, ledger_changes
+from services.ticketing.domain.stock import StockChange
 from services.ticketing.domain.ticket_types import TicketType
+from services.ticketing.domain.waiting_list import has_failed_checkout
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -35,6 +37,16 @@ class OrderWriter:
         *messages: Message,
         expected_types: Collection[TicketType] = (),
     ) -> bool:
+        """Store an order like `store`, and return whether it was stored."""
+        return await self.store(before, after, *messages, expected_types=expected_types) is not None
+
+    async def store(
+        self,
+        before: Order | None,
+        after: Order,
+        *messages: Message,
+        expected_types: Collection[TicketType] = (),
+    ) -> Order | None:
         """Store an order and update the stock, ledger and outbox, in the caller's transaction.
 
         Args:
@@ -45,20 +57,22 @@ class OrderWriter:
                 an optimistic lock.
 
         Returns:
-            False if the stock is insufficient, a ticket type has changed, or the order's promo code
-            has no use left. Nothing is stored then.
+            The order as it was stored. None if the stock is insufficient, a ticket type has
+            changed, or the order's promo code cannot be used. Nothing is stored then.
         """
         if not await self.code_uses.apply(before, after):
-            return False
+            return None
         plan = await self.stock.apply_order(before, after, expected_types)
         if plan is None:
             await self.code_uses.revert(before, after)
-            return False
+            return None
         after = plan.order
         if plan.offer_type_ids:
             await self.offers.mark_bought(
                 after.user_id, plan.offer_type_ids, after.id, self.clock()
             )
+        if before is not None and has_failed_checkout(before, after):
+            await self._requeue_entries(after)
         if before is None:
             await self.orders.insert(after)
         else:
@@ -70,4 +84,10 @@ class OrderWriter:
             messages = for_guest_buyer(after.id, messages)
         if messages:
             await self.outbox.append(*messages, key=after.id, version=after.version)
-        return True
+        return after
+
+    async def _requeue_entries(self, order: Order) -> None:
+        """Put the waiting list entries whose offers an order took back in their old places."""
+        for entry in await self.offers.requeue_bought(order.user_id, order.id):
+            change = StockChange(entry.type_id, waiting=entry.waiting)
+            await self.stock.ticket_types.change_stock(change)

@@ -223,8 +223,8 @@ class Allotments(Protocol):
         """Return the tickets that are listed for resale and are neither offered nor ordered."""
         ...
 
-    async def totals(self, event_id: str) -> Sequence[tuple[str, int, int]]:
-        """Return the ID, the allotted count and the listed count of an event's ticket types."""
+    async def totals(self, event_id: str) -> Sequence[tuple[str, int, int, int]]:
+        """Return the ID, `allotted`, `listed` and `awaiting_resale` of an event's ticket types."""
         ...
 
     async def save(self, allotment: Allotment) -> None:

@@ -39,7 +39,7 @@ from services.ticketing.domain.orders import (
     count_held_and_sold,
     type_ids_of,
 )
-from services.ticketing.domain.promo_codes import PromoCode, is_unlocked
+from services.ticketing.domain.promo_codes import PromoCode, is_unlocked, resale_error
 from services.ticketing.domain.purchases import Purchase, too_many_unpaid_error
 from services.ticketing.domain.stock import StockChange, offer_owner
 from services.ticketing.domain.ticket_types import TicketType
@@ -336,10 +336,16 @@ class Reservations:
         if cool_down and order.status == "PENDING" and not await self._is_within_offers(order):
             return cool_down
         messages = outgoing_messages.order_changed(None, order, creator_id=event.creator_id)
-        is_stored = await self.order_writer.write(
+        stored = await self.order_writer.store(
             None, order, *messages, expected_types=ticket_types.values()
         )
-        return order if is_stored else await self.code_uses.find_rejection(order)
+        return stored or await self._find_code_error(order)
+
+    async def _find_code_error(self, order: Order) -> ConflictError | None:
+        """Return the error for a new order that was not stored, if its code is the reason."""
+        if error := await self.code_uses.find_rejection(order):
+            return error
+        return resale_error() if await self.order_writer.stock.discounts_listing(order) else None
 
 
 def _check_unlocked(

@@ -87,9 +87,10 @@ class StatementUseCases:
             tally = _Tally()
             async for order in self.orders.iter_by_event(event_id):
                 tally.add(order)
-            for type_id, allotted, listed in await self.allotments.totals(event_id):
+            for type_id, allotted, listed, resale in await self.allotments.totals(event_id):
                 tally.allotted[type_id] = allotted
                 tally.listed[type_id] = listed
+                tally.awaiting_resale[type_id] = resale
             for total in await self.waiting_entries.totals(event_id):
                 if total.state == "waiting":
                     tally.waiting[total.type_id] = total.tickets
@@ -106,6 +107,7 @@ class _Tally:
     sold: Counter[str] = field(default_factory=Counter)
     allotted: Counter[str] = field(default_factory=Counter)
     listed: Counter[str] = field(default_factory=Counter)
+    awaiting_resale: Counter[str] = field(default_factory=Counter)
     waiting: Counter[str] = field(default_factory=Counter)
     currencies: set[str] = field(default_factory=set)
     underpaid: list[str] = field(default_factory=list)
@@ -151,7 +153,7 @@ def _statement(
         unpaid=tally.unpaid,
         stock_problems=[
             *_stock_problems(types, tally.held, tally.sold),
-            *_allotment_problems(types, tally.allotted, tally.listed),
+            *_allotment_problems(types, tally.allotted, tally.listed, tally.awaiting_resale),
             *_waiting_problems(types, tally.waiting),
             *_capacity_problems(types),
             *_missing_types(types, tally.held + tally.sold),
@@ -178,13 +180,15 @@ def _stock_problems(
 
 
 def _allotment_problems(
-    types: Sequence[TicketType], allotted: Counter[str], listed: Counter[str]
+    types: Sequence[TicketType], allotted: Counter[str], listed: Counter[str], resale: Counter[str]
 ) -> Sequence[str]:
     return [
         f"PROBLEM {item.name}: the stock counters are inconsistent (allotments contain "
-        f"{allotted[item.id]} tickets, of which {listed[item.id]} are listed for resale)"
+        f"{allotted[item.id]} tickets, of which {resale[item.id]} are listed for resale, "
+        f"{listed[item.id]} of them outside offers)"
         for item in types
         if (item.allotted, item.listed) != (allotted[item.id], listed[item.id])
+        or item.awaiting_resale != resale[item.id]
     ]
 
 

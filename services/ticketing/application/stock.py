@@ -31,14 +31,20 @@ class Stock:
                 an optimistic lock.
 
         Returns:
-            None if the stock is insufficient or a ticket type has changed. Nothing is stored then.
+            None if the stock is insufficient, a ticket type has changed, or a listed ticket would
+            be discounted. Nothing is stored then.
         """
         plan = await self._plan(before, after, expected_types)
-        if plan is None:
+        if plan is None or plan.discounts_listing:
             return None
         versions = {ticket_type.id: ticket_type.version for ticket_type in expected_types}
         changes = [replace(change, version=versions.get(change.type_id)) for change in plan.changes]
         return plan if await self._apply(changes, plan.allotments) else None
+
+    async def discounts_listing(self, order: Order) -> bool:
+        """Return whether a new order would take a listed ticket at a discount."""
+        plan = await self._plan(None, order, ()) if order.discount else None
+        return plan is not None and plan.discounts_listing
 
     async def save_allotments(
         self, *states: tuple[Allotment | None, Allotment], waiting: int = 0

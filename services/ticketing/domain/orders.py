@@ -278,6 +278,8 @@ class Checkout(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
         ends_at: when the session expires.
         id: the session ID. It is set only in the result of creating the session.
         url: the URL of the payment page. Only the buyer may see it.
+        requires_card: whether delayed payment methods are excluded, because the order holds a
+            ticket that is listed for resale.
     """
 
     success_url: str
@@ -287,6 +289,7 @@ class Checkout(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
     ends_at: datetime
     id: str = ""
     url: str = ""
+    requires_card: bool = False
 
 
 class Guest(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -314,10 +317,16 @@ class GuestBuyer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
 
 
 class AppliedCode(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """The promo code of an order. `text` is the code that the buyer entered, normalized."""
+    """The promo code of an order.
+
+    Args:
+        text: the code that the buyer entered, normalized.
+        version: the version of the code that the order was priced with.
+    """
 
     id: str
     text: str
+    version: int = 1
 
 
 class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):

@@ -56,6 +56,11 @@ class Rules(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     ends_at: datetime | None = None
     reservation: Reservation | None = None
 
+    def includes(self, instant: datetime) -> bool:
+        """Return whether an instant is within the code's period."""
+        has_started = self.starts_at is None or self.starts_at <= instant
+        return has_started and (self.ends_at is None or instant < self.ends_at)
+
     def check(self) -> None:
         """Raise `InvalidError` if the rules grant nothing or contradict each other."""
         if self.rate and self.amount:
@@ -225,6 +230,12 @@ def generate(prefix: str, count: int) -> list[str]:
 def invalid_code_error() -> ConflictError:
     """Return the one error for every code that cannot be used, so that it reveals no reason."""
     return ConflictError("code: is not valid", code="invalid-promo-code", field="code")
+
+
+def resale_error() -> ConflictError:
+    """Return the error for a discount on a ticket that comes from a listing."""
+    message = "code: a discount does not apply to resale tickets: order without the code"
+    return ConflictError(message, code="promo-code-resale", field="code")
 
 
 def buyer_limit_error() -> ConflictError:

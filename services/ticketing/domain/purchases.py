@@ -222,7 +222,7 @@ def applied_code(
         ticket.discount or code.gives_access_to(ticket_types[ticket.type_id]) for ticket in tickets
     ):
         return None
-    return AppliedCode(id=code.id, text=code.text)
+    return AppliedCode(id=code.id, text=code.text, version=code.version)
 
 
 def _phase_prices(item_types: Sequence[TicketType], now: datetime) -> list[int]:

@@ -28,6 +28,7 @@ class Allotment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
         remaining: the number of tickets that are not taken. They count as allotted stock.
         is_closed: whether released tickets become free instead of returning to the allotment.
         listed_ticket_id: the ticket that its holder listed for resale.
+        origin_id: the allotment that the listed ticket came from. It applies after a take-back.
         is_resold: the next buyer has paid, and the listed ticket has not been refunded yet.
     """
 
@@ -40,12 +41,18 @@ class Allotment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
     remaining: int
     is_closed: bool = False
     listed_ticket_id: str | None = None
+    origin_id: str | None = None
     is_resold: bool = False
 
     @property
     def listed(self) -> int:
         """The number of remaining tickets that are for resale and are not part of an offer."""
         return 0 if self.owner_id else self.remaining
+
+    @property
+    def awaiting_resale(self) -> int:
+        """The number of remaining tickets that are for resale, whether or not in an offer."""
+        return self.remaining if self.kind == "resale" else 0
 
     def closed(self) -> "Allotment":
         """Return a closed copy, whose remaining tickets are free."""
@@ -92,6 +99,7 @@ class StockChange(msgspec.Struct, frozen=True):
     sold: int = 0
     allotted: int = 0
     listed: int = 0
+    awaiting_resale: int = 0
     waiting: int = 0
     given_away: int = 0
     public: int = 0
@@ -113,6 +121,7 @@ class StockChange(msgspec.Struct, frozen=True):
             "sold": self.sold,
             "allotted": self.allotted,
             "listed": self.listed,
+            "awaitingResale": self.awaiting_resale,
             "waiting": self.waiting,
             "givenAway": self.given_away,
         }
@@ -126,6 +135,7 @@ class StockChange(msgspec.Struct, frozen=True):
             sold=self.sold + other.sold,
             allotted=self.allotted + other.allotted,
             listed=self.listed + other.listed,
+            awaiting_resale=self.awaiting_resale + other.awaiting_resale,
             waiting=self.waiting + other.waiting,
             given_away=self.given_away + other.given_away,
             public=self.public + other.public,
@@ -141,6 +151,7 @@ class StockChange(msgspec.Struct, frozen=True):
             sold=-self.sold,
             allotted=-self.allotted,
             listed=-self.listed,
+            awaiting_resale=-self.awaiting_resale,
             waiting=-self.waiting,
             given_away=-self.given_away,
         )
@@ -152,6 +163,7 @@ def allotment_change(before: Allotment | None, after: Allotment) -> StockChange:
         after.type_id,
         allotted=after.remaining - (before.remaining if before else 0),
         listed=after.listed - (before.listed if before else 0),
+        awaiting_resale=after.awaiting_resale - (before.awaiting_resale if before else 0),
     )
 
 
@@ -206,12 +218,15 @@ class StockPlan(msgspec.Struct, frozen=True, kw_only=True):
         order: the order, with the allotment that each ticket came from.
         allotments: the new states of the allotments that change.
         offer_type_ids: the ticket types for which the order uses up the buyer's offer.
+        discounts_listing: whether a discounted ticket would come from a listing. Such a plan must
+            be rejected, because the organizer refunds the listed ticket in full.
     """
 
     order: Order
     changes: Sequence[StockChange]
     allotments: Sequence[Allotment]
     offer_type_ids: Collection[str]
+    discounts_listing: bool = False
 
 
 def plan(
@@ -257,6 +272,7 @@ class _Planner:
         self._free = defaultdict(int, free_by_type)
         self._changes: list[StockChange] = []
         self._offer_type_ids: set[str] = set()
+        self._discounts_listing = False
 
     def add(self, movement: Movement) -> bool:
         ticket = movement.ticket
@@ -274,13 +290,15 @@ class _Planner:
             if source is None or not source.remaining:
                 return False
             self._order = self._order.with_ticket(
-                replace(ticket, allotment_id=None, listed_at=None)
+                replace(ticket, allotment_id=source.origin_id, listed_at=None)
             )
             change = replace(change, taken_back=1)
         elif movement.takes_stock:
             source = self._choose_source(ticket.type_id)
             is_public = not is_given_away and not (source and source.owner_id)
             change = replace(change, public=int(is_public), needs_open_sale=not is_given_away)
+            if source is not None and source.kind == "resale":
+                self._take_listing(movement)
             if (source and source.id) != ticket.allotment_id:
                 sourced = replace(ticket, allotment_id=source.id if source else None)
                 self._order = self._order.with_ticket(sourced)
@@ -288,6 +306,13 @@ class _Planner:
             self._allotments[source.id] = _after_movement(source, movement)
         self._changes.append(change)
         return True
+
+    def _take_listing(self, movement: Movement) -> None:
+        self._discounts_listing |= movement.ticket.discount > 0
+        if movement.held:
+            # The holder cannot take the ticket back during the hold, so it must not last for days.
+            checkout = replace(self._order.checkout, requires_card=True)
+            self._order = replace(self._order, checkout=checkout)
 
     def end_listings(self, listing_ids: Collection[str]) -> None:
         for listing_id in self._allotments.keys() & listing_ids:
@@ -328,6 +353,7 @@ class _Planner:
             changes=combined(self._changes),
             allotments=changed,
             offer_type_ids=self._offer_type_ids,
+            discounts_listing=self._discounts_listing,
         )
 
 

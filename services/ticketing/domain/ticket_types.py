@@ -58,6 +58,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         price: the price after the last phase, in minor units.
         allotted: the remaining tickets of all allotments.
         listed: the allotted tickets that are for resale and are not part of an offer.
+        awaiting_resale: the allotted tickets that are for resale, including those in offers.
         waiting: how many tickets the people on the waiting list want, not counting offers.
         given_away: the sold tickets that went to guests.
         event_capacity: the event's limit across all ticket types, if it has one.
@@ -102,6 +103,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     vat_rate: int = 0
     allotted: int = 0
     listed: int = 0
+    awaiting_resale: int = 0
     waiting: int = 0
     given_away: int = 0
     event_capacity: int | None = None
@@ -117,7 +119,8 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     @property
     def position(self) -> int:
         """The number of tickets that count towards the quantities of the price phases."""
-        return self.held + self.sold - self.given_away
+        # If a listing lowered the position, its holder could buy it back at an earlier price.
+        return self.held + self.sold + self.awaiting_resale - self.given_away
 
     @property
     def has_quantity_phases(self) -> bool:
@@ -178,6 +181,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             sold=self.sold + change.sold,
             allotted=self.allotted + change.allotted,
             listed=self.listed + change.listed,
+            awaiting_resale=self.awaiting_resale + change.awaiting_resale,
             waiting=self.waiting + change.waiting,
             given_away=self.given_away + change.given_away,
             event_free=None if self.event_free is None else self.event_free - change.taken,

@@ -9,14 +9,20 @@ from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, InvalidError, TooManyRequestsError
 from services.ticketing.domain.events import Event, start_time
-from services.ticketing.domain.orders import MAX_TICKETS
+from services.ticketing.domain.orders import MAX_TICKETS, Order
 from services.ticketing.domain.stock import Allotment, offer_owner
 from services.ticketing.domain.ticket_types import TicketType
 
 EntryState = Literal["waiting", "offered", "bought", "expired", "left"]
 # See `WaitingListEntryUpdated`.
 Outcome = Literal[
-    "offered", "offer-expired", "offer-withdrawn", "list-closed", "sale-closed", "removed"
+    "offered",
+    "offer-expired",
+    "offer-withdrawn",
+    "list-closed",
+    "sale-closed",
+    "removed",
+    "buyer-limit",
 ]
 ACTIVE: Final[frozenset[EntryState]] = frozenset({"waiting", "offered"})
 # The list closes this long before the start, and the remaining tickets go on general sale.
@@ -25,6 +31,10 @@ MIN_OFFER = timedelta(minutes=15)
 MAX_OFFER = timedelta(hours=12)
 # How often a user can join the lists of one event in 24 hours.
 DAILY_JOINS: Final = 20
+# From this many unused offers for one event, a user must wait a day before joining again.
+MAX_UNUSED_OFFERS: Final = 2
+# Each failed checkout leads to a new offer, so a user who provokes failures needs a limit.
+MAX_FAILED_CHECKOUTS: Final = 5
 
 
 class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
@@ -36,6 +46,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         offer_expires_at: the end of the current offer, or of the offer that ended the entry.
         ended_at: when the entry stopped being waiting or offered.
         order_id: the order that took the offer.
+        failed_checkouts: how often the entry was requeued because its order got no payment page.
     """
 
     id: str
@@ -51,6 +62,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     offer_expires_at: datetime | None = None
     ended_at: datetime | None = None
     order_id: str | None = None
+    failed_checkouts: int = 0
     version: int = 1
 
     @property
@@ -65,6 +77,11 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def requeued(self) -> "Entry":
         """Return a copy that has lost its offer, and waits in its old place again."""
         return replace(self, state="waiting", offer_expires_at=None, version=self.version + 1)
+
+    def after_failed_checkout(self) -> "Entry":
+        """Return a copy of a bought entry that waits in its old place again."""
+        count = self.failed_checkouts + 1
+        return replace(self.requeued(), ended_at=None, order_id=None, failed_checkouts=count)
 
     def ended(self, state: Literal["expired", "left"], now: datetime) -> "Entry":
         """Return a copy that is no longer on the list."""
@@ -99,6 +116,18 @@ def offerable(ticket_type: TicketType) -> int:
     """Return the size of the largest party that can get an offer now."""
     # The free count of an overbooked type is negative, which holds back as many listed tickets.
     return max(ticket_type.free_for_allotment + ticket_type.listed, 0)
+
+
+def exceeds_quantity(entry: Entry, ticket_type: TicketType) -> bool:
+    """Return whether an offer cannot be bought, because the quantity was lowered after it."""
+    return ticket_type.held + ticket_type.sold + entry.quantity > ticket_type.capacity
+
+
+def has_failed_checkout(before: Order, after: Order) -> bool:
+    """Return whether an order of allotted tickets was released before it had a payment page."""
+    is_released = before.status == "PENDING" and after.status == "CANCELLED"
+    had_page = bool(after.checkout.url or after.payment.received)
+    return is_released and not had_page and any(item.allotment_id for item in after.tickets)
 
 
 def offer_allotments(
@@ -150,4 +179,24 @@ def find_daily_limit(entries: Sequence[Entry], now: datetime) -> TooManyRequests
         return None
     message = f"you can join this event's waiting list at most {DAILY_JOINS} times in 24 hours"
     seconds = int((recent[-DAILY_JOINS] + day - now).total_seconds()) + 1
+    return TooManyRequestsError(message, retry_after=seconds, code="daily-limit")
+
+
+def find_offer_limit(
+    entries: Sequence[Entry], orders: Sequence[Order], now: datetime
+) -> TooManyRequestsError | None:
+    """Return an error if a user with these entries and orders has left too many offers unused.
+
+    Declined offers and cancelled orders count like expired offers. They block tickets as long.
+    """
+    order_ids = {order.id for order in orders if order.status != "CANCELLED"}
+    ends = [
+        entry.ended_at
+        for entry in entries
+        if entry.ended_at and entry.offer_expires_at and entry.order_id not in order_ids
+    ]
+    if len(ends) < MAX_UNUSED_OFFERS or (wait := max(ends) + timedelta(days=1) - now).days < 0:
+        return None
+    message = "you have left several offers unused: you can join again 24 hours after the last one"
+    seconds = int(wait.total_seconds()) + 1
     return TooManyRequestsError(message, retry_after=seconds, code="daily-limit")

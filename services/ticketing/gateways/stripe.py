@@ -419,6 +419,8 @@ def _session_params(order: Order, cancel_url: str) -> "SessionCreateParams":
         "expires_at": int(checkout.ends_at.timestamp()),
         "locale": checkout.language if checkout.language in SUBMIT_MESSAGES else "auto",
     }
+    if checkout.requires_card:
+        session["allowed_payment_method_types"] = ["card"]  # Includes Apple Pay and Google Pay.
     if checkout.title:
         message = SUBMIT_MESSAGES.get(checkout.language, SUBMIT_MESSAGES["en"])
         session["custom_text"] = {"submit": {"message": f"{message} {checkout.title}"[:MAX_TEXT]}}

@@ -76,6 +76,7 @@ CHECKOUT_ERRORS = {
         "payment-rejected",
         "invalid-promo-code",
         "promo-code-buyer-limit",
+        "promo-code-resale",
         "promo-code-ticket-limit",
     ],
     429: ["cool-down", "too-many-guesses"],

@@ -53,16 +53,21 @@ class MongoAllotments:
         rows = self._rows.find(query, session=mongo.session()).sort(OLDEST).limit(max(limit, 1))
         return [from_document(row, Allotment) async for row in rows]
 
-    async def totals(self, event_id: str) -> Sequence[tuple[str, int, int]]:
-        """Return the ID, the allotted count and the listed count of an event's ticket types."""
+    async def totals(self, event_id: str) -> Sequence[tuple[str, int, int, int]]:
+        """Return the ID, `allotted`, `listed` and `awaiting_resale` of an event's ticket types."""
         listed = {"$cond": [{"$eq": ["$ownerId", ""]}, "$remaining", 0]}
-        sums = {"allotted": {"$sum": "$remaining"}, "listed": {"$sum": listed}}
+        resale = {"$cond": [{"$eq": ["$kind", "resale"]}, "$remaining", 0]}
+        sums = {
+            "allotted": {"$sum": "$remaining"},
+            "listed": {"$sum": listed},
+            "resale": {"$sum": resale},
+        }
         stages: list[Document] = [
             {"$match": {"eventId": event_id}},
             {"$group": {"_id": "$typeId", **sums}},
         ]
         rows = await self._rows.aggregate(stages, session=mongo.session())
-        return [(row["_id"], row["allotted"], row["listed"]) async for row in rows]
+        return [(row["_id"], row["allotted"], row["listed"], row["resale"]) async for row in rows]
 
     async def save(self, allotment: Allotment) -> None:
         """Store an allotment that is new or was read in the same transaction."""

@@ -91,6 +91,7 @@ MEANINGS: Final = {
     "price-changed": "The price differs from `expectedTotal` or `expectedCurrency`.",
     "promo-code-buyer-limit": "The buyer has used the promo code as often as it allows.",
     "promo-code-in-use": "A promo code with orders can be disabled, but not deleted.",
+    "promo-code-resale": "A promo code cannot discount a ticket that is listed for resale.",
     "promo-code-taken": "The event already has a promo code with this text.",
     "promo-code-ticket-limit": "The order has more hidden or reserved tickets than a code allows.",
     "replaced": "The ticket was reissued, so this code is no longer valid.",

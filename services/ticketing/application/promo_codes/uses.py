@@ -27,8 +27,9 @@ class CodeUses:
         """Update the counters of the order's code, if it has one.
 
         Returns:
-            False if the order needs a use and none is left, in total or for this buyer. The
-            counters are unchanged then.
+            False if the order needs a use and none is left, in total or for this buyer, or if it
+            was placed outside the code's period. Also False if the code was edited after a new
+            order was priced. The counters are unchanged then.
         """
         change = usage_of(after).minus(usage_of(before))
         if after.code is None or change == Usage():
@@ -39,7 +40,9 @@ class CodeUses:
         code = await self.codes.take_use(after.code.id, change, is_new_order=before is None)
         if code is None:
             return False
-        if await self._is_used_up_by_buyer(code, after):
+        is_outdated = before is None and code.version != after.code.version
+        is_valid = code.rules.includes(after.created_at) and not is_outdated
+        if not is_valid or await self._is_used_up_by_buyer(code, after):
             await self.revert(before, after)
             return False
         return True

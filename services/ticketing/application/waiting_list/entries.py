@@ -1,9 +1,10 @@
 """Joining, leaving and reading waiting lists."""
 
+import asyncio
 import uuid
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Final, NamedTuple
 
@@ -24,6 +25,8 @@ from services.ticketing.domain.waiting_list import ACTIVE, DAILY_JOINS, Entry
 
 # Covers a user's active entries for one event, and the entries that count for the daily limit.
 OWN_ENTRIES: Final = Window(MAX_TYPES + DAILY_JOINS, 0)
+# Further joins wait in memory. In a rush, they would exhaust the database connections and time out.
+MAX_CONCURRENT_JOINS: Final = 32
 
 
 class OwnEntry(NamedTuple):
@@ -62,6 +65,9 @@ class WaitingListUseCases:
     join_transaction: Transaction
     require_verified_email: bool
     clock: Clock = utc_now
+    _slots: asyncio.Semaphore = field(
+        default_factory=lambda: asyncio.Semaphore(MAX_CONCURRENT_JOINS)
+    )
 
     async def join(self, caller: Identity, type_id: str, quantity: int) -> OwnEntry:
         """Add the caller to a ticket type's list. Repeating the request returns the same entry.
@@ -70,13 +76,18 @@ class WaitingListUseCases:
             ForbiddenError: the caller is a service, or the email address is not verified.
             NotFoundError: the ticket type is unknown or hidden.
             InvalidError: the quantity is impossible.
-            ConflictError: the tickets can be bought, the list is closed, the caller already waits
+            ConflictError: the type is not sold out, the list is closed, the caller already waits
                 for another quantity, or a buyer limit is exceeded.
-            TooManyRequestsError: the caller has joined too often, or the database is overloaded.
+            TooManyRequestsError: the caller has joined too often or left too many offers unused,
+                or the database is overloaded.
         """
         user_id = caller.as_user()
         if self.require_verified_email:
             caller.check_verified_email()
+        async with self._slots:
+            return await self._join(user_id, type_id, quantity)
+
+    async def _join(self, user_id: str, type_id: str, quantity: int) -> OwnEntry:
         ticket_type, event = await self._get_visible(type_id, user_id)
         check_sales_allowed(ticket_type.event_id, event, self.restrictions.active)
         waiting_list.check_joinable(ticket_type, event, quantity, self.clock())
@@ -111,12 +122,17 @@ class WaitingListUseCases:
             conflict = ConflictError(message, code="already-waiting", field="quantity")
             return existing if existing.quantity == quantity else conflict
         current = await self.ticket_types.current(ticket_type.id)
-        if current is not None and current.available >= quantity:
-            return ConflictError("these tickets can be bought now", code="not-sold-out")
+        if current is not None and current.available:
+            return ConflictError("tickets of this type can be bought now", code="not-sold-out")
         wanted = Counter({entry.type_id: entry.quantity for entry in active.values()})
         wanted[ticket_type.id] = quantity
-        if error := await self._find_excess(user_id, ticket_type, event, wanted):
+        # This read locks the event's buyer limit, which also makes the entry's number unique.
+        orders = await self.orders.list_by_buyer_and_event(user_id, ticket_type.event_id)
+        counts = wanted + buyer_limits.count_tickets(orders)
+        if error := await self._find_excess(ticket_type, event, counts):
             return error
+        if offer_limit := waiting_list.find_offer_limit(own_entries, orders, self.clock()):
+            return offer_limit
         if daily_limit := waiting_list.find_daily_limit(own_entries, self.clock()):
             return daily_limit
         entry = Entry(
@@ -135,11 +151,8 @@ class WaitingListUseCases:
         return entry
 
     async def _find_excess(
-        self, user_id: str, ticket_type: TicketType, event: Event, wanted: Counter[str]
+        self, ticket_type: TicketType, event: Event, counts: Counter[str]
     ) -> ConflictError | None:
-        # This read locks the event's buyer limit, which also makes the entry's number unique.
-        orders = await self.orders.list_by_buyer_and_event(user_id, ticket_type.event_id)
-        counts = wanted + buyer_limits.count_tickets(orders)
         counted_types = [ticket_type]
         if len(counts) > 1:
             counted_types = list((await self.ticket_types.get_many(counts)).values())

@@ -6,23 +6,23 @@ Pods that take the same step therefore conflict, and the retry finds nothing lef
 """
 
 from collections import defaultdict
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
 from prometheus_client import Counter, Gauge
 
-from services.kit.runtime import logs
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.runtime.outages import is_outage
 from services.kit.storage.ports import Replica, Restrictions, Transaction
-from services.ticketing.application.ports import Events, SellerApprovals, TicketTypes
+from services.ticketing.application.ports import Events, Orders, SellerApprovals, TicketTypes
+from services.ticketing.application.waiting_list.attempts import attempt
 from services.ticketing.application.waiting_list.entry_writer import EntryWriter
 from services.ticketing.application.waiting_list.ports import Entries
-from services.ticketing.domain import waiting_list
+from services.ticketing.domain import buyer_limits, waiting_list
 from services.ticketing.domain.events import Event, User
-from services.ticketing.domain.ticket_types import TicketType
+from services.ticketing.domain.ticket_types import MAX_TYPES, TicketType
 from services.ticketing.domain.waiting_list import ACTIVE, Entry, Outcome
 
 # The most entries that one transaction changes. Checkouts of the event wait for that transaction.
@@ -34,8 +34,6 @@ WAITING = Gauge(
     "Tickets that the users on all waiting lists want, not counting current offers.",
 )
 
-log = logs.get(__name__)
-
 
 @dataclass(frozen=True, kw_only=True)
 class OfferJob:
@@ -44,6 +42,7 @@ class OfferJob:
     events: Events
     users: Replica[User]
     ticket_types: TicketTypes
+    orders: Orders
     entries: Entries
     entry_writer: EntryWriter
     restrictions: Restrictions
@@ -70,7 +69,7 @@ class OfferJob:
         for event_id, event_types in sorted(types_by_event.items()):
             changed += await self._process_event(event_id, events.get(event_id), event_types)
         for entry in await self.entries.list_expired_offers(self.clock(), BATCH):
-            changed += await self._attempt(partial(self._expire_offer, entry.id))
+            changed += await attempt(self.transaction, partial(self._expire_offer, entry.id))
         return changed > 0
 
     async def _process_event(
@@ -79,26 +78,15 @@ class OfferJob:
         changed = 0
         for ticket_type in ticket_types:
             if self._closing_outcome(ticket_type, event):
-                changed += await self._attempt(partial(self._close, event_id, ticket_type.id))
+                changed += await attempt(
+                    self.transaction, partial(self._close, event_id, ticket_type.id)
+                )
         # Most passes end with this check, which takes no lock.
         if event is not None and await self._next_party(event_id, event, ticket_types):
-            offered = await self._attempt(partial(self._serve, event_id))
+            offered = await attempt(self.transaction, partial(self._serve, event_id))
             OFFERS.inc(offered)
             changed += offered
         return changed
-
-    async def _attempt(self, work: Callable[[], Awaitable[int]]) -> int:
-        try:
-            return await self.transaction(work)
-        except Exception as error:
-            # A timeout or an inconsistency in one event must not stop the other events' lists.
-            if is_outage(error):
-                log.warning("waiting list update failed, will retry", error=str(error))
-            elif isinstance(error, AssertionError):
-                log.exception("waiting list update failed, will retry")
-            else:
-                raise
-            return 0
 
     def _closing_outcome(self, ticket_type: TicketType, event: Event | None) -> Outcome | None:
         if event is None or waiting_list.is_sale_closed(ticket_type, event, self.clock()):
@@ -127,7 +115,8 @@ class OfferJob:
             return 0
         ticket_type = await self._get_type(entry.event_id, entry.type_id)
         event = await self.events.get(entry.event_id)
-        if event is not None and await self._is_paused(ticket_type, event):
+        is_paused = event is not None and await self._is_paused(ticket_type, event)
+        if is_paused or waiting_list.exceeds_quantity(entry, ticket_type):
             # The user could not buy, and must not lose their place for that reason.
             await self.entry_writer.write(entry, entry.requeued(), "offer-withdrawn")
         else:
@@ -146,14 +135,32 @@ class OfferJob:
             entry = await self._next_party(event_id, event, ticket_types)
             if entry is None:
                 break
-            if await self.users.is_deleted(entry.user_id):
-                await self.entry_writer.write(entry, entry.ended("left", self.clock()))
+            left = entry.ended("left", self.clock())
+            is_suspended = entry.user_id in self.restrictions.active.suspended_users
+            if is_suspended or await self.users.is_deleted(entry.user_id):
+                await self.entry_writer.write(entry, left)
+                continue
+            if await self._exceeds_buyer_limit(entry, event, ticket_types):
+                await self.entry_writer.write(entry, left, "buyer-limit")
                 continue
             ticket_type = next(item for item in ticket_types if item.id == entry.type_id)
             expires_at = waiting_list.offer_expiry(ticket_type, event, self.clock())
             await self.entry_writer.offer(entry, entry.offered(expires_at), ticket_type)
             offered += 1
         return offered
+
+    async def _exceeds_buyer_limit(
+        self, entry: Entry, event: Event, ticket_types: Sequence[TicketType]
+    ) -> bool:
+        """Return whether the user's tickets and other offers leave no room for this entry."""
+        orders = await self.orders.list_by_buyer_and_event(entry.user_id, entry.event_id)
+        counts = buyer_limits.count_tickets(orders)
+        window = Window(MAX_TYPES, 0)
+        for own in await self.entries.list_by_user(entry.user_id, entry.event_id, window):
+            if own.state == "offered" or own.id == entry.id:
+                counts[own.type_id] += own.quantity
+        excess = buyer_limits.find_count_excess(counts, {entry.type_id}, event, ticket_types)
+        return excess is not None
 
     async def _next_party(
         self, event_id: str, event: Event, ticket_types: Sequence[TicketType]
@@ -167,8 +174,7 @@ class OfferJob:
             and not self._closing_outcome(ticket_type, event)
             and not await self._is_paused(ticket_type, event)
         }
-        suspended_ids = self.restrictions.active.suspended_users
-        return await self.entries.first_fitting(event_id, max_quantities, suspended_ids)
+        return await self.entries.first_fitting(event_id, max_quantities)
 
     async def _is_paused(self, ticket_type: TicketType, event: Event) -> bool:
         """Return whether a checkout would be rejected now, although the sale can resume."""

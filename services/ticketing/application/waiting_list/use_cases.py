@@ -67,6 +67,7 @@ def build_waiting_list(
             events=reservations.events,
             users=reservations.users,
             ticket_types=reservations.ticket_types,
+            orders=reservations.orders,
             entries=entries,
             entry_writer=entry_writer,
             restrictions=reservations.restrictions,
