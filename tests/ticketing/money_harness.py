@@ -33,7 +33,9 @@ from services.kit.storage import mongo
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.kit.storage.restrictions import MongoRestrictions
+from services.kit.storage.revocations import Revocations
 from services.ticketing.app import build_accounting
+from services.ticketing.application.guests import GuestUseCases
 from services.ticketing.application.payout_commands import PayoutCommands
 from services.ticketing.application.reconciliation import Adjustments
 from services.ticketing.application.ticket_types import Terms
@@ -47,6 +49,7 @@ from services.ticketing.domain.settlements import Settlement
 from services.ticketing.gateways.stripe import StripePayments
 from services.ticketing.storage.allotments import MongoAllotments
 from services.ticketing.storage.events import MongoEvents
+from services.ticketing.storage.guests import MongoGuestOrders
 from services.ticketing.storage.indexes import INDEXES
 from services.ticketing.storage.ledger import MongoJournal, MongoLedger
 from services.ticketing.storage.lost_orders import MongoLostOrders
@@ -58,6 +61,7 @@ from services.ticketing.storage.ticket_keys import TicketKeys
 from services.ticketing.storage.ticket_types import MongoTicketTypes
 from services.ticketing.storage.waiting_list import MongoListings, MongoWaitingList
 from services.ticketing.storage.webhook_events import MongoWebhookEvents
+from services.ticketing.wiring.promo_codes import build_promo_codes
 from services.ticketing.wiring.ticket_transfers import build_transfers
 from simulators.payments import server, transfers
 from simulators.payments.sessions import Sessions
@@ -230,6 +234,28 @@ class Pod(UseCases):
             require_verified_email=False,
             clock=clock,
         )
+        self.promotions = build_promo_codes(
+            database,
+            events=self.event_store,
+            orders=orders,
+            stock=self.stock,
+            outbox=self.outbox,
+            clock=clock,
+        )
+        self.guests = GuestUseCases(
+            events=self.event_store,
+            users=self.users,
+            ticket_types=self.types,
+            orders=orders,
+            guest_orders=MongoGuestOrders(database),
+            revoked_tickets=Revocations(database, "guest ticket"),
+            order_writer=self.order_writer,
+            restrictions=self.restrictions,
+            outbox=self.outbox,
+            transaction=database.transaction,
+            require_verified_email=False,
+            clock=clock,
+        )
         self.matches = MongoMatches(database)
         self.payout_commands = PayoutCommands(
             settlements=accounting.settlements,
@@ -339,17 +365,19 @@ class Platform:
         await self.pod.restrictions.refresh()
 
     async def add_ticket_type(
-        self, event_id: str, price: float, user_id: str = CLUB, **terms: Any
+        self, event_id: str, price: float, user_id: str = CLUB, quantity: int = 10_000, **terms: Any
     ) -> str:
         name = f"Type {self.next_number()}"
-        all_terms = Terms(price=price, quantity=10_000, **terms)
+        all_terms = Terms(price=price, quantity=quantity, **terms)
         return (await self.pod.selling.create(as_user(user_id), event_id, name, all_terms)).id
 
-    async def check_out(self, type_ids: Sequence[str]) -> Order:
-        """Place an order for a new buyer, with one ticket for each item of `type_ids`."""
-        buyer = f"buyer-{self.next_number()}"
+    async def check_out(
+        self, type_ids: Sequence[str], buyer: str = "", code: str | None = None
+    ) -> Order:
+        """Place an order with one ticket for each item of `type_ids`, by default as a new buyer."""
+        buyer = buyer or f"buyer-{self.next_number()}"
         items = [Item(type_id, "Ada") for type_id in type_ids]
-        purchase = Purchase(user_id=buyer, items=items, success_url=URL, cancel_url=URL)
+        purchase = Purchase(user_id=buyer, items=items, code=code, success_url=URL, cancel_url=URL)
         return await self.pod.checkouts.place(
             as_user(buyer), purchase, "key", check_login=fakes.signed_in
         )
