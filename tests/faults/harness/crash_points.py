@@ -85,7 +85,7 @@ def install(control: Path) -> None:
     """Instrument the MongoDB, HTTP, S3 and AMQP clients. Call this before any of them connects."""
     points = CrashPoints(control)
     monitoring.register(_Commands(points))
-    _wrap(points, httpx.AsyncClient, "send", lambda _, sent, **__: _request(sent.method, sent.url))
+    _wrap(points, httpx.AsyncClient, "send", _httpx_request)
     _wrap(points, aiohttp.ClientSession, "_request", lambda _, verb, url, **__: _request(verb, url))
     for name in ("put_async", "delete_async"):
         _wrap(points, obstore, name, lambda *_, name=name, **__: f"s3 {name}")
@@ -105,6 +105,11 @@ def _wrap(points: CrashPoints, owner: Any, name: str, label: Label) -> None:
         return result
 
     setattr(owner, name, wrapped)
+
+
+def _httpx_request(_: object, request: httpx.Request, **__: object) -> str | None:
+    # `AsyncClient.stream` passes the request by keyword, so the parameter's name matters.
+    return _request(request.method, request.url)
 
 
 def _request(method: str, url: object) -> str | None:
