@@ -25,6 +25,12 @@ from faults.harness.money_use_cases import (
     refunding_half,
 )
 from faults.harness.options import SHORT
+from faults.harness.selling_use_cases import (
+    accepting_a_transfer,
+    buying_with_a_code,
+    listing_a_ticket,
+    reselling_a_ticket,
+)
 from faults.harness.stack import FaultStack
 from faults.harness.use_cases import (
     Begin,
@@ -71,6 +77,10 @@ SCENARIOS: tuple[Scenario, ...] = (
     ("a refund of an amount", partial(refunding_half, as_return=False), ("ticketing",)),
     ("complimentary tickets", giving_tickets_away, ("ticketing",)),
     ("scan uploads", uploading_scans, ("ticketing",)),
+    ("a purchase with a code", buying_with_a_code, ("ticketing",)),
+    ("an accepted transfer", accepting_a_transfer, ("ticketing",)),
+    ("a listing and its offer", listing_a_ticket, ("ticketing",)),
+    ("a resale", reselling_a_ticket, ("ticketing",)),
 )
 
 

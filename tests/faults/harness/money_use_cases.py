@@ -89,7 +89,7 @@ class Sale:
     async def buy(self) -> None:
         await self.check_out()
         await self.pay()
-        assert await _findings_after(self.book_findings, CLAIM_EXPIRY_SECONDS) == []
+        assert await findings_after(self.book_findings, CLAIM_EXPIRY_SECONDS) == []
 
     async def row(self, collection: str, row_id: str) -> Document:
         rows = self.clients.stack.database("ticketing")[collection]
@@ -115,11 +115,11 @@ class Sale:
         return [f"{self.order_id}: refunds {amounts}, receipts {numbers}, settlement {totals}"]
 
 
-async def _new_sale(clients: LoadClients) -> Sale:
+async def new_sale(clients: LoadClients) -> Sale:
     return Sale(clients, await clients.register("organization"))
 
 
-async def _findings_after(check: Check, seconds: float) -> list[str]:
+async def findings_after(check: Check, seconds: float) -> list[str]:
     """Return a check's findings as soon as there are none, or after a time."""
 
     async def passes() -> bool:
@@ -130,36 +130,38 @@ async def _findings_after(check: Check, seconds: float) -> list[str]:
     return await check()
 
 
-def _run(
+def run_with_jobs(
     send: Callable[[], Awaitable[Any]],
     clients: LoadClients,
     check: Check,
     *,
     seconds: float = JOB_SECONDS,
 ) -> Run:
+    """Return a run whose attempt waits up to `seconds` for the check to have no findings."""
+
     async def attempt() -> None:
         with suppress(httpx.HTTPError):
             await send()
-        await _findings_after(check, seconds)
+        await findings_after(check, seconds)
 
     async def retry() -> None:
         await clients.retry(send)
 
-    return Run(attempt, retry, lambda: _findings_after(check, CLAIM_EXPIRY_SECONDS))
+    return Run(attempt, retry, lambda: findings_after(check, CLAIM_EXPIRY_SECONDS))
 
 
 def booking_a_payment(clients: LoadClients) -> Begin:
     """Prepare a payment, which opens a settlement and gets the seller's first receipt."""
 
     async def begin() -> Run:
-        sale = await _new_sale(clients)
+        sale = await new_sale(clients)
         await sale.check_out()
 
         async def send() -> bool:
             await sale.pay()
             return True
 
-        return _run(send, clients, sale.book_findings)
+        return run_with_jobs(send, clients, sale.book_findings)
 
     return begin
 
@@ -168,7 +170,7 @@ def refunding_half(clients: LoadClients, *, as_return: bool) -> Begin:
     """Prepare the buyer's return of a ticket, or else the organizer's refund of an amount."""
 
     async def begin() -> Run:
-        sale = await _new_sale(clients)
+        sale = await new_sale(clients)
         await sale.buy()
         path = f"/orders/{sale.order_id}"
         half = PRICE / 200
@@ -182,7 +184,7 @@ def refunding_half(clients: LoadClients, *, as_return: bool) -> Begin:
             is_repeated = isinstance(result, httpx.Response) and result.status_code == 409
             return is_repeated or result
 
-        return _run(send, clients, sale.book_findings)
+        return run_with_jobs(send, clients, sale.book_findings)
 
     return begin
 
@@ -204,7 +206,7 @@ def onboarding(clients: LoadClients) -> Begin:
     """Prepare an onboarding, which the organization must be able to resume. Needs `CONNECT`."""
 
     async def begin() -> Run:
-        sale = await _new_sale(clients)
+        sale = await new_sale(clients)
 
         async def attempt() -> None:
             with suppress(httpx.HTTPError):
@@ -229,7 +231,7 @@ def paying_out(clients: LoadClients) -> Begin:
     """Prepare a settlement that becomes due. Needs `CONNECT`."""
 
     async def begin() -> Run:
-        sale = await _new_sale(clients)
+        sale = await new_sale(clients)
         await _onboard(sale)
         await sale.buy()
         database = clients.stack.database("ticketing")
@@ -252,6 +254,6 @@ def paying_out(clients: LoadClients) -> Begin:
             return [] if is_consistent else [f"{sale.event_id} is {state}, transfers: {amounts}"]
 
         # The job finds work that is written directly to MongoDB at its next poll.
-        return _run(end_event, clients, findings, seconds=poller.MAX_SECONDS + JOB_SECONDS)
+        return run_with_jobs(end_event, clients, findings, seconds=poller.MAX_SECONDS + JOB_SECONDS)
 
     return begin
