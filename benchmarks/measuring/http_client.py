@@ -40,16 +40,17 @@ class Connection:
         Raises:
             UnexpectedResultError: The response status differs from ``expected``.
         """
-        status, body = await self._exchange(request)
+        status, body = await self.exchange(request)
         if status != expected:
             raise UnexpectedResultError(f"{status} instead of {expected}: {body[:300]!r}")
         return body
 
     async def status(self, request: bytes) -> int:
         """Send an encoded request and return the response status."""
-        return (await self._exchange(request))[0]
+        return (await self.exchange(request))[0]
 
-    async def _exchange(self, request: bytes) -> tuple[int, bytes]:
+    async def exchange(self, request: bytes) -> tuple[int, bytes]:
+        """Send an encoded request and return the response status and body."""
         async with asyncio.timeout(RESPONSE_TIMEOUT_SECONDS):
             self._writer.write(request)
             head = await self._reader.readuntil(b"\r\n\r\n")

@@ -25,8 +25,9 @@ from services.ticketing.domain.waiting_list import ACTIVE, DAILY_JOINS, Entry
 
 # Covers a user's active entries for one event, and the entries that count for the daily limit.
 OWN_ENTRIES: Final = Window(MAX_TYPES + DAILY_JOINS, 0)
-# Further joins wait in memory. In a rush, they would exhaust the database connections and time out.
-MAX_CONCURRENT_JOINS: Final = 32
+# Further joins wait in memory. A join adds three commands to the group commit, so a larger group
+# would lock the ticket type for too long, and delay the checkouts and payments in a rush.
+MAX_CONCURRENT_JOINS: Final = 8
 
 
 class OwnEntry(NamedTuple):
