@@ -11,6 +11,18 @@ const BUILD = { version: "", files: [] };
 const SHELL = "/tickets";
 const NETWORK_TIMEOUT_MS = 3_000;
 const CACHE = `app-${BUILD.version}`;
+// The notification types that open the tickets page.
+const TICKET_TYPES = [
+  "order-confirmed",
+  "ticket-reissued",
+  "waiting-list-updated",
+  "resale-updated",
+  "ticket-received",
+  "received-ticket-reissued",
+  "received-ticket-revoked",
+  "transfer-accepted",
+  "transfer-expired",
+];
 
 self.addEventListener("install", (event) => {
   event.waitUntil(precache());
@@ -93,7 +105,8 @@ self.addEventListener("notificationclick", (event) => {
 /** Returns the path that a notification opens. The app adds the language prefix. */
 function notificationUrl({ type, conversationId, eventId }) {
   if (conversationId) return `/chat/${conversationId}`;
-  if (type === "order-confirmed" || type === "ticket-reissued") return "/tickets";
+  if (type === "waiting-list-offer") return `/events/${eventId}/tickets`;
+  if (TICKET_TYPES.includes(type)) return "/tickets";
   if (type === "organizer-message") return "/notifications";
   return eventId ? `/events/${eventId}` : "/notifications";
 }

@@ -6,6 +6,7 @@ import LiveRegion from "@/kit/components/LiveRegion.vue";
 import ToastList from "@/kit/components/ToastList.vue";
 import { t } from "@/kit/language";
 import AccountBanner from "@/moderation/AccountBanner.vue";
+import { useNotificationToasts } from "@/notifications/toasts";
 import { pathWithoutLanguage } from "@/router";
 import AppFooter from "@/site/AppFooter.vue";
 import AppHeader from "@/site/AppHeader.vue";
@@ -16,6 +17,7 @@ import { useCacheInvalidation } from "@/site/queryCache";
 import TabBar from "@/site/TabBar.vue";
 import { acting } from "@/teams/acting";
 import TeamBar from "@/teams/TeamBar.vue";
+import { useAutomaticClaim } from "@/ticketing/guests/claims";
 import { onSignOut, userId } from "@/users/session";
 
 const route = useRoute();
@@ -30,6 +32,8 @@ router.onError(() => void (isNavigating.value = false));
 
 useOfflineSupport();
 useCacheInvalidation();
+useAutomaticClaim();
+useNotificationToasts();
 // Remount public pages that may show private data to their owner, such as a draft or hidden likes.
 onSignOut(() => {
   if (route.name === "event" || (route.name === "user" && !route.query.receipt)) resets.value += 1;

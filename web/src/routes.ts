@@ -47,6 +47,17 @@ export const pages: RouteRecordRaw[] = [
     meta: { ...forAccount, uninterrupted: true },
   },
   {
+    path: "guest/orders",
+    name: "guestOrders",
+    component: () => import("@/ticketing/guests/FindOrdersPage.vue"),
+  },
+  {
+    path: "guest/orders/:id",
+    name: "guestOrder",
+    component: () => import("@/ticketing/guests/GuestOrderPage.vue"),
+    meta: { uninterrupted: true },
+  },
+  {
     path: "events/:id/sales",
     name: "sales",
     component: () => import("@/ticketing/sales/SalesPage.vue"),
@@ -57,6 +68,11 @@ export const pages: RouteRecordRaw[] = [
     name: "tickets",
     component: () => import("@/ticketing/tickets/TicketsPage.vue"),
     meta: forAccount,
+  },
+  {
+    path: "transfers",
+    name: "transfer",
+    component: () => import("@/ticketing/transfers/TransferPage.vue"),
   },
   {
     path: "verify/:id",
@@ -118,6 +134,17 @@ export const pages: RouteRecordRaw[] = [
     name: "statement",
     component: () => import("@/workspace/payouts/StatementPage.vue"),
     meta: forOrganization,
+  },
+  {
+    path: "organizer/selling",
+    name: "organizerSelling",
+    component: () => import("@/workspace/selling/SellingPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "promoter",
+    name: "promoter",
+    component: () => import("@/workspace/selling/promoters/PromoterPage.vue"),
   },
   {
     path: "organizer/attendees",

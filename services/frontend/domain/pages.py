@@ -30,18 +30,20 @@ END: Final = "</body>"
 PAGES: Final = frozenset(
     {
         *("", "explore", "events/new", "events/:id", "events/:id/edit", "events/:id/tickets"),
-        *("orders", "orders/:id", "orders/:id/confirmation"),
+        *("orders", "orders/:id", "orders/:id/confirmation", "guest/orders", "guest/orders/:id"),
         *("organizer", "organizer/events", "organizer/reviews", "organizer/settings"),
         *("events/:id/sales", "tickets", "verify/:id", "users/:id", "chat", "chat/:id"),
         *("door", "notifications", "settings", "settings/:id"),
         *("welcome", "sign-in", "sign-up", "forgotten-password"),
         *("organizer/orders", "organizer/orders/:id", "organizer/attendees", "organizer/messages"),
         *("organizer/payouts", "organizer/payouts/:id", "organizer/door"),
+        *("organizer/selling", "promoter"),
         *("organizer/team", "organizer/audit-log", "teams", "invitations/accept"),
         *("moderation", "moderation/decisions/:id", "reports/:id", "imprint"),
         *("admin", "admin/cases/:id", "admin/search", "admin/orders/:id", "admin/verifications"),
         *("admin/payouts", "admin/health", "admin/dead-letters/:id", "admin/audit-log"),
         "admin/second-factor",
+        "transfers",
         *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
     }
 )

@@ -26,7 +26,15 @@ const ALWAYS_EMAILED: string[] = [
   "refund-failed",
   "ticket-reissued",
   "organizer-message",
+  "waiting-list-offer",
+  "resale-updated",
+  "ticket-received",
+  "received-ticket-reissued",
+  "received-ticket-revoked",
+  "transfer-accepted",
 ];
+/** An offer expires, so it is pushed whenever it is shown in the app. */
+const ALWAYS_PUSHED: Kind = "waiting-list-offer";
 const KINDS: Kind[] = [
   "reminder",
   "event-changed",
@@ -38,6 +46,14 @@ const KINDS: Kind[] = [
   "ticket-reissued",
   "organizer-message",
   "payment-disputed",
+  "waiting-list-offer",
+  "waiting-list-updated",
+  "resale-updated",
+  "ticket-received",
+  "received-ticket-reissued",
+  "received-ticket-revoked",
+  "transfer-accepted",
+  "transfer-expired",
   "new_event",
   "friend-attending",
   "follow",
@@ -55,12 +71,14 @@ function isEnabled(kind: Kind | "message", channel: Channel): boolean {
   if (channel === "mail" && ALWAYS_EMAILED.includes(kind)) return true;
   if (kind === "message") return channel === "app" || preferences.pushed.includes(kind);
   if (preferences.muted.includes(kind)) return false;
+  if (channel === "push" && kind === ALWAYS_PUSHED) return true;
   return channel === "app" || preferences[PREFERENCE_FIELDS[channel]].includes(kind);
 }
 
 /** Returns whether the user cannot change this channel for a notification type. */
 function isLocked(kind: Kind | "message", channel: Channel): boolean {
   if (channel === "mail" && ALWAYS_EMAILED.includes(kind)) return true;
+  if (channel === "push" && kind === ALWAYS_PUSHED) return true;
   if (kind === "message") return channel !== "push";
   return channel !== "app" && preferences.muted.includes(kind);
 }

@@ -1,5 +1,6 @@
 /** Maps each notification type to its text and link. */
 import type { Key, Values } from "@/kit/language";
+import { formatDateTime } from "@/kit/time";
 import type { Kind } from "@/notifications/queries";
 
 export interface NotificationContent {
@@ -9,10 +10,13 @@ export interface NotificationContent {
   personId: string;
   eventId: string;
   avatar: string;
+  /** The end of a waiting list offer, as a timestamp. */
+  expiresAt?: string;
   to: { name: string; params?: Record<string, string>; hash?: string };
 }
 
-type Destination = "event" | "reviews" | "person" | "tickets" | "sales" | "order" | "invitations";
+type Destination =
+  "event" | "reviews" | "person" | "tickets" | "sales" | "order" | "invitations" | "checkout";
 
 const DESTINATIONS: Record<Kind, Destination> = {
   like: "event",
@@ -35,11 +39,31 @@ const DESTINATIONS: Record<Kind, Destination> = {
   "refund-failed": "order",
   "organizer-message": "event",
   "collaboration-invited": "invitations",
+  "waiting-list-offer": "checkout",
+  "waiting-list-updated": "tickets",
+  "resale-updated": "tickets",
+  "ticket-received": "tickets",
+  "received-ticket-reissued": "tickets",
+  "received-ticket-revoked": "tickets",
+  "transfer-accepted": "tickets",
+  "transfer-expired": "tickets",
 };
 /** Prefixes of the metadata fields that describe the acting user, as in `followerId`. */
 const ACTOR_PREFIXES = ["user", "follower", "creator", "organization"] as const;
-/** The possible outcomes of a payment dispute. */
-const OUTCOMES = ["won", "lost"] as const;
+/** The texts for each `outcome` or refund `reason`. Any other value gets the text of its type. */
+const OUTCOME_KEYS: Partial<Record<Kind, Record<string, Key>>> = {
+  "payment-disputed": { won: "notifications.dispute-won", lost: "notifications.dispute-lost" },
+  "order-refunded": { resold: "notifications.resold-refund" },
+  "resale-updated": { resold: "notifications.resold", unsold: "notifications.unsold" },
+  "waiting-list-updated": {
+    "offer-expired": "notifications.offer-expired",
+    "offer-withdrawn": "notifications.offer-withdrawn",
+    "list-closed": "notifications.list-closed",
+    "sale-closed": "notifications.sale-closed",
+    removed: "notifications.removed-from-list",
+    "buyer-limit": "notifications.over-buyer-limit",
+  },
+};
 
 const UNKNOWN: NotificationContent = {
   key: "notifications.unknown",
@@ -64,23 +88,26 @@ export function notificationContent({
   const prefix = ACTOR_PREFIXES.find((candidate) => text(`${candidate}Id`));
   const personId = prefix ? text(`${prefix}Id`) : "";
   const eventId = text("eventId");
-  const outcome = OUTCOMES.find((candidate) => candidate === text("outcome"));
+  const outcome = text("outcome") || text("reason");
   const routes = {
     event: { name: "event", params: { id: eventId } },
     reviews: { name: "event", params: { id: eventId }, hash: "#reviews" },
     person: { name: "user", params: { id: personId } },
     sales: { name: "sales", params: { id: eventId } },
     tickets: { name: "tickets" },
+    checkout: { name: "checkout", params: { id: eventId } },
     order: { name: "order", params: { id: text("orderId") } },
     invitations: { name: "organizerEvents", query: { tab: "invitations" } },
   };
   return {
-    key: outcome ? `notifications.dispute-${outcome}` : `notifications.${type}`,
+    key: OUTCOME_KEYS[type]?.[outcome] ?? `notifications.${type}`,
     names: { person: prefix && text(`${prefix}Name`), event: text("eventName") },
     personId,
     eventId,
     avatar: prefix ? text(`${prefix}Avatar`) : "",
-    to: routes[DESTINATIONS[type]],
+    expiresAt: text("expiresAt"),
+    // When a waiting list closes, the remaining tickets go on general sale.
+    to: outcome === "list-closed" ? routes.event : routes[DESTINATIONS[type]],
   };
 }
 
@@ -91,6 +118,12 @@ export function messageValues(
   person = "",
   event = "",
 ): Values {
-  const { names } = content;
-  return { person: names.person || person, event: names.event || event, others, all: others + 1 };
+  const { names, expiresAt } = content;
+  return {
+    person: names.person || person,
+    event: names.event || event,
+    others,
+    all: others + 1,
+    deadline: expiresAt ? formatDateTime(expiresAt) : "",
+  };
 }

@@ -16,7 +16,7 @@ export interface Push {
   data: { type?: string; metadata?: Record<string, unknown>; number?: number; userId?: string };
 }
 
-/** Returns whether a pushed notification may change the user's tickets. */
+/** Returns whether a pushed notification may change the user's tickets or waiting lists. */
 export function affectsTickets({ data }: Push): boolean {
   const types = [
     "event-changed",
@@ -27,6 +27,14 @@ export function affectsTickets({ data }: Push): boolean {
     "refund-failed",
     "payment-failed",
     "payment-disputed",
+    "waiting-list-offer",
+    "waiting-list-updated",
+    "resale-updated",
+    "ticket-received",
+    "received-ticket-reissued",
+    "received-ticket-revoked",
+    "transfer-accepted",
+    "transfer-expired",
   ];
   return types.includes(data.type ?? "");
 }

@@ -50,8 +50,11 @@ async function prepareForOffline(): Promise<void> {
 }
 
 async function refreshOfflineTickets({ data }: Push): Promise<void> {
-  const { cacheTickets, refreshCachedTickets } = await import("@/ticketing/tickets/offlineCache");
-  if (data.type === "order-confirmed") await cacheTickets();
+  const { cacheTickets, dropCachedCode, refreshCachedTickets } =
+    await import("@/ticketing/tickets/offlineCache");
+  // Drop the code first, because the refresh can fail.
+  if (data.type === "transfer-accepted") dropCachedCode(String(data.metadata?.ticketId));
+  if (data.type === "order-confirmed" || data.type === "ticket-received") await cacheTickets();
   else await refreshCachedTickets(String(data.metadata?.eventId));
 }
 

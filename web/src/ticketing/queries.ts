@@ -1,6 +1,7 @@
 /** Queries for ticket types and for the signed-in user's tickets and orders. */
 import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
+import { soldCount } from "@/ticketing/soldCount";
 import { isPaid } from "@/ticketing/ticketStatus";
 import type { Order, Ticket } from "@/ticketing/types";
 import { userId } from "@/users/session";
@@ -38,8 +39,7 @@ export function useSoldCount(eventId: () => string) {
   const sold = (typeId?: string) =>
     (data.value ?? [])
       .filter(({ id }) => typeId === undefined || id === typeId)
-      // The API's `soldQuantity` includes tickets held for unpaid orders.
-      .reduce((sum, type) => sum + type.soldQuantity - type.heldQuantity, 0);
+      .reduce((sum, type) => sum + soldCount(type), 0);
   return { sold, refetch };
 }
 
@@ -72,8 +72,10 @@ export function useRefundedEvents() {
     key: () => ["ticketing", "returned", userId.value],
     query: async () => {
       const tickets = (await fetchTickets()).filter(isPaid);
-      const isRefunded = ({ status, isDisputed }: Ticket) =>
-        !isDisputed && ["REFUNDED", "CANCELLED"].includes(status.value);
+      const isRefunded = ({ status, isDisputed, resaleStatus }: Ticket) =>
+        !isDisputed &&
+        resaleStatus !== "listed" &&
+        ["REFUNDED", "CANCELLED"].includes(status.value);
       const activeEventIds = new Set(
         tickets.filter((ticket) => !isRefunded(ticket)).map(({ eventId }) => eventId),
       );

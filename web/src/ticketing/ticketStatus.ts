@@ -17,7 +17,9 @@ export function isPaid({ status }: Ticket): boolean {
 export function ticketStatusLabel({
   status,
   isDisputed,
-}: Pick<Ticket, "status" | "isDisputed">): string {
+  resaleStatus,
+}: Pick<Ticket, "status" | "isDisputed" | "resaleStatus">): string {
+  if (resaleStatus) return t(`resale.status.${resaleStatus}`);
   const key = isDisputed ? "ticketing.suspended" : STATUS_LABELS[status.value];
   return key ? t(key) : "";
 }

@@ -31,6 +31,26 @@ it.each<[Kind, Record<string, unknown>, number, string]>([
     "Dispute closed for Night: the payment was upheld",
   ],
   ["order-confirmed", { eventId: "event" }, 0, "Your tickets for (event) are ready"],
+  [
+    "waiting-list-updated",
+    { ...EVENT, outcome: "offer-expired" },
+    0,
+    "Your ticket offer for Night has expired",
+  ],
+  ["waiting-list-updated", { ...EVENT, outcome: "newer" }, 0, "Waiting list update for Night"],
+  [
+    "resale-updated",
+    { ...EVENT, outcome: "unsold" },
+    0,
+    "Your ticket for Night was not resold and is yours again",
+  ],
+  [
+    "order-refunded",
+    { ...EVENT, reason: "resold" },
+    0,
+    "Your ticket for Night was resold, and your refund has been issued",
+  ],
+  ["ticket-received", EVENT, 0, "You received a ticket for Night"],
 ])(
   "renders a %s notification with %o and %i grouped others",
   (type, metadata, others, expected) => {
@@ -53,6 +73,9 @@ it("links each notification type to the related page", () => {
   expect(to("follow", { followerId: "ada" })).toEqual({ name: "user", params: { id: "ada" } });
   expect(to("tickets-sold", EVENT)).toEqual({ name: "sales", params: { id: "event" } });
   expect(to("order-confirmed", EVENT)).toEqual({ name: "tickets" });
+  expect(to("waiting-list-offer", EVENT)).toEqual({ name: "checkout", params: { id: "event" } });
+  expect(to("waiting-list-updated", { ...EVENT, outcome: "list-closed" }).name).toBe("event");
+  expect(to("received-ticket-revoked", EVENT)).toEqual({ name: "tickets" });
 });
 
 it("uses a fallback text and link for an unknown notification type", () => {

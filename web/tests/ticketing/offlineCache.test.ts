@@ -1,9 +1,9 @@
 import { expect, it, vi } from "vitest";
 import { ApiError } from "@/api/errors";
-import { setUserItem } from "@/kit/userStorage";
+import { getUserItem, setUserItem } from "@/kit/userStorage";
 import { ticketsKey } from "@/ticketing/queries";
 import { eventCopyKey } from "@/ticketing/tickets/bookedEvent";
-import { cacheTickets } from "@/ticketing/tickets/offlineCache";
+import { cacheTickets, dropCachedCode } from "@/ticketing/tickets/offlineCache";
 
 const RESPONSES: Record<string, object> = {
   "/users/{user_id}/events": { items: ["hidden"] },
@@ -29,4 +29,17 @@ it("caches the tickets of a hidden event without caching its page", async () => 
       [ticketsKey("hidden"), [{ code: "signed" }]],
     ],
   });
+});
+
+it("drops the code of one ticket and retains the others", () => {
+  const cacheWith = (ticket: object) => ({
+    entries: [
+      [["ongoing"], ["event"]],
+      [eventCopyKey("deleted"), null],
+      [ticketsKey("event"), [ticket, { id: "kept", code: "valid" }]],
+    ],
+  });
+  vi.mocked(getUserItem).mockReturnValueOnce(cacheWith({ id: "given", code: "invalid" }));
+  dropCachedCode("given");
+  expect(vi.mocked(setUserItem).mock.lastCall?.[1]).toEqual(cacheWith({ id: "given" }));
 });

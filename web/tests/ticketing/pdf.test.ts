@@ -20,3 +20,14 @@ it("uses the cached PDF offline, unless it contains a replaced code", async () =
   expect(await (await fetchPdf(0)).text()).toBe("PDF");
   await expect(fetchPdf(1)).rejects.toBeInstanceOf(ApiError);
 });
+
+it("does not use a cached PDF that contains a listed or transferred ticket", async () => {
+  const kept = { id: "kept", generation: 0 } as Ticket;
+  const given = { id: "given", generation: 0 } as Ticket;
+  vi.mocked(body)
+    .mockResolvedValueOnce(new Blob(["PDF"]))
+    .mockRejectedValue(new ApiError(0, "offline"));
+  await fetchTicketsPdf("event", [kept, given]);
+  for (const tickets of [[kept], [kept, { ...given, resaleStatus: "listed" as const }]])
+    await expect(fetchTicketsPdf("event", tickets)).rejects.toBeInstanceOf(ApiError);
+});

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** The last step of a purchase. Polls the order until the payment provider has reported. */
 import { useQueryCache } from "@pinia/colada";
-import { computed, ref, watch, watchEffect } from "vue";
+import { watch } from "vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { announce } from "@/kit/toasts";
 import { clearPurchase, loadPurchase } from "@/ticketing/buying/purchase";
-import { confirmationState } from "@/ticketing/orders/confirmation";
+import { useConfirmationState } from "@/ticketing/orders/confirmation";
 import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
 import { useOwnOrder } from "@/ticketing/orders/ownOrder";
 import { cacheTickets } from "@/ticketing/tickets/offlineCache";
@@ -16,24 +16,14 @@ import OrderTickets from "@/ticketing/tickets/OrderTickets.vue";
 import PurchaseLayout from "@/ticketing/tickets/PurchaseLayout.vue";
 import { session } from "@/users/session";
 
-const POLL_DELAYS_S = [1, 1, 2, 3, 5, 8, 13, 20];
-
 const cache = useQueryCache();
 const { id, query, event } = useOwnOrder();
-const polls = ref(0);
-const state = computed(() => {
-  if (!query.data.value) return "waiting";
-  if (event.value?.status === "CANCELLED") return "eventCancelled";
-  return confirmationState(query.data.value, polls.value >= POLL_DELAYS_S.length);
-});
-
 // After the last poll, a real-time notification still refetches the order.
-watchEffect((onCleanup) => {
-  const delay = POLL_DELAYS_S[polls.value];
-  if (state.value !== "waiting" || !delay) return;
-  const timer = setTimeout(() => query.refresh().then(() => (polls.value += 1)), delay * 1_000);
-  onCleanup(() => clearTimeout(timer));
-});
+const { state, checkAgain } = useConfirmationState(
+  () => query.data.value,
+  () => event.value?.status === "CANCELLED",
+  () => query.refresh(),
+);
 
 watch(state, (newState) => {
   announce(t(`confirmation.${newState}.title`));
@@ -62,7 +52,7 @@ watch(state, (newState) => {
         </template>
         <OrderTickets v-if="state === 'confirmed'" :order="order" :event="event" />
         <p v-else-if="state === 'unpaid'" class="row small">
-          <button type="button" class="button main" @click="polls = 0">
+          <button type="button" class="button main" @click="checkAgain">
             {{ t("ticketing.checkAgain") }}
           </button>
           <a v-if="order.paymentUrl" :href="order.paymentUrl" class="button">

@@ -3,10 +3,15 @@
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
+import type { OrderAccess } from "@/ticketing/guests/api";
 import { downloadReceipt, hasPendingRefund } from "@/ticketing/orders/documents";
 import type { Order } from "@/ticketing/types";
 
-const { order, isSeller } = defineProps<{ order: Order; isSeller?: boolean }>();
+const {
+  order,
+  isSeller,
+  guestAccess = undefined,
+} = defineProps<{ order: Order; isSeller?: boolean; guestAccess?: OrderAccess }>();
 </script>
 
 <template>
@@ -29,7 +34,7 @@ const { order, isSeller } = defineProps<{ order: Order; isSeller?: boolean }>();
     <h2>{{ t("receipts.title") }}</h2>
     <ul class="row small">
       <li v-for="receipt in order.receipts" :key="receipt.id">
-        <button type="button" class="button" @click="downloadReceipt(receipt)">
+        <button type="button" class="button" @click="downloadReceipt(receipt, guestAccess)">
           {{ t(`receipts.${receipt.kind}`, { number: receipt.number }) }}
         </button>
       </li>

@@ -53,6 +53,9 @@ const { mutate: retryRefund } = useRetryRefund();
         </p>
         <OrderTickets v-if="order.status.value === 'COMPLETED'" :order="order" :event="event" />
         <OrderSummary :order="order">
+          <p v-if="order.tickets.some(({ isTransferred }) => isTransferred)" class="quiet small">
+            {{ t("transfers.payerHint") }}
+          </p>
           <template v-if="order.total.amount && order.status.value !== 'CANCELLED'">
             <RefundPolicy v-if="order.refundPolicy" :tiers="order.refundPolicy" />
             <div v-if="order.status.value === 'COMPLETED'">

@@ -3,6 +3,7 @@ import { watch } from "vue";
 import { body, ticketing } from "@/api/client";
 import { t } from "@/kit/language";
 import { downloadDocument } from "@/ticketing/files";
+import { fetchGuestReceipt, type OrderAccess } from "@/ticketing/guests/api";
 import { orderStatus } from "@/ticketing/orders/orders";
 import type { Order } from "@/ticketing/types";
 
@@ -47,8 +48,13 @@ export function usePollForDocuments(order: () => Order | undefined, refetch: () 
 }
 
 /** Downloads a receipt or credit note, or shows an error. */
-export function downloadReceipt({ id, number }: { id: string; number: string }): Promise<void> {
+export function downloadReceipt(
+  { id, number }: { id: string; number: string },
+  guestAccess?: OrderAccess,
+): Promise<void> {
   const params = { path: { receipt_id: id } };
-  const request = ticketing.GET("/receipts/{receipt_id}/pdf", { params, parseAs: "blob" });
-  return downloadDocument(body(request), `EvenToNight-${number}.pdf`);
+  const document = guestAccess
+    ? fetchGuestReceipt(guestAccess, id)
+    : body(ticketing.GET("/receipts/{receipt_id}/pdf", { params, parseAs: "blob" }));
+  return downloadDocument(document, `EvenToNight-${number}.pdf`);
 }

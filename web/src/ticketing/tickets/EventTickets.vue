@@ -2,17 +2,15 @@
 /** An event and the user's tickets for it. */
 import { computed, ref } from "vue";
 import { eventRoute } from "@/events/routes";
-import AppIcon from "@/kit/components/AppIcon.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { typeName } from "@/ticketing/offers";
 import { useTickets } from "@/ticketing/queries";
 import { useBookedEvent } from "@/ticketing/tickets/bookedEvent";
 import EventSummary from "@/ticketing/tickets/EventSummary.vue";
-import ReturnTicket from "@/ticketing/tickets/ReturnTicket.vue";
 import TicketActions from "@/ticketing/tickets/TicketActions.vue";
 import TicketDialog from "@/ticketing/tickets/TicketDialog.vue";
-import { isPaid, ticketStatusLabel } from "@/ticketing/ticketStatus";
+import TicketRow from "@/ticketing/tickets/TicketRow.vue";
+import { isPaid } from "@/ticketing/ticketStatus";
 import type { Ticket } from "@/ticketing/types";
 
 const { eventId } = defineProps<{ eventId: string }>();
@@ -38,30 +36,13 @@ const openTicket = ref<Ticket>();
     <template v-if="event || isDeleted || isUnavailable">
       <QueryResult :query="tickets">
         <ul class="tickets stack">
-          <li v-for="ticket in paidTickets" :key="ticket.id" class="row apart">
-            <span class="text">
-              <span class="strong">{{ ticket.attendeeName }}</span>
-              <span class="quiet small line">
-                {{ [typeName(ticket.type), ticketStatusLabel(ticket)].filter(Boolean).join(" · ") }}
-              </span>
-              <span class="quiet small line">
-                {{ t("ticketing.order", { number: ticket.orderNumber }) }}
-              </span>
-            </span>
-            <button
-              v-if="ticket.code"
-              type="button"
-              class="button main"
-              @click="openTicket = ticket"
-            >
-              <AppIcon name="ticket" />{{ t("ticketing.show") }}
-              <span class="unseen">{{ ticket.attendeeName }}</span>
-            </button>
-            <ReturnTicket
-              v-if="ticket.code && !ticket.price.amount && event?.status === 'PUBLISHED'"
-              :ticket="ticket"
-            />
-          </li>
+          <TicketRow
+            v-for="ticket in paidTickets"
+            :key="ticket.id"
+            :ticket="ticket"
+            :event="event"
+            @show="openTicket = ticket"
+          />
         </ul>
         <TicketActions v-if="paidTickets.length && event" :event="event" :tickets="paidTickets" />
       </QueryResult>
@@ -74,19 +55,5 @@ const openTicket = ref<Ticket>();
 .tickets {
   padding-block-start: var(--gap);
   border-block-start: 2px dashed var(--line);
-}
-
-.tickets .button {
-  flex: none;
-}
-
-.text {
-  flex: 1 1 8rem;
-  min-inline-size: 0;
-  overflow-wrap: anywhere;
-}
-
-.line {
-  display: block;
 }
 </style>

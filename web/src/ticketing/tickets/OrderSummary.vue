@@ -5,9 +5,16 @@ import { formatPrice } from "@/kit/money";
 import { typeName } from "@/ticketing/offers";
 import PriceBreakdown from "@/ticketing/prices/PriceBreakdown.vue";
 import { ticketStatusLabel } from "@/ticketing/ticketStatus";
-import type { Order } from "@/ticketing/types";
+import type { Order, Ticket } from "@/ticketing/types";
 
 const { order } = defineProps<{ order: Order }>();
+
+function describe(ticket: Ticket): string {
+  const transferLabel = ticket.isTransferred && t("transfers.transferred");
+  return [ticket.attendeeName, transferLabel, ticketStatusLabel(ticket)]
+    .filter(Boolean)
+    .join(" · ");
+}
 </script>
 
 <template>
@@ -16,9 +23,7 @@ const { order } = defineProps<{ order: Order }>();
     <div v-for="ticket in order.tickets" :key="ticket.id" class="row apart">
       <div>
         <p>{{ typeName(ticket.type) }}</p>
-        <p class="quiet small">
-          {{ [ticket.attendeeName, ticketStatusLabel(ticket)].filter(Boolean).join(" · ") }}
-        </p>
+        <p class="quiet small">{{ describe(ticket) }}</p>
       </div>
       <p class="number">{{ formatPrice(ticket.price) }}</p>
     </div>
@@ -26,6 +31,12 @@ const { order } = defineProps<{ order: Order }>();
       <p class="row apart strong">
         <span>{{ t("checkout.total") }}</span>
         <span class="number">{{ formatPrice(order.total) }}</span>
+      </p>
+      <p v-if="order.promoCode" class="row apart quiet small">
+        <span>{{ t("orders.promoCode", { code: order.promoCode }) }}</span>
+        <span v-if="order.discount" class="number">
+          {{ t("orders.discountIncluded", { money: formatPrice(order.discount) }) }}
+        </span>
       </p>
       <PriceBreakdown :breakdown="order" />
     </div>

@@ -2,9 +2,12 @@
 /** The layout of the checkout and order pages: the event beside or above the main content. */
 import type { Event } from "@/events/queries";
 import { eventRoute } from "@/events/routes";
+import { usePromotion } from "@/ticketing/buying/promotion";
 import EventSummary from "@/ticketing/tickets/EventSummary.vue";
 
 const { event } = defineProps<{ event: Event | undefined }>();
+
+const promotion = usePromotion();
 </script>
 
 <template>
@@ -13,7 +16,7 @@ const { event } = defineProps<{ event: Event | undefined }>();
     <EventSummary v-if="event" :event="event" class="event" large>
       <h2 v-if="event.isHidden">{{ event.title }}</h2>
       <h2 v-else>
-        <RouterLink :to="eventRoute(event)">{{ event.title }}</RouterLink>
+        <RouterLink :to="{ ...eventRoute(event), query: promotion }">{{ event.title }}</RouterLink>
       </h2>
     </EventSummary>
     <div class="stack"><slot /></div>

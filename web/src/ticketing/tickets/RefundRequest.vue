@@ -7,6 +7,7 @@ import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
+import type { OrderAccess } from "@/ticketing/guests/api";
 import { typeName } from "@/ticketing/offers";
 import {
   isNotRefundable,
@@ -17,10 +18,16 @@ import {
 } from "@/ticketing/tickets/returns";
 import type { Ticket } from "@/ticketing/types";
 
-const { orderId, tickets, event } = defineProps<{
+const {
+  orderId,
+  tickets,
+  event,
+  guestAccess = undefined,
+} = defineProps<{
   orderId: string;
   tickets: Ticket[];
   event: Event | undefined;
+  guestAccess?: OrderAccess;
 }>();
 
 const isOpen = ref(false);
@@ -31,13 +38,19 @@ const returnable = computed(() => tickets.filter(isReturnable));
 const ticketIds = computed(() =>
   returnable.value.map(({ id }) => id).filter((id) => checkedIds.value.includes(id)),
 );
-const { quote, error, refetch } = useReturnQuote(orderId, () =>
-  isOpen.value ? ticketIds.value : [],
+const { quote, error, refetch } = useReturnQuote(
+  orderId,
+  () => (isOpen.value ? ticketIds.value : []),
+  guestAccess,
 );
-const submission = useReturn(orderId, () => {
-  isOpen.value = false;
-  showToast(t("returns.done"));
-});
+const submission = useReturn(
+  orderId,
+  () => {
+    isOpen.value = false;
+    showToast(t("returns.done"));
+  },
+  guestAccess,
+);
 const canConfirm = computed(() => quote.value !== undefined && !submission.isLoading.value);
 
 function open(): void {

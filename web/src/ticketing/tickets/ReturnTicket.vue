@@ -4,14 +4,20 @@ import { ref } from "vue";
 import { body, ticketing } from "@/api/client";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
+import { returnGuestFreeTicket, type OrderAccess } from "@/ticketing/guests/api";
 import { useTicketingChange } from "@/ticketing/orders/orders";
 import type { Ticket } from "@/ticketing/types";
 
-const { ticket } = defineProps<{ ticket: Ticket }>();
+const { ticket, guestAccess = undefined } = defineProps<{
+  ticket: Ticket;
+  guestAccess?: OrderAccess;
+}>();
 
 const isOpen = ref(false);
 const { mutate } = useTicketingChange("ticketing.ticketReturned", (id) =>
-  body(ticketing.POST("/tickets/{ticket_id}/return", { params: { path: { ticket_id: id } } })),
+  guestAccess
+    ? returnGuestFreeTicket(guestAccess, id)
+    : body(ticketing.POST("/tickets/{ticket_id}/return", { params: { path: { ticket_id: id } } })),
 );
 
 function confirm(): void {

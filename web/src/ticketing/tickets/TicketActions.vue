@@ -7,7 +7,7 @@ import type { Event } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { downloadDocument } from "@/ticketing/files";
-import { fetchTicketsPdf, fetchOrderPdf } from "@/ticketing/tickets/pdf";
+import { fetchTicketPdf, fetchTicketsPdf, fetchOrderPdf } from "@/ticketing/tickets/pdf";
 import RefundRequest from "@/ticketing/tickets/RefundRequest.vue";
 import type { Ticket } from "@/ticketing/types";
 
@@ -31,8 +31,12 @@ async function downloadPdf(): Promise<void> {
   const validTickets = tickets.filter(({ code }) => code);
   if (validTickets.length <= MAX_PAGES)
     return downloadDocument(fetchTicketsPdf(event.eventId, tickets), name);
-  for (const id of new Set(validTickets.map(({ orderId }) => orderId)))
+  const boughtTickets = validTickets.filter(({ isReceived }) => !isReceived);
+  for (const id of new Set(boughtTickets.map(({ orderId }) => orderId)))
     await downloadDocument(fetchOrderPdf(id), name);
+  // The holder of a received ticket cannot read its order.
+  for (const { id } of validTickets.filter(({ isReceived }) => isReceived))
+    await downloadDocument(fetchTicketPdf(id), name);
 }
 </script>
 
@@ -57,3 +61,10 @@ async function downloadPdf(): Promise<void> {
     </RefundRequest>
   </div>
 </template>
+
+<style scoped>
+.row:not(:empty) {
+  padding-block-start: var(--gap);
+  border-block-start: 1px solid var(--line);
+}
+</style>

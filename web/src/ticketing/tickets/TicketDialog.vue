@@ -5,6 +5,7 @@ import { formatVenue, type Event } from "@/events/queries";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
+import type { OrderAccess } from "@/ticketing/guests/api";
 import { typeName } from "@/ticketing/offers";
 import { ensureTicketCached } from "@/ticketing/tickets/offlineCache";
 import TicketCode from "@/ticketing/tickets/TicketCode.vue";
@@ -13,7 +14,11 @@ import WalletPass from "@/ticketing/tickets/WalletPass.vue";
 import type { Ticket } from "@/ticketing/types";
 import { useWakeLock } from "@/ticketing/wakeLock";
 
-const { event, tickets } = defineProps<{ event: Event | undefined; tickets: Ticket[] }>();
+const {
+  event,
+  tickets,
+  guestAccess = undefined,
+} = defineProps<{ event: Event | undefined; tickets: Ticket[]; guestAccess?: OrderAccess }>();
 const ticket = defineModel<Ticket>();
 
 const isOpen = computed({
@@ -30,11 +35,14 @@ const number = computed(
 useWakeLock(() => isOpen.value);
 watch(ticket, () => {
   // Make sure that every ticket the user has opened is also available offline.
-  if (ticket.value?.code) void ensureTicketCached(ticket.value.code).catch(() => undefined);
+  if (ticket.value?.code && !guestAccess)
+    void ensureTicketCached(ticket.value.code).catch(() => undefined);
 });
 watch(validTickets, (current) => {
-  // The code can be reissued while the dialog is open.
-  ticket.value = current.find(({ id }) => id === ticket.value?.id) ?? ticket.value;
+  const isShown = ({ id }: Ticket) => id === ticket.value?.id;
+  const isStillHeld = tickets.some((candidate) => isShown(candidate) && !candidate.resaleStatus);
+  // The ticket can be reissued, transferred or listed for resale while the dialog is open.
+  ticket.value = isStillHeld ? (current.find(isShown) ?? ticket.value) : undefined;
 });
 
 function next(): void {
@@ -53,7 +61,7 @@ function next(): void {
       <div class="words" aria-live="polite">
         <p class="name">{{ ticket.attendeeName }}</p>
         <p class="strong">{{ typeName(ticket.type) }}</p>
-        <TicketGate :key="ticket.id" :ticket-id="ticket.id" />
+        <TicketGate v-if="!guestAccess" :key="ticket.id" :ticket-id="ticket.id" />
         <p v-if="event">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
         <p v-if="event">{{ formatVenue(event) }}</p>
         <p>{{ t("ticketing.order", { number: ticket.orderNumber }) }}</p>
@@ -62,7 +70,7 @@ function next(): void {
         <button v-if="validTickets.length > 1" type="button" class="button" @click="next">
           {{ t("ticketing.next", { number, count: validTickets.length }) }}
         </button>
-        <WalletPass :key="ticket.id" :ticket-id="ticket.id" />
+        <WalletPass :key="ticket.id" :ticket-id="ticket.id" :guest-access="guestAccess" />
       </p>
     </template>
   </ModalDialog>

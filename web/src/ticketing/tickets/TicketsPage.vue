@@ -15,12 +15,19 @@ import { useOngoingEvents } from "@/ticketing/tickets/ongoing";
 import PastEvents from "@/ticketing/tickets/PastEvents.vue";
 import ProcessingOrder from "@/ticketing/tickets/ProcessingOrder.vue";
 import RefundedEvents from "@/ticketing/tickets/RefundedEvents.vue";
+import SentTransfers from "@/ticketing/transfers/SentTransfers.vue";
+import OwnWaitingLists from "@/ticketing/waiting-list/OwnWaitingLists.vue";
+import { useActiveEntries } from "@/ticketing/waiting-list/queries";
 
 const cachedAt = useCachedTickets();
 const upcoming = useTicketedEvents("PUBLISHED");
 const ongoing = useOngoingEvents();
 const isShowingCache = computed(() => cachedAt !== "" && upcoming.error.value !== null);
 const { data: processingOrders } = useProcessingOrders();
+const entries = useActiveEntries();
+const hasOtherContent = computed(
+  () => ongoing.value.length > 0 || entries.value.length > 0 || processingOrders.value?.length,
+);
 </script>
 
 <template>
@@ -34,12 +41,13 @@ const { data: processingOrders } = useProcessingOrders();
       <h2 class="unseen">{{ t("event.ongoing") }}</h2>
       <EventTickets v-for="id in ongoing" :key="id" :event-id="id" />
     </section>
+    <OwnWaitingLists status="offered" />
     <p v-if="isShowingCache" class="notice" role="status">
       {{ t("ticketing.offlineNotice", { moment: formatDateTime(cachedAt) }) }}
     </p>
     <QueryResult v-slot="{ data }" :query="upcoming">
       <EmptyNotice
-        v-if="!data.pages[0]?.items.length && !ongoing.length && !processingOrders?.length"
+        v-if="!data.pages[0]?.items.length && !hasOtherContent"
         :text="t('ticketing.none')"
       >
         <RouterLink :to="{ name: 'explore' }" class="button main">
@@ -55,6 +63,8 @@ const { data: processingOrders } = useProcessingOrders();
       </div>
     </QueryResult>
     <template v-if="!isShowingCache">
+      <OwnWaitingLists status="waiting" />
+      <SentTransfers />
       <PendingReviews :ongoing="ongoing" />
       <PastEvents status="CANCELLED" :title="t('ticketing.cancelled')" />
       <RefundedEvents />

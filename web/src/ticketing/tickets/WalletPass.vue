@@ -4,12 +4,17 @@ import { useQuery } from "@pinia/colada";
 import { computed, onScopeDispose } from "vue";
 import { body, ticketing } from "@/api/client";
 import { t } from "@/kit/language";
+import { fetchGuestPass, type OrderAccess } from "@/ticketing/guests/api";
 
-const { ticketId } = defineProps<{ ticketId: string }>();
+const { ticketId, guestAccess = undefined } = defineProps<{
+  ticketId: string;
+  guestAccess?: OrderAccess;
+}>();
 
 const { data } = useQuery({
   key: () => ["ticketing", "pass", ticketId],
   query: (): Promise<Blob> => {
+    if (guestAccess) return fetchGuestPass(guestAccess, ticketId);
     const params = { path: { ticket_id: ticketId } };
     return body(ticketing.GET("/tickets/{ticket_id}/pkpass", { params, parseAs: "blob" }));
   },

@@ -8,6 +8,7 @@ import { useQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, ticketing } from "@/api/client";
 import { isNotFound } from "@/api/errors";
+import type { components } from "@/api/types/ticketing";
 import { fetchEvent, useEvent, type Event } from "@/events/queries";
 import { parseUtc } from "@/kit/time";
 import { userId } from "@/users/session";
@@ -42,8 +43,12 @@ async function fetchEventCopy(eventId: string): Promise<Event | null> {
   const params = { path: { user_id: userId.value, event_id: eventId } };
   const request = ticketing.GET("/users/{user_id}/events/{event_id}", { params });
   const copy = await body(request).catch(nullIfNotFound);
-  if (!copy) return null;
-  const { status, title, date, endDate, timeZone, nightOf } = copy;
+  return copy && eventFromCopy({ ...copy, id: eventId });
+}
+
+/** Converts the ticketing service's copy to an event that has no public page. */
+export function eventFromCopy(copy: components["schemas"]["BookedEventView"]): Event {
+  const { id: eventId, status, title, date, endDate, timeZone, nightOf } = copy;
   const startedMsAgo = date ? Date.now() - parseUtc(date).getTime() : Infinity;
   return {
     eventId,

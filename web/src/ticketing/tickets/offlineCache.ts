@@ -10,6 +10,7 @@ import {
 } from "@/ticketing/queries";
 import { eventCopyKey, fetchBookedEvent } from "@/ticketing/tickets/bookedEvent";
 import { ongoingKey, fetchOngoingIds } from "@/ticketing/tickets/ongoing";
+import type { Ticket } from "@/ticketing/types";
 import { userId } from "@/users/session";
 
 interface TicketCache {
@@ -52,6 +53,17 @@ export async function refreshCachedTickets(eventId: string): Promise<void> {
 /** Refreshes the offline cache if it lacks a ticket's code, for example just after payment. */
 export async function ensureTicketCached(code: string): Promise<void> {
   if (!JSON.stringify(getUserItem<TicketCache>(STORAGE_KEY)).includes(code)) await cacheTickets();
+}
+
+/** Removes a listed or transferred ticket's code from the offline cache, without a request. */
+export function dropCachedCode(ticketId: string): void {
+  const stored = getUserItem<TicketCache>(STORAGE_KEY);
+  if (!stored) return;
+  for (const [, data] of stored.entries) {
+    const ticket = Array.isArray(data) && (data as Ticket[]).find(({ id }) => id === ticketId);
+    if (ticket) delete ticket.code;
+  }
+  setUserItem(STORAGE_KEY, stored);
 }
 
 async function fetchEntries(id: string): Promise<TicketCache["entries"]> {

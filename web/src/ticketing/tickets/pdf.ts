@@ -12,8 +12,8 @@ const MAX_CACHED_BYTES = 400_000;
 
 interface CachedPdf {
   eventId: string;
-  /** The sum of the tickets' generations. Once it grows, the PDF contains a replaced code. */
-  reissues: number;
+  /** The tickets' IDs and generations. Once they differ, the PDF may contain an invalid code. */
+  fingerprint: string;
   /** The PDF in base64, because localStorage can store only strings. */
   content: string;
 }
@@ -24,7 +24,10 @@ interface CachedPdf {
  */
 export async function fetchTicketsPdf(eventId: string, tickets: Ticket[]): Promise<Blob> {
   const owner = userId.value;
-  const reissues = tickets.reduce((sum, ticket) => sum + ticket.generation, 0);
+  const fingerprint = tickets
+    .filter(({ resaleStatus }) => !resaleStatus)
+    .map(({ id, generation }) => `${id}:${generation}`)
+    .join();
   const cachedPdfs = getUserItem<CachedPdf[]>(STORAGE_KEY) ?? [];
   const params = { path: { user_id: owner, event_id: eventId } };
   const path = "/users/{user_id}/events/{event_id}/pdf";
@@ -34,13 +37,15 @@ export async function fetchTicketsPdf(eventId: string, tickets: Ticket[]): Promi
     const newest =
       document.size > MAX_CACHED_BYTES
         ? []
-        : [{ eventId, reissues, content: await toBase64(document) }];
+        : [{ eventId, fingerprint, content: await toBase64(document) }];
     // Store nothing if the user signed out during the request.
     if (userId.value === owner)
       setUserItem(STORAGE_KEY, [...newest, ...others].slice(0, MAX_CACHED));
     return document;
   } catch (error) {
-    const cached = cachedPdfs.find((pdf) => pdf.eventId === eventId && pdf.reissues === reissues);
+    const cached = cachedPdfs.find(
+      (pdf) => pdf.eventId === eventId && pdf.fingerprint === fingerprint,
+    );
     if (!cached || !(error instanceof ApiError) || ![0, 429].includes(error.status)) throw error;
     return fromBase64(cached.content);
   }
@@ -50,6 +55,12 @@ export async function fetchTicketsPdf(eventId: string, tickets: Ticket[]): Promi
 export function fetchOrderPdf(orderId: string): Promise<Blob> {
   const params = { path: { order_id: orderId } };
   return body(ticketing.GET("/orders/{order_id}/pdf", { params, parseAs: "blob" }));
+}
+
+/** Fetches one ticket as a PDF, without caching it. */
+export function fetchTicketPdf(ticketId: string): Promise<Blob> {
+  const params = { path: { ticket_id: ticketId } };
+  return body(ticketing.GET("/tickets/{ticket_id}/pdf", { params, parseAs: "blob" }));
 }
 
 async function toBase64(document: Blob): Promise<string> {

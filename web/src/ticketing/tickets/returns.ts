@@ -4,18 +4,28 @@ import { computed } from "vue";
 import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
+import {
+  fetchGuestReturnQuote,
+  returnGuestTickets,
+  type OrderAccess,
+} from "@/ticketing/guests/api";
 import type { Ticket } from "@/ticketing/types";
 
-/** Returns whether a ticket cost money and is still unused. The server decides on the refund. */
-export function isReturnable({ price, status }: Ticket): boolean {
-  return price.amount > 0 && status.value === "ACTIVE";
+/** Returns whether a ticket cost money, is unused and is still the buyer's. */
+export function isReturnable({ price, status, isTransferred }: Ticket): boolean {
+  return price.amount > 0 && status.value === "ACTIVE" && !isTransferred;
 }
 
 /** Queries the refund for some tickets of an order. Without ticket IDs, nothing is requested. */
-export function useReturnQuote(orderId: string, ticketIds: () => string[]) {
+export function useReturnQuote(
+  orderId: string,
+  ticketIds: () => string[],
+  guestAccess?: OrderAccess,
+) {
   const query = useQuery({
     key: () => ["ticketing", "return quote", orderId, ticketIds()],
     query: () => {
+      if (guestAccess) return fetchGuestReturnQuote(guestAccess, ticketIds());
       const params = { path: { order_id: orderId }, query: { ticketIds: ticketIds().join(",") } };
       return body(ticketing.GET("/orders/{order_id}/return-quote", { params }));
     },
@@ -31,10 +41,11 @@ export function useReturnQuote(orderId: string, ticketIds: () => string[]) {
 }
 
 /** Returns the mutation that returns tickets. It fails if the refund differs from the shown amount. */
-export function useReturn(orderId: string, onSuccess: () => void) {
+export function useReturn(orderId: string, onSuccess: () => void, guestAccess?: OrderAccess) {
   const cache = useQueryCache();
   return useMutation({
-    mutation: (input: { ticketIds: string[]; expectedAmount: number }) => {
+    mutation: (input: { ticketIds: string[]; expectedAmount: number }): Promise<unknown> => {
+      if (guestAccess) return returnGuestTickets(guestAccess, input);
       const params = { path: { order_id: orderId } };
       return body(ticketing.POST("/orders/{order_id}/return", { params, body: input }));
     },

@@ -1,0 +1,24 @@
+/** Shows a toast for the notifications that change what the user can buy or use right now. */
+import { t } from "@/kit/language";
+import { showToast } from "@/kit/toasts";
+import { messageValues, notificationContent } from "@/notifications/content";
+import type { Kind } from "@/notifications/queries";
+import { usePushes } from "@/notifications/realtime";
+
+const TOASTED_KINDS: Kind[] = [
+  "waiting-list-offer",
+  "waiting-list-updated",
+  "resale-updated",
+  "transfer-accepted",
+  "transfer-expired",
+  "received-ticket-revoked",
+];
+
+export function useNotificationToasts(): void {
+  usePushes(({ data: { type, metadata = {} } }) => {
+    const kind = TOASTED_KINDS.find((candidate) => candidate === type);
+    if (!kind) return;
+    const content = notificationContent({ type: kind, metadata });
+    showToast(t(content.key, messageValues(content, 0, "", t("notifications.unknownEvent"))));
+  });
+}

@@ -1,0 +1,104 @@
+<script setup lang="ts">
+/** One of the user's tickets, with its state and the actions that are possible for it. */
+import { computed } from "vue";
+import type { Event } from "@/events/queries";
+import AppIcon from "@/kit/components/AppIcon.vue";
+import { t } from "@/kit/language";
+import { formatDateTime } from "@/kit/time";
+import { typeName } from "@/ticketing/offers";
+import { useSaleTerms, useTicketTypes } from "@/ticketing/queries";
+import ReturnTicket from "@/ticketing/tickets/ReturnTicket.vue";
+import { ticketStatusLabel } from "@/ticketing/ticketStatus";
+import { useSentTransfers } from "@/ticketing/transfers/queries";
+import TransferTicket from "@/ticketing/transfers/TransferTicket.vue";
+import type { Ticket } from "@/ticketing/types";
+import ResellTicket from "@/ticketing/waiting-list/ResellTicket.vue";
+import { canResell, costMoney } from "@/ticketing/waiting-list/rules";
+
+const { ticket, event } = defineProps<{ ticket: Ticket; event: Event | undefined }>();
+const emit = defineEmits<{ show: [] }>();
+
+const isListed = computed(() => ticket.resaleStatus === "listed");
+const canChangeHolder = computed(() => {
+  if (!event || event.isHidden || !(ticket.code || isListed.value)) return false;
+  return event.status === "PUBLISHED" || Boolean(event.ongoing);
+});
+const { data: terms } = useSaleTerms(() => (canChangeHolder.value ? ticket.eventId : ""));
+const { data: types } = useTicketTypes(() =>
+  canChangeHolder.value && costMoney(ticket) ? ticket.eventId : "",
+);
+const transfers = useSentTransfers();
+const transfer = computed(() =>
+  transfers.value.find(({ ticketId, status }) => ticketId === ticket.id && status === "offered"),
+);
+// An open link can still be withdrawn after the organizer has switched transfers off.
+const showsTransfer = computed(
+  () => ticket.code && (transfer.value || (canChangeHolder.value && terms.value?.allowsTransfers)),
+);
+const showsResale = computed(() => {
+  if (isListed.value) return true;
+  const type = types.value?.find(({ id }) => id === ticket.ticketTypeId);
+  return !transfer.value && type && terms.value && canResell(ticket, type, terms.value);
+});
+const showsReturn = computed(
+  () => ticket.code && !costMoney(ticket) && event?.status === "PUBLISHED",
+);
+const note = computed(() => {
+  if (isListed.value) return t("resale.notValid");
+  if (ticket.resaleStatus === "resold")
+    return t(ticket.isReceived ? "resale.resoldForBuyer" : "resale.resoldNote");
+  if (!transfer.value || !ticket.code) return "";
+  return t("transfers.pending", { moment: formatDateTime(transfer.value.expiresAt) });
+});
+</script>
+
+<template>
+  <li class="stack small">
+    <div class="row apart">
+      <span class="text">
+        <span class="strong">{{ ticket.attendeeName }}</span>
+        <span class="quiet small line">
+          {{ [typeName(ticket.type), ticketStatusLabel(ticket)].filter(Boolean).join(" · ") }}
+        </span>
+        <span class="quiet small line">
+          {{
+            ticket.isReceived
+              ? t("transfers.received")
+              : t("ticketing.order", { number: ticket.orderNumber })
+          }}
+        </span>
+      </span>
+      <button v-if="ticket.code" type="button" class="button main" @click="emit('show')">
+        <AppIcon name="ticket" />{{ t("ticketing.show") }}
+        <span class="unseen">{{ ticket.attendeeName }}</span>
+      </button>
+    </div>
+    <p v-if="note" class="notice small">{{ note }}</p>
+    <div v-if="showsTransfer || showsResale || showsReturn" class="row small">
+      <TransferTicket v-if="showsTransfer" :ticket="ticket" :transfer="transfer" />
+      <ResellTicket v-if="showsResale" :ticket="ticket" />
+      <ReturnTicket v-if="showsReturn" :ticket="ticket" />
+    </div>
+  </li>
+</template>
+
+<style scoped>
+li + li {
+  padding-block-start: var(--gap);
+  border-block-start: 1px solid var(--line);
+}
+
+.main {
+  flex: none;
+}
+
+.text {
+  flex: 1 1 8rem;
+  min-inline-size: 0;
+  overflow-wrap: anywhere;
+}
+
+.line {
+  display: block;
+}
+</style>
