@@ -19,6 +19,7 @@ async function chooseTwoTickets(page: Page): Promise<void> {
 }
 
 async function register(page: Page, email: string): Promise<void> {
+  await page.getByRole("button", { name: "New account" }).click();
   await page.getByLabel("Full name").fill("Nora Bellini");
   await page.getByLabel("Email", { exact: true }).fill(email);
   await page.getByLabel("Password", { exact: true }).fill(PASSWORD);

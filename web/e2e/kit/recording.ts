@@ -53,6 +53,9 @@ async function replayResponses(page: Page, role: Role): Promise<string[]> {
   });
   // Stub the mark-as-read request. It is sent after two seconds, so only slow runs would record it.
   await page.route("**/v2/notifications/read", (route) => route.fulfill({ status: 204 }));
+  await page.route("**/guest-checkout/claims", (route) =>
+    route.fulfill({ json: { claimedCount: 0 } }),
+  );
   return unrecorded;
 }
 

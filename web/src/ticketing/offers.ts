@@ -3,8 +3,11 @@ import { shallowRef, triggerRef, watch, watchEffect } from "vue";
 import { t } from "@/kit/language";
 import { formatMoney, formatPrice } from "@/kit/money";
 import { parseUtc, formatDateTime } from "@/kit/time";
-import { useTicketTypes } from "@/ticketing/queries";
 import type { TicketType } from "@/ticketing/types";
+import type { Offer } from "@/ticketing/waiting-list/rules";
+
+/** A ticket type with the buyer's waiting list offer, which `availableQuantity` includes. */
+export type BuyerTicketType = TicketType & { offer?: Offer };
 
 const LOW_STOCK = 10;
 /** The maximum number of tickets in one order. */
@@ -17,14 +20,14 @@ const MAX_REFETCHES = 8;
 /** A reactive clock. `triggerRef(clock)` recomputes everything that has read the time. */
 const clock = shallowRef(() => Date.now());
 
-/** Queries an event's ticket types and updates them when a sale starts, ends or changes price. */
-export function useOffers(eventId: () => string) {
-  const types = useTicketTypes(eventId);
-
+/** Updates the labels and refetches the types when a sale starts, ends or changes price. */
+export function useSaleClock(types: () => TicketType[], refetch: () => unknown): void {
   watchEffect((onCleanup) => {
     const now = clock.value();
     const next = Math.min(
-      ...(types.data.value ?? []).flatMap(changeTimes).filter((time) => time > now),
+      ...types()
+        .flatMap(changeTimes)
+        .filter((time) => time > now),
     );
     if (next === Infinity) return;
     const timer = setTimeout(() => triggerRef(clock), Math.min(next - now, MAX_WAIT_MS));
@@ -33,23 +36,42 @@ export function useOffers(eventId: () => string) {
 
   // Poll until the server returns the new price, because its clock may be behind the device's.
   watch(
-    () => types.data.value?.some((type) => type.price !== priceAt(type, clock.value())),
+    () => types().some((type) => type.price !== priceAt(type, clock.value())),
     (isOutdated, _previous, onCleanup) => {
       for (let tries = 0; isOutdated && tries < MAX_REFETCHES; tries++) {
-        const timer = setTimeout(() => types.refetch(), REFETCH_MS * 2 ** tries);
+        const timer = setTimeout(refetch, REFETCH_MS * 2 ** tries);
         onCleanup(() => clearTimeout(timer));
       }
     },
     { immediate: true },
   );
-
-  return types;
 }
 
-/** Returns the total for one ticket at a time. During an upgrade, old pods send no totals. */
-function priceAt({ phases, lastPrice, lastTotalPrice }: TicketType, time: number): number {
-  const phase = phases.find(({ until }) => time < parseUtc(until).getTime());
-  return phase ? (phase.totalPrice ?? phase.price) : (lastTotalPrice ?? lastPrice);
+/** Adds the tickets that the waiting list offers to the buyer to the available ones. */
+export function withOffers(types: TicketType[], offers: Offer[]): BuyerTicketType[] {
+  return types.map((type) => {
+    const offer = offers.find(({ ticketTypeId }) => ticketTypeId === type.id);
+    if (!offer) return type;
+    return { ...type, offer, availableQuantity: type.availableQuantity + offer.quantity };
+  });
+}
+
+/** Returns the phases that have not ended at a time. Only the server knows the sold quantity. */
+function openPhases({ phases, currentPhase }: TicketType, time: number) {
+  return phases.filter(
+    ({ until, quantity }, index) =>
+      (!until || time < parseUtc(until).getTime()) &&
+      (!quantity || index >= (currentPhase ?? Infinity)),
+  );
+}
+
+/**
+ * Returns the total for one ticket at a time. During an upgrade, old pods send no totals.
+ * @param phasesAhead 1 returns the price that follows.
+ */
+function priceAt(type: TicketType, time: number, phasesAhead = 0): number {
+  const phase = openPhases(type, time)[phasesAhead];
+  return phase ? (phase.totalPrice ?? phase.price) : (type.lastTotalPrice ?? type.lastPrice);
 }
 
 /** Returns the times at which a sale starts, ends or changes price, in epoch milliseconds. */
@@ -65,6 +87,8 @@ export function unavailableReason(type: TicketType, now = clock.value()): string
   }
   if (type.saleEnd && now >= parseUtc(type.saleEnd).getTime()) return t("ticketing.salesEnded");
   if (type.availableQuantity) return "";
+  // Released tickets go to the waiting list, so checking back would not help.
+  if (type.waitingQuantity) return t("ticketing.soldOut");
   const paid = type.soldQuantity - type.heldQuantity;
   return t(
     paid < (type.requestedQuantity ?? type.totalQuantity)
@@ -88,18 +112,22 @@ export function maxQuantity(type: TicketType): number {
 }
 
 /** Returns notes for buyers about low stock, the next price, the sale end and the buyer limit. */
-export function offerNotes(type: TicketType, now = clock.value()): string[] {
+export function offerNotes(type: BuyerTicketType, now = clock.value()): string[] {
   const reason = unavailableReason(type, now);
   if (reason) return [reason];
-  const phase = type.phases.find(({ until }) => now < parseUtc(until).getTime());
+  const { availableQuantity, leftAtPrice, offer } = type;
+  const until = openPhases(type, now)[0]?.until;
+  const next = formatMoney(priceAt(type, now, 1), type.currency);
+  const endsByQuantity = leftAtPrice && leftAtPrice < availableQuantity;
   return [
-    type.availableQuantity <= LOW_STOCK && t("ticketing.left", { count: type.availableQuantity }),
-    phase &&
-      t("ticketing.phase", {
-        price: priceLabel(type),
-        moment: formatDateTime(phase.until),
-        next: formatMoney(priceAt(type, parseUtc(phase.until).getTime()), type.currency),
+    offer &&
+      t("ticketing.offeredUntil", {
+        count: offer.quantity,
+        moment: formatDateTime(offer.expiresAt),
       }),
+    !offer && availableQuantity <= LOW_STOCK && t("ticketing.left", { count: availableQuantity }),
+    endsByQuantity && t("ticketing.leftAtPrice", { count: leftAtPrice, next }),
+    until && t("ticketing.phase", { price: priceLabel(type), moment: formatDateTime(until), next }),
     type.saleEnd && t("ticketing.saleUntil", { moment: formatDateTime(type.saleEnd) }),
     type.buyerLimit && t("ticketing.limit", { count: type.buyerLimit }),
   ].filter((note) => typeof note === "string" && note !== "") as string[];

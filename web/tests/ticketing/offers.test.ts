@@ -1,12 +1,42 @@
 import { expect, it, vi } from "vitest";
-import { permittedTypes } from "@/ticketing/offers";
+import { maxQuantity, offerNotes, permittedTypes, withOffers } from "@/ticketing/offers";
 import type { TicketType } from "@/ticketing/types";
 
-vi.mock("@/ticketing/queries", () => ({}));
+vi.mock("@/kit/language", () => ({
+  locale: { value: "en-GB" },
+  t: (key: string, values = {}) => [key, ...Object.values(values)].join(" "),
+}));
+
+const PHASED = {
+  id: "ett_1",
+  currency: "EUR",
+  availableQuantity: 100,
+  lastPrice: 20,
+  phases: [
+    { quantity: 50, price: 10 },
+    { quantity: 80, price: 15 },
+  ],
+} as TicketType;
 
 it("offers only free tickets while paid sales are stopped", () => {
   const types = [{ price: 0 }, { price: 15 }] as TicketType[];
   expect(permittedTypes(types, { paidSalesStopped: true })).toEqual([{ price: 0 }]);
   expect(permittedTypes(types, {})).toEqual(types);
   expect(permittedTypes(types)).toEqual(types);
+});
+
+it.each([
+  [{ currentPhase: 0, leftAtPrice: 12 }, ["ticketing.leftAtPrice 12 €15"]],
+  [{ currentPhase: 1, leftAtPrice: 30 }, ["ticketing.leftAtPrice 30 €20"]],
+  [{ currentPhase: 1, leftAtPrice: 30, availableQuantity: 30 }, []],
+  [{}, []],
+])("announces the next price of a quantity phase for %j", (fields, notes) => {
+  expect(offerNotes({ ...PHASED, ...fields })).toEqual(notes);
+});
+
+it("makes only the offered tickets of a sold-out type available", () => {
+  const soldOut = { ...PHASED, availableQuantity: 0 };
+  const offer = { ticketTypeId: "ett_1", quantity: 2, expiresAt: "2099-01-01T20:00:00Z" };
+  const types = withOffers([soldOut, { ...soldOut, id: "ett_2" }], [offer]);
+  expect(types.map(maxQuantity)).toEqual([2, 0]);
 });

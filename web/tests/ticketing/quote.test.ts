@@ -15,7 +15,7 @@ const WITH_FEE = { price: 35.22, basePrice: 34, vatRate: 7 };
 const quoteOf = (amount: number) => ({ total: { amount, currency: "EUR" } });
 
 /** Selects two tickets of one type. */
-function select(fields: Partial<TicketType>) {
+function select(fields: Partial<TicketType>, code?: string) {
   const type = ref({ id: "ett_1", ...fields } as TicketType);
   const item = { ticketTypeId: "ett_1", attendeeName: "" };
   const app = createApp({}).use(createPinia()).use(PiniaColada);
@@ -24,6 +24,7 @@ function select(fields: Partial<TicketType>) {
       "event_1",
       () => [type.value],
       () => [item, item],
+      () => code,
     );
   const pricing = app.runWithContext(() => effectScope().run(useSelectionQuote));
   if (!pricing) throw new Error("The effect scope is inactive.");
@@ -76,4 +77,18 @@ it("requests a new quote when the listed price changes", async () => {
   await pricing.confirmTotal();
   pricing.type.value = { ...pricing.type.value, price: 41.37, basePrice: 40 };
   await vi.waitFor(() => expect(pricing.total.value).toBe(82.37));
+});
+
+it("waits for the discounted total, also without fee and VAT", async () => {
+  get.mockResolvedValue(quoteOf(16));
+  const pricing = select({ price: 10, basePrice: 10, vatRate: 0 }, "FRIENDS");
+  expect(await pricing.confirmTotal()).toBe(16);
+  expect(get.mock.calls[0]?.[1].params.query.code).toBe("FRIENDS");
+});
+
+it("shows the higher total of a selection that spans two phases before it is paid", async () => {
+  get.mockResolvedValue(quoteOf(25));
+  const pricing = select({ price: 10, basePrice: 10, vatRate: 0, leftAtPrice: 1 });
+  await expect(pricing.confirmTotal()).rejects.toMatchObject({ code: "price-changed" });
+  expect(await pricing.confirmTotal()).toBe(25);
 });

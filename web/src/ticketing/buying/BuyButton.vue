@@ -2,6 +2,7 @@
 /** The link to the checkout. On phones it sticks to the bottom of the screen. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
+import { usePromotion } from "@/ticketing/buying/promotion";
 import { priceLabel } from "@/ticketing/offers";
 import type { TicketType } from "@/ticketing/types";
 
@@ -19,7 +20,12 @@ const fromPrice = computed(() =>
 const label = computed(() =>
   t(cheapest.value.price ? "ticketing.get" : "ticketing.getWithoutPaying"),
 );
-const checkout = computed(() => ({ name: "checkout", params: { id: eventId } }));
+const promotion = usePromotion();
+const checkout = computed(() => ({
+  name: "checkout",
+  params: { id: eventId },
+  query: promotion.value,
+}));
 </script>
 
 <template>

@@ -7,25 +7,30 @@ import { t } from "@/kit/language";
 import MeasureNotice from "@/moderation/MeasureNotice.vue";
 import BuyButton from "@/ticketing/buying/BuyButton.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
+import PromoCodeField from "@/ticketing/buying/PromoCodeField.vue";
+import { usePromotion } from "@/ticketing/buying/promotion";
 import { heldItems } from "@/ticketing/buying/purchase";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
-import { permittedTypes, useOffers, unavailableReason } from "@/ticketing/offers";
+import { useBuyerTicketTypes } from "@/ticketing/buying/ticketTypes";
+import { permittedTypes, unavailableReason } from "@/ticketing/offers";
 import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
 import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
 import { useSaleTerms } from "@/ticketing/queries";
+import WaitingListPanel from "@/ticketing/waiting-list/WaitingListPanel.vue";
 import { userId } from "@/users/session";
 
 const { event } = defineProps<{ event: Event }>();
 
-const types = useOffers(() => event.eventId);
-const { data: terms } = useSaleTerms(() => (types.data.value?.length ? event.eventId : ""));
+const { query, promo, publicTypes, types } = useBuyerTicketTypes(() => event.eventId);
+const promotion = usePromotion();
+const { data: terms } = useSaleTerms(() => (types.value.length ? event.eventId : ""));
 const isOrganizer = computed(() =>
   [event.creatorId, ...event.collaboratorIds].includes(userId.value),
 );
 const onSale = computed(() =>
-  permittedTypes(types.data.value ?? [], terms.value).filter((type) => !unavailableReason(type)),
+  permittedTypes(types.value, terms.value).filter((type) => !unavailableReason(type)),
 );
-const paidType = computed(() => types.data.value?.find(({ price }) => price > 0));
+const paidType = computed(() => types.value.find(({ price }) => price > 0));
 // The event may be sold out only because this user holds the last tickets.
 const hasHold = computed(() => heldItems(event.eventId).length > 0);
 </script>
@@ -37,25 +42,36 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
       <MeasureNotice v-if="isOrganizer" kind="salesStopped" :owner-id="event.creatorId" />
       <p v-else class="notice">{{ t("moderation.error.sales-stopped") }}</p>
     </template>
-    <QueryResult v-else v-slot="{ data }" :query="types">
-      <p v-if="!data.length">
+    <div v-else-if="promo.isChecking.value" class="skeleton" aria-busy="true" />
+    <QueryResult v-else :query="query">
+      <p v-if="!types.length">
         {{ event.isFree ? t("ticketing.freeEntry") : t("ticketing.notSoldOnline") }}
       </p>
       <ul v-else class="offers">
-        <TicketOffer v-for="type in data" :key="type.id" :type="type" />
+        <TicketOffer v-for="type in types" :key="type.id" :type="type" />
       </ul>
       <template v-if="paidType && terms?.paidSalesStopped">
         <MeasureNotice v-if="isOrganizer" kind="paidSalesStopped" :owner-id="event.creatorId" />
         <p v-else class="notice">{{ t("ticketing.paidSalesStopped") }}</p>
       </template>
-      <p v-if="isOrganizer && data.length" class="quiet small">{{ t("ticketing.ownEvent") }}</p>
+      <!-- Without tickets on sale, there is no link to the checkout and its field for a code. -->
+      <PromoCodeField
+        v-if="promo.code.value || (!onSale.length && !isOrganizer)"
+        :promo="promo"
+        :has-hold="hasHold"
+      />
+      <p v-if="isOrganizer && types.length" class="quiet small">{{ t("ticketing.ownEvent") }}</p>
       <BuyButton v-else-if="onSale.length" :event-id="event.eventId" :types="onSale" />
       <p v-else-if="hasHold">
-        <RouterLink :to="{ name: 'checkout', params: { id: event.eventId } }" class="button main">
+        <RouterLink
+          :to="{ name: 'checkout', params: { id: event.eventId }, query: promotion }"
+          class="button main"
+        >
           {{ t("ticketing.completePayment") }}
         </RouterLink>
       </p>
-      <OtherHolds v-if="!onSale.length" :event-id="event.eventId" :types="data" />
+      <OtherHolds v-if="!onSale.length" :event-id="event.eventId" :types="types" />
+      <WaitingListPanel v-if="!isOrganizer" :event-id="event.eventId" :ticket-types="publicTypes" />
       <template v-if="paidType">
         <CurrencyChoice :event-currency="paidType.currency" />
         <EventRefundPolicy :event-id="event.eventId" />
@@ -65,6 +81,10 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
 </template>
 
 <style scoped>
+.skeleton {
+  min-block-size: 12rem;
+}
+
 .offers li:last-child {
   border: 0;
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The checkout form: ticket quantities, attendee names, the total and the buyer's account. */
+/** The checkout form: ticket quantities, attendee names, the total and the buyer's details. */
 import { useMutation } from "@pinia/colada";
 import { computed, nextTick, ref, useTemplateRef, watch, watchEffect } from "vue";
 import { ApiError } from "@/api/errors";
@@ -8,13 +8,17 @@ import AttendeeNames from "@/ticketing/buying/AttendeeNames.vue";
 import CheckoutAccount from "@/ticketing/buying/CheckoutAccount.vue";
 import CheckoutTotal from "@/ticketing/buying/CheckoutTotal.vue";
 import { checkoutErrorMessage } from "@/ticketing/buying/errors";
+import type { PromoCodeState } from "@/ticketing/buying/promoCode";
+import PromoCodeField from "@/ticketing/buying/PromoCodeField.vue";
+import { usePromotion } from "@/ticketing/buying/promotion";
 import { buy, heldItems, isUnordered, type Item } from "@/ticketing/buying/purchase";
 import QuantityField from "@/ticketing/buying/QuantityField.vue";
 import { useQuote } from "@/ticketing/buying/quote";
 import { useSelection } from "@/ticketing/buying/selection";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
 import { useResumeWhenVerified } from "@/ticketing/buying/verification";
-import { MAX_TICKETS, maxQuantity, typeName } from "@/ticketing/offers";
+import { forgetGuestBuyer, useGuestBuyer } from "@/ticketing/guests/storage";
+import { MAX_TICKETS, maxQuantity, typeName, type BuyerTicketType } from "@/ticketing/offers";
 import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
 import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
 import type { TicketType } from "@/ticketing/types";
@@ -22,7 +26,11 @@ import { session, signOut, userId } from "@/users/session";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 
-const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>();
+const { eventId, types, promo } = defineProps<{
+  eventId: string;
+  types: BuyerTicketType[];
+  promo: PromoCodeState;
+}>();
 const emit = defineEmits<{ changed: [] }>();
 
 /** The ticket types, with the buyer's own held tickets counted as available. */
@@ -35,14 +43,24 @@ const offered = computed(() =>
 const form = useTemplateRef("form");
 const payButton = useTemplateRef("payButton");
 const refundPolicy = useTemplateRef<InstanceType<typeof EventRefundPolicy>>("refundPolicy");
-const items = useSelection(eventId, defaultItems());
+const defaults = defaultItems();
+const items = useSelection(eventId, structuredClone(defaults));
 const isSubmitted = ref(false);
 const isWaiting = ref(false);
 const currency = computed(() => types[0]?.currency ?? "USD");
+const hasTickets = computed(() => items.value.length > 0 || offered.value.some(maxQuantity));
+const guest = useGuestBuyer();
+const isIdentified = computed(() => Boolean(userId.value || guest.value.address.token));
+const recipient = computed(
+  () => (session.value ? session.value.account : guest.value.address).email,
+);
+const promotion = usePromotion();
+const code = computed(() => promo.benefit.value?.code);
 const pricing = useQuote(
   eventId,
   () => types,
   () => items.value,
+  () => code.value,
 );
 const { quote, total } = pricing;
 
@@ -54,17 +72,16 @@ const { mutate, error, isLoading, reset } = useMutation({
   mutation: async () => {
     // The buyer can change the selection while the quote is loading.
     const selection = items.value;
+    const sentPromotion = { code: code.value, ref: promotion.value.ref };
     // A quote that arrives after the click may contain a policy that the buyer has not seen.
     const expectedRefundPolicy = total.value ? refundPolicy.value?.tiers : undefined;
     const expectedTotal = await pricing.confirmTotal();
-    return buy(eventId, selection, () => (isWaiting.value = true), {
-      expectedTotal,
-      expectedCurrency: currency.value,
-      expectedRefundPolicy,
-    });
+    const shownTerms = { expectedTotal, expectedCurrency: currency.value, expectedRefundPolicy };
+    return buy(eventId, selection, () => (isWaiting.value = true), shownTerms, sentPromotion);
   },
   onSuccess: ({ url }) => location.assign(url),
   onError: (failure) => {
+    if (failure instanceof ApiError && failure.code === "invalid-guest-token") void editGuest();
     if (!(failure instanceof ApiError && [404, 409].includes(failure.status))) return;
     emit("changed");
     pricing.refetch();
@@ -77,7 +94,31 @@ useResumeWhenVerified(
   () => needsVerification(error.value),
   () => isUnordered(eventId, items.value) && pay(),
 );
-watch(userId, (id) => id || reset());
+watch(userId, (id) => {
+  // The device's next user must not see a guest's details.
+  guest.value = { name: "", address: { email: "" } };
+  forgetGuestBuyer();
+  if (!id) reset();
+});
+// Another code leads to another total, so the previous error no longer applies.
+watch(promo.code, () => isLoading.value || reset());
+watch(
+  pricing.rejection,
+  (rejection) => rejection?.code === "invalid-promo-code" && promo.refetch(),
+);
+// Offers load after the form has opened. Preselect each one once.
+watch(
+  () => types.flatMap(({ id, offer }) => (offer ? id : [])).join(),
+  () => {
+    if (!types.some(({ offer }) => offer)) return;
+    // The buyer came for the offer, and has not chosen the default ticket.
+    if (JSON.stringify(items.value) === JSON.stringify(defaults)) items.value = [];
+    for (const type of types) {
+      if (type.offer && !count(type)) setCount(type, type.offer.quantity);
+    }
+  },
+  { immediate: true },
+);
 // Drop items of deleted ticket types, which no longer have a field for removing them.
 watchEffect(() => {
   const stillOffered = items.value.filter((item) =>
@@ -88,8 +129,8 @@ watchEffect(() => {
 
 /** Preselects one ticket if exactly one ticket type is on sale. */
 function defaultItems(): Item[] {
-  const onSale = types.filter(maxQuantity);
-  return onSale.length === 1 && onSale[0] ? [{ ticketTypeId: onSale[0].id, attendeeName: "" }] : [];
+  const [type, ...others] = types.filter(maxQuantity);
+  return type && !type.offer && !others.length ? [{ ticketTypeId: type.id, attendeeName: "" }] : [];
 }
 
 function count({ id }: TicketType): number {
@@ -118,6 +159,13 @@ function quantityError(type: TicketType): string {
   return isSubmitted.value && isFirst && !items.value.length ? t("ticketing.chooseOne") : "";
 }
 
+/** Reopens the form for a guest's name and email address. */
+async function editGuest(): Promise<void> {
+  guest.value.address = { email: guest.value.address.email };
+  await nextTick();
+  document.querySelector<HTMLElement>("#content input[type=email]")?.focus();
+}
+
 async function continueAfterSignIn(): Promise<void> {
   await nextTick();
   // The button is missing if the visitor left the page during the sign-in.
@@ -129,9 +177,9 @@ async function continueAfterSignIn(): Promise<void> {
 async function pay(): Promise<void> {
   isSubmitted.value = true;
   await nextTick();
-  const invalidField = form.value?.querySelector<HTMLElement>("[aria-invalid]");
+  const invalidField = form.value?.querySelector<HTMLElement>(".offers [aria-invalid]");
   if (invalidField) invalidField.focus();
-  else if (userId.value && items.value.length && !isLoading.value) mutate();
+  else if (isIdentified.value && items.value.length && !isLoading.value) mutate();
 }
 </script>
 
@@ -151,8 +199,16 @@ async function pay(): Promise<void> {
       </TicketOffer>
     </ul>
     <AttendeeNames v-if="items.length" v-model="items" :types="types" />
-    <CheckoutTotal :pricing="pricing" :currency="currency" :count="items.length" />
-    <template v-if="types.some(({ price }) => price > 0)">
+    <PromoCodeField :promo="promo" :has-hold="heldItems(eventId).length > 0" />
+    <CheckoutTotal
+      v-if="hasTickets"
+      :pricing="pricing"
+      :currency="currency"
+      :count="items.length"
+      :types="types"
+      :code="code"
+    />
+    <template v-if="hasTickets && types.some(({ price }) => price > 0)">
       <CurrencyChoice :event-currency="currency" />
       <EventRefundPolicy
         ref="refundPolicy"
@@ -160,25 +216,33 @@ async function pay(): Promise<void> {
         :quoted-tiers="quote?.refundPolicy"
       />
     </template>
-    <template v-if="session">
-      <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
-      <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />
-      <p v-else-if="error" class="notice bad" role="alert">{{ checkoutErrorMessage(error) }}</p>
+    <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
+    <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />
+    <p v-else-if="error && !pricing.rejection.value" class="notice bad" role="alert">
+      {{ checkoutErrorMessage(error) }}
+    </p>
+    <template v-if="isIdentified && hasTickets">
       <button ref="payButton" class="button main" :aria-disabled="isLoading">
         {{ submitLabel }}
       </button>
       <p class="row apart small">
         <span class="quiet recipient">{{
-          t("checkout.recipient", { email: session.account.email ?? "" })
+          t("checkout.recipient", { email: recipient ?? "" })
         }}</span>
-        <button type="button" class="button plain" @click="signOut">
+        <button v-if="session" type="button" class="button plain" @click="signOut">
           {{ t("checkout.switchAccount") }}
+        </button>
+        <button v-else type="button" class="button plain" @click="editGuest">
+          {{ t("guestCheckout.changeDetails") }}
         </button>
       </p>
     </template>
   </form>
   <CheckoutAccount
-    v-if="!session"
+    v-if="!isIdentified && hasTickets"
+    v-model:name="guest.name"
+    v-model:address="guest.address"
+    :event-id="eventId"
     :submit-label="submitLabel"
     :after-sign-in="continueAfterSignIn"
   />

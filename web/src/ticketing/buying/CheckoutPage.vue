@@ -11,21 +11,25 @@ import { t } from "@/kit/language";
 import SellerDetails from "@/moderation/verification/SellerDetails.vue";
 import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
+import PromoCodeField from "@/ticketing/buying/PromoCodeField.vue";
+import { usePromotion } from "@/ticketing/buying/promotion";
 import { heldItems } from "@/ticketing/buying/purchase";
+import { useBuyerTicketTypes } from "@/ticketing/buying/ticketTypes";
 import UnpaidOrder from "@/ticketing/buying/UnpaidOrder.vue";
-import { permittedTypes, useOffers } from "@/ticketing/offers";
+import { permittedTypes } from "@/ticketing/offers";
 import { useSaleTerms } from "@/ticketing/queries";
 import PurchaseLayout from "@/ticketing/tickets/PurchaseLayout.vue";
+import WaitingListPanel from "@/ticketing/waiting-list/WaitingListPanel.vue";
 import { restoreSession, userId } from "@/users/session";
 
 const id = String(useRoute().params.id);
 const eventQuery = useEvent(() => id);
-const types = useOffers(() => id);
+const { query, promo, publicTypes, types, refetch } = useBuyerTicketTypes(() => id);
+const promotion = usePromotion();
 const { data: terms } = useSaleTerms(() => id);
 const offered = computed(() => {
-  const allTypes = types.data.value ?? [];
   // A buyer can still pay for tickets that were reserved before paid sales stopped.
-  return heldItems(id).length ? allTypes : permittedTypes(allTypes, terms.value);
+  return heldItems(id).length ? types.value : permittedTypes(types.value, terms.value);
 });
 // The stored selection belongs to a user, so the form must know who is signed in.
 const isSessionKnown = ref(false);
@@ -48,25 +52,33 @@ void restoreSession().then(() => (isSessionKnown.value = true));
         <p v-else-if="terms?.salesStopped" class="notice" role="alert">
           {{ t("moderation.error.sales-stopped") }}
         </p>
-        <div v-else-if="!isSessionKnown" aria-busy="true" />
+        <!-- The form would drop the selected hidden tickets if it opened before the code's check. -->
+        <div v-else-if="!isSessionKnown || promo.isChecking.value" aria-busy="true" />
         <template v-else>
-          <UnpaidOrder v-if="userId" :event-id="id" />
-          <QueryResult v-slot="{ data }" :query="types">
-            <OtherHolds :event-id="id" :types="data" />
-            <p v-if="offered.length < data.length" class="notice" role="alert">
+          <UnpaidOrder :key="userId" :event-id="id" />
+          <QueryResult :query="query">
+            <OtherHolds :event-id="id" :types="types" />
+            <p v-if="offered.length < types.length" class="notice" role="alert">
               {{ t("ticketing.paidSalesStopped") }}
             </p>
             <CheckoutForm
               v-if="offered.length"
               :event-id="id"
               :types="offered"
-              @changed="types.refetch()"
+              :promo="promo"
+              @changed="refetch"
             />
-            <EmptyNotice v-else-if="!data.length" :text="t('ticketing.notSoldOnline')">
-              <RouterLink :to="eventRoute(event)" class="button">{{
+            <EmptyNotice v-else-if="!types.length" :text="t('ticketing.notSoldOnline')">
+              <RouterLink :to="{ ...eventRoute(event), query: promotion }" class="button">{{
                 t("ticketing.backToEvent")
               }}</RouterLink>
             </EmptyNotice>
+            <PromoCodeField
+              v-if="!offered.length"
+              :promo="promo"
+              :has-hold="heldItems(id).length > 0"
+            />
+            <WaitingListPanel :event-id="id" :ticket-types="publicTypes" class="panel" />
             <SellerDetails :organization-id="event.creatorId" />
           </QueryResult>
         </template>

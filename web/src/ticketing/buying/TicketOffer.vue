@@ -2,11 +2,16 @@
 /** A ticket type with its price and availability. The slot holds controls such as the quantity. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
-import { includesFee, offerNotes, priceLabel, typeName } from "@/ticketing/offers";
+import {
+  includesFee,
+  offerNotes,
+  priceLabel,
+  typeName,
+  type BuyerTicketType,
+} from "@/ticketing/offers";
 import { useConversion } from "@/ticketing/prices/currency";
-import type { TicketType } from "@/ticketing/types";
 
-const { type } = defineProps<{ type: TicketType }>();
+const { type } = defineProps<{ type: BuyerTicketType }>();
 
 const { approximate } = useConversion(() => type.currency);
 const priceNotes = computed(() =>
@@ -18,6 +23,7 @@ const priceNotes = computed(() =>
   <li class="row apart">
     <div class="text">
       <p class="name">{{ typeName(type.type) }}</p>
+      <p v-if="type.isHidden" class="small strong unlocked">{{ t("codeEntry.unlocked") }}</p>
       <template v-if="$slots.default">
         <p class="strong number">{{ priceLabel(type) }}</p>
         <p v-if="priceNotes.length" class="quiet small">{{ priceNotes.join(" · ") }}</p>
@@ -45,6 +51,10 @@ li {
 
 .name {
   font: 700 var(--step-1) / 1.2 var(--display);
+}
+
+.unlocked {
+  color: var(--good);
 }
 
 .cost {

@@ -14,6 +14,7 @@ import {
   releaseHold,
   loadPurchase,
 } from "@/ticketing/buying/purchase";
+import { fetchGuestOrder } from "@/ticketing/guests/api";
 import { fetchOrder } from "@/ticketing/queries";
 
 const { eventId } = defineProps<{ eventId: string }>();
@@ -24,7 +25,11 @@ const hold = ref(purchase?.hold);
 const now = ref(Date.now());
 const { data, refetch } = useQuery({
   key: () => ["ticketing", "orders", hold.value?.orderId ?? ""],
-  query: () => fetchOrder(hold.value?.orderId ?? ""),
+  query: async () => {
+    const { orderId = "", orderToken } = hold.value ?? {};
+    if (!orderToken) return fetchOrder(orderId);
+    return (await fetchGuestOrder({ orderId, token: orderToken })).order;
+  },
   enabled: () => hold.value !== undefined,
   staleTime: 0,
 });
@@ -34,6 +39,12 @@ const isExpired = computed(() => minutesLeft.value <= 0);
 const isExpiring = computed(() => !isExpired.value && minutesLeft.value <= WARN_MINUTES);
 const status = computed(() => data.value?.status.value);
 const until = computed(() => formatTime(new Date(hold.value?.until ?? 0).toISOString()));
+
+const ticketsRoute = computed(() =>
+  hold.value?.orderToken
+    ? { name: "guestOrder", params: { id: hold.value.orderId } }
+    : { name: "tickets" },
+);
 
 const cache = useQueryCache();
 const notice = useTemplateRef("notice");
@@ -93,9 +104,7 @@ watch(
     <template v-if="status === 'COMPLETED'">
       <p>{{ t("ticketing.alreadyBought") }}</p>
       <p>
-        <RouterLink :to="{ name: 'tickets' }" class="button">{{
-          t("ticketing.yourTickets")
-        }}</RouterLink>
+        <RouterLink :to="ticketsRoute" class="button">{{ t("ticketing.yourTickets") }}</RouterLink>
       </p>
     </template>
     <p v-else-if="data?.isProcessing">{{ t("confirmation.processing.text") }}</p>

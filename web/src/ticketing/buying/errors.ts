@@ -15,6 +15,12 @@ const BY_CODE: Record<string, Key> = {
   "sales-stopped": "moderation.error.sales-stopped",
   "account-suspended": "moderation.error.account-suspended",
   "payment-rejected": "ticketing.amountRejected",
+  "invalid-promo-code": "codeEntry.noLongerValid",
+  "promo-code-buyer-limit": "codeEntry.buyerLimit",
+  "promo-code-resale": "codeEntry.resale",
+  "promo-code-ticket-limit": "codeEntry.ticketLimit",
+  "too-many-guesses": "codeEntry.tooManyGuesses",
+  "invalid-guest-token": "guestCheckout.tokenExpired",
 };
 const BY_STATUS: Record<number, Key> = {
   0: "ticketing.offline",

@@ -2,12 +2,15 @@
  * Creates an order exactly once, despite double clicks, multiple tabs and lost responses.
  *
  * The selected tickets and the order's idempotency key stay in user storage until the order is
- * paid.
+ * paid. A guest buyer's are in sessionStorage.
  */
 import { body, ticketing } from "@/api/client";
-import { ApiError } from "@/api/errors";
+import { ApiError, isNotFound } from "@/api/errors";
 import type { components } from "@/api/types/ticketing";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
+import { checkoutUrl, type Promotion } from "@/ticketing/buying/promotion";
+import { bearer, cancelGuestOrder, guestApi } from "@/ticketing/guests/api";
+import { forgetGuestBuyer, loadGuestBuyer, saveOrderToken } from "@/ticketing/guests/storage";
 import { session, userId } from "@/users/session";
 
 export type Item = components["schemas"]["ItemInput"];
@@ -21,9 +24,18 @@ interface Selection {
   key: string;
 }
 
+/** A selection as it was sent. A repeated request must send the same promotion. */
+interface Attempt extends Selection {
+  promotion?: Promotion;
+  /** The name and email address of a guest buyer. */
+  guest?: string;
+}
+
 /** Tickets reserved for an order that awaits payment. */
-export interface Hold extends Selection {
+export interface Hold extends Attempt {
   orderId: string;
+  /** The secret that opens a guest buyer's order. */
+  orderToken?: string;
   /** The URL of the payment page. */
   url: string;
   /** When the hold expires, in milliseconds since the epoch. */
@@ -34,14 +46,15 @@ interface Purchase extends Selection {
   /** The hold from the last checkout. Its items may differ from the current selection. */
   hold?: Hold;
   /** A checkout request with an unknown outcome. The server may be holding its tickets. */
-  unconfirmed?: Selection;
+  unconfirmed?: Attempt;
 }
 
 const MAX_TRIES = 10;
 
 /** Returns the user's unpaid purchase for an event, or `null` if there is none. */
 export function loadPurchase(eventId: string): Purchase | null {
-  return getUserItem<Purchase>(storageKey(eventId));
+  if (userId.value) return getUserItem<Purchase>(storageKey(eventId));
+  return JSON.parse(sessionStorage.getItem(storageKey(eventId)) ?? "null") as Purchase | null;
 }
 
 /** Stores the selected tickets. Only an identical earlier selection reuses its idempotency key. */
@@ -71,7 +84,16 @@ export function startNewOrder(eventId: string, items: Item[]): Purchase {
 }
 
 export function clearPurchase(eventId: string): void {
-  removeUserItem(storageKey(eventId));
+  if (userId.value) removeUserItem(storageKey(eventId));
+  else sessionStorage.removeItem(storageKey(eventId));
+}
+
+/** Forgets the selection and the guest's details, if this tab has placed the order. */
+export function finishGuestPurchase(eventId: string, orderId: string): void {
+  if (loadPurchase(eventId)?.hold?.orderId !== orderId) return;
+  clearPurchase(eventId);
+  forgetGuestBuyer();
+  sessionStorage.removeItem(visitorSelectionKey(eventId));
 }
 
 /**
@@ -84,23 +106,31 @@ export async function buy(
   items: Item[],
   onWait: () => void,
   shownTerms?: ShownTerms,
+  promotion: Promotion = {},
 ): Promise<Hold> {
-  const { key, unconfirmed } = saveSelection(eventId, items);
-  if (unconfirmed && unconfirmed.key !== key) {
+  const { key, unconfirmed, hold } = saveSelection(eventId, items);
+  const guest = userId.value ? undefined : describeGuest();
+  const earlier = [unconfirmed, hold].find((candidate) => candidate?.key === key);
+  // Another code or guest needs a new order. Another `ref` does not.
+  const isChanged =
+    earlier && (earlier.promotion?.code !== promotion.code || earlier.guest !== guest);
+  let attempt: Attempt = earlier && !isChanged ? earlier : { items, key, promotion, guest };
+  if (isChanged) attempt.key = crypto.randomUUID();
+  if (unconfirmed && unconfirmed.key !== attempt.key) {
     await createCheckoutSession(eventId, unconfirmed).catch((error: unknown) => {
       if (!isRejection(error)) throw error;
     });
   }
-  if (loadPurchase(eventId)?.hold?.key !== key) await releaseHold(eventId);
-  let purchase = saveSelection(eventId, items);
+  if (loadPurchase(eventId)?.hold?.key !== attempt.key) await releaseHold(eventId);
+  savePurchase(eventId, { ...loadPurchase(eventId), items, key: attempt.key });
   for (let tries = 1; ; tries += 1) {
     try {
-      return await createCheckoutSession(eventId, purchase, shownTerms);
+      return await createCheckoutSession(eventId, attempt, shownTerms);
     } catch (error) {
       if (!(error instanceof ApiError) || tries === MAX_TRIES) throw error;
       if (error.code === "conflict") {
         // The order for this idempotency key is no longer open, so start a new one.
-        purchase = startNewOrder(eventId, items);
+        attempt = { ...startNewOrder(eventId, items), promotion, guest };
       } else if (error.retryAfter && !isRejection(error)) {
         onWait();
         await new Promise((resolve) => setTimeout(resolve, error.retryAfter * 1_000));
@@ -116,17 +146,31 @@ export async function buy(
 export async function releaseHold(eventId: string): Promise<void> {
   const { items = [], hold } = loadPurchase(eventId) ?? {};
   if (!hold) return;
-  const params = { path: { order_id: hold.orderId } };
-  const order = await body(ticketing.POST("/orders/{order_id}/cancellation", { params }));
+  const isCancelled = await cancelOrder(hold);
   startNewOrder(eventId, items);
-  if (order.status.value !== "CANCELLED") throw new ApiError(409, "paid", "", "paid-meanwhile");
+  if (!isCancelled) throw new ApiError(409, "paid", "", "paid-meanwhile");
+}
+
+/** Cancels an order if it is still unpaid. Returns whether it no longer holds tickets. */
+async function cancelOrder({ orderId, orderToken }: Hold): Promise<boolean> {
+  if (orderToken) {
+    return cancelGuestOrder({ orderId, token: orderToken }).catch((error: unknown) => {
+      // The order was erased or claimed, which must not block a new purchase.
+      if (isNotFound(error)) return true;
+      throw error;
+    });
+  }
+  const params = { path: { order_id: orderId } };
+  const order = await body(ticketing.POST("/orders/{order_id}/cancellation", { params }));
+  return order.status.value === "CANCELLED";
 }
 
 async function createCheckoutSession(
   eventId: string,
-  { items, key }: Selection,
+  { items, key, promotion, guest }: Attempt,
   shownTerms?: ShownTerms,
 ): Promise<Hold> {
+  const attempt = { items, key, promotion, guest };
   const updatePurchase = (changes: Partial<Purchase>) =>
     savePurchase(eventId, {
       items,
@@ -136,46 +180,75 @@ async function createCheckoutSession(
       ...changes,
     });
   const isRetry = loadPurchase(eventId)?.unconfirmed?.key === key;
-  updatePurchase({ unconfirmed: { items, key } });
-  const request = ticketing.POST("/checkout-sessions", {
-    params: { header: { "Idempotency-Key": key } },
-    body: {
-      userId: userId.value,
-      ...shownTerms,
-      items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || buyerName() })),
-      // Omit the language, so that a retry after switching language sends an identical body.
-      successUrl: `${location.origin}/orders/{ORDER_ID}/confirmation`,
-      cancelUrl: `${location.origin}/events/${eventId}/tickets`,
-    },
-  });
-  const { orderId, redirectUrl, expiresAt } = await body(request).catch((error: unknown) => {
+  updatePurchase({ unconfirmed: attempt });
+  const checkout = await sendCheckout(eventId, attempt, shownTerms).catch((error: unknown) => {
     // If a retry fails with a transient error, the first attempt may still hold tickets.
     const wasNotApplied = error instanceof ApiError && !error.isOutcomeUnknown;
     if (isRetry ? isRejection(error) : wasNotApplied) updatePurchase({});
     throw error;
   });
-  const hold = { items, key, orderId, url: redirectUrl, until: expiresAt * 1_000 };
+  const { orderId, orderToken, redirectUrl, expiresAt } = checkout;
+  const hold = { ...attempt, orderId, orderToken, url: redirectUrl, until: expiresAt * 1_000 };
   updatePurchase({ hold });
+  if (orderToken) saveOrderToken(orderId, orderToken);
   return hold;
+}
+
+function sendCheckout(
+  eventId: string,
+  { items, key, promotion = {} }: Attempt,
+  shownTerms?: ShownTerms,
+): Promise<components["schemas"]["CheckoutView"] & { orderToken?: string }> {
+  const params = { header: { "Idempotency-Key": key } };
+  // The URLs omit the language, so that a retry after switching language sends an identical body.
+  const input = {
+    ...shownTerms,
+    ...promotion,
+    items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || buyerName() })),
+    cancelUrl: checkoutUrl(eventId, promotion),
+  };
+  if (userId.value) {
+    const successUrl = `${location.origin}/orders/{ORDER_ID}/confirmation`;
+    const purchase = { ...input, successUrl, userId: userId.value };
+    return body(ticketing.POST("/checkout-sessions", { params, body: purchase }));
+  }
+  // The payment provider receives this URL, so it must not contain the order token.
+  const successUrl = `${location.origin}/guest/orders/{ORDER_ID}`;
+  const headers = bearer(loadGuestBuyer().address.token ?? "");
+  return body(
+    guestApi.POST("/guest-checkout/sessions", { params, headers, body: { ...input, successUrl } }),
+  );
+}
+
+function describeGuest(): string {
+  const { name, address } = loadGuestBuyer();
+  return `${name} <${address.email}>`;
 }
 
 /** Returns whether the server definitely rejected the checkout, so that no tickets are held. */
 function isRejection(error: unknown): boolean {
-  return error instanceof ApiError && (!error.isTransient || error.code === "cool-down");
+  if (!(error instanceof ApiError)) return false;
+  return !error.isTransient || ["cool-down", "too-many-guesses"].includes(error.code);
 }
 
 /** Returns the buyer's name, which is the default attendee name. */
 export function buyerName(): string {
-  return session.value?.profile.name ?? "";
+  return userId.value ? (session.value?.profile.name ?? "") : loadGuestBuyer().name;
 }
 
 function savePurchase(eventId: string, purchase: Purchase): Purchase {
-  setUserItem(storageKey(eventId), purchase);
+  if (userId.value) setUserItem(storageKey(eventId), purchase);
+  else sessionStorage.setItem(storageKey(eventId), JSON.stringify(purchase));
   return purchase;
 }
 
 function areItemsEqual(a: Item[] | undefined, b: Item[]): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
+}
+
+/** Returns the sessionStorage key of a visitor's selection, which survives a sign-in. */
+export function visitorSelectionKey(eventId: string): string {
+  return `selection:${eventId}`;
 }
 
 function storageKey(eventId: string): string {

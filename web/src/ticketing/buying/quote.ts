@@ -9,8 +9,13 @@ import type { TicketType } from "@/ticketing/types";
 
 export type CheckoutQuote = ReturnType<typeof useQuote>;
 
-/** Queries the quote for a selection. Tickets without VAT and booking fee need no request. */
-export function useQuote(eventId: string, types: () => TicketType[], items: () => Item[]) {
+/** Queries the quote for a selection. Tickets at their listed price without VAT need no request. */
+export function useQuote(
+  eventId: string,
+  types: () => TicketType[],
+  items: () => Item[],
+  code: () => string | undefined = () => undefined,
+) {
   const lines = computed(() =>
     types()
       .map((type) => ({
@@ -30,13 +35,29 @@ export function useQuote(eventId: string, types: () => TicketType[], items: () =
   });
   const hasFee = computed(() => lines.value.some(({ type }) => includesFee(type)));
   const hasVat = computed(() => lines.value.some(({ type }) => type.price && type.vatRate));
-  const isNeeded = computed(() => (hasFee.value || hasVat.value) && items().length <= MAX_TICKETS);
+  const spansPhases = computed(() =>
+    lines.value.some(({ type, count }) => count > (type.leftAtPrice ?? Infinity)),
+  );
+  /** Whether the total can differ from the sum of the listed prices. */
+  const decidesTotal = computed(() => hasFee.value || spansPhases.value || Boolean(code()));
+  const isNeeded = computed(
+    () =>
+      (decidesTotal.value || hasVat.value) && tickets.value !== "" && items().length <= MAX_TICKETS,
+  );
+  /** The inputs of the price. A change, such as a new price phase, fetches a new quote. */
+  const priceInputs = () => [
+    listedTotal.value,
+    code() ?? "",
+    spansPhases.value ? lines.value.map(({ type }) => type.leftAtPrice).join() : "",
+  ];
 
   const query = useQuery({
-    // The listed total is in the key so that a new price phase also fetches a new quote.
-    key: () => ["ticketing", "quote", eventId, tickets.value, listedTotal.value],
+    key: () => ["ticketing", "quote", eventId, tickets.value, ...priceInputs()],
     query: () => {
-      const params = { path: { event_id: eventId }, query: { tickets: tickets.value } };
+      const params = {
+        path: { event_id: eventId },
+        query: { tickets: tickets.value, code: code() },
+      };
       return body(ticketing.GET("/events/{event_id}/quote", { params }));
     },
     enabled: () => isNeeded.value,
@@ -46,12 +67,12 @@ export function useQuote(eventId: string, types: () => TicketType[], items: () =
   const total = computed(() => quote.value?.total.amount ?? listedTotal.value);
 
   /**
-   * Returns the total to send as `expectedTotal`. Waits for the quote if the fee depends on it.
+   * Returns the total to send as `expectedTotal`. Waits for the quote if the total depends on it.
    * @throws {ApiError} if the quote fails, or with code `price-changed` if it exceeds the shown total.
    */
   async function confirmTotal(): Promise<number> {
     const shownTotal = total.value;
-    if (quote.value || !hasFee.value) return shownTotal;
+    if (quote.value || !decidesTotal.value) return shownTotal;
     const { data, error } = await query.refresh();
     if (!data) throw error ?? new ApiError(0, "no quote");
     if (data.total.amount > shownTotal) throw new ApiError(409, "price", "", "price-changed");
@@ -61,7 +82,16 @@ export function useQuote(eventId: string, types: () => TicketType[], items: () =
   return {
     quote,
     total,
-    hasFee,
+    hasFee: computed(() => hasFee.value || Boolean(quote.value?.bookingFee?.amount)),
+    decidesTotal,
+    spansPhases,
+    /** The reason why the server rejects the selection or the code. */
+    rejection: computed(() => {
+      const error = isMissing.value ? query.error.value : null;
+      const isRejection =
+        error instanceof ApiError && /promo-code|too-many-guesses/.test(error.code);
+      return isRejection ? error : undefined;
+    }),
     isLoading: computed(() => isMissing.value && (query.isLoading.value || !query.error.value)),
     hasFailed: computed(() => isMissing.value && query.error.value !== null),
     refetch: () => isNeeded.value && void query.refetch(),

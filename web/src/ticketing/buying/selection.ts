@@ -1,6 +1,11 @@
 /** The tickets selected in the checkout, which survive a reload and a sign-in. */
 import { ref, watch, type Ref } from "vue";
-import { loadPurchase, saveSelection, type Item } from "@/ticketing/buying/purchase";
+import {
+  loadPurchase,
+  saveSelection,
+  visitorSelectionKey,
+  type Item,
+} from "@/ticketing/buying/purchase";
 import { userId } from "@/users/session";
 
 /**
@@ -8,7 +13,7 @@ import { userId } from "@/users/session";
  * and moves to user storage when the visitor signs in.
  */
 export function useSelection(eventId: string, defaultItems: Item[]): Ref<Item[]> {
-  const visitorKey = `selection:${eventId}`;
+  const visitorKey = visitorSelectionKey(eventId);
   const visitorItems = JSON.parse(sessionStorage.getItem(visitorKey) ?? "null") as Item[] | null;
   const items = ref(visitorItems ?? loadPurchase(eventId)?.items ?? defaultItems);
 

@@ -34,5 +34,11 @@ watch(userId, (id) => id && redirect(), { immediate: true });
         {{ t("users.signUp") }}
       </RouterLink>
     </p>
+    <p class="row">
+      {{ t("guestOrder.findQuestion") }}
+      <RouterLink :to="{ name: 'guestOrders' }" class="button">{{
+        t("guestOrder.find")
+      }}</RouterLink>
+    </p>
   </div>
 </template>

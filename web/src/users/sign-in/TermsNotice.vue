@@ -2,12 +2,14 @@
 /** Links to the terms that a new user accepts. They open in a new tab to preserve the form. */
 import { t } from "@/kit/language";
 
+const { text = "" } = defineProps<{ text?: string }>();
+
 const TOPICS = ["terms", "privacy"] as const;
 </script>
 
 <template>
   <p class="row small quiet">
-    {{ t("users.termsNotice") }}
+    {{ text || t("users.termsNotice") }}
     <RouterLink
       v-for="topic in TOPICS"
       :key="topic"

@@ -1,0 +1,73 @@
+<script setup lang="ts">
+/** Exports or erases the personal data of a guest buyer's order. */
+import { useMutation } from "@pinia/colada";
+import { ref } from "vue";
+import { ApiError } from "@/api/errors";
+import { body } from "@/api/request";
+import ModalDialog from "@/kit/components/ModalDialog.vue";
+import { t } from "@/kit/language";
+import { downloadDocument } from "@/ticketing/files";
+import { forOrder, guestApi, type OrderAccess } from "@/ticketing/guests/api";
+
+const PATH = "/guest-orders/{order_id}/personal-data";
+
+const { access, orderNumber } = defineProps<{ access: OrderAccess; orderNumber: string }>();
+const emit = defineEmits<{ erased: [] }>();
+
+const isOpen = ref(false);
+const {
+  mutate: erase,
+  isLoading,
+  error,
+} = useMutation({
+  mutation: () =>
+    body(guestApi.DELETE(PATH, forOrder(access))).catch((failure: unknown) => {
+      // An earlier request, whose response was lost, has already invalidated the link.
+      const isErased =
+        failure instanceof ApiError && failure.status === 404 && failure.code !== "order-claimed";
+      if (!isErased) throw failure;
+    }),
+  onSuccess: () => emit("erased"),
+});
+
+function download(): Promise<void> {
+  const request = guestApi.GET(PATH, { ...forOrder(access), parseAs: "blob" });
+  return downloadDocument(body(request), `EvenToNight-${orderNumber}.json`);
+}
+</script>
+
+<template>
+  <section class="panel stack">
+    <h2>{{ t("guestOrder.data.title") }}</h2>
+    <p class="quiet small">{{ t("guestOrder.data.text") }}</p>
+    <p class="row small">
+      <button type="button" class="button" @click="download">
+        {{ t("guestOrder.data.download") }}
+      </button>
+      <button type="button" class="button" @click="isOpen = true">
+        {{ t("guestOrder.data.erase") }}
+      </button>
+    </p>
+    <ModalDialog v-model="isOpen" :title="t('guestOrder.data.erase')">
+      <p class="strong">{{ t("guestOrder.data.downloadFirst") }}</p>
+      <p>{{ t("guestOrder.data.warning") }}</p>
+      <p v-if="error" class="notice bad" role="alert">{{ t("problem.generic") }}</p>
+      <p>
+        <button
+          type="button"
+          class="button danger"
+          :aria-disabled="isLoading"
+          @click="isLoading || erase()"
+        >
+          {{ t("guestOrder.data.erase") }}
+        </button>
+      </p>
+    </ModalDialog>
+  </section>
+</template>
+
+<style scoped>
+section > h2 {
+  font-size: var(--step-1);
+}
+</style>

@@ -1,0 +1,84 @@
+<script setup lang="ts">
+/** A guest buyer's order. Its token is in the URL fragment, or was stored by the checkout. */
+import { useQuery } from "@pinia/colada";
+import { ref, watch } from "vue";
+import { useRoute, useRouter } from "vue-router";
+import { ApiError } from "@/api/errors";
+import PageTitle from "@/kit/components/PageTitle.vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { t } from "@/kit/language";
+import { fetchGuestOrder } from "@/ticketing/guests/api";
+import GuestOrderDetails from "@/ticketing/guests/GuestOrderDetails.vue";
+import { loadOrderToken, saveOrderToken } from "@/ticketing/guests/storage";
+
+const route = useRoute();
+const router = useRouter();
+const orderId = String(route.params.id);
+const token = ref(loadOrderToken(orderId));
+const isErased = ref(false);
+
+// Move the token to storage. In the sign-in page's `next` parameter, it would reach server logs.
+watch(
+  () => route.hash,
+  (hash) => {
+    if (!hash || hash === "#content" || route.params.id !== orderId) return;
+    token.value = hash.slice(1);
+    saveOrderToken(orderId, token.value);
+    void router.replace({ hash: "" });
+  },
+  { immediate: true },
+);
+
+const query = useQuery({
+  key: () => ["ticketing", "guest order", orderId, token.value],
+  query: async () => {
+    // A mail client can corrupt the link, and a header accepts only printable ASCII characters.
+    if (!/^[!-~]+$/.test(token.value)) return "invalid" as const;
+    try {
+      return await fetchGuestOrder({ orderId, token: token.value });
+    } catch (error) {
+      if (!(error instanceof ApiError && error.status === 404)) throw error;
+      return error.code === "order-claimed" ? ("claimed" as const) : ("invalid" as const);
+    }
+  },
+  staleTime: 0,
+});
+
+function onErased(): void {
+  isErased.value = true;
+  // This replaces the cached order.
+  void query.refetch();
+}
+</script>
+
+<template>
+  <div v-if="isErased" class="page narrow stack">
+    <PageTitle :title="t('guestOrder.erased.title')" />
+    <p>{{ t("guestOrder.erased.text") }}</p>
+  </div>
+  <div v-else class="page" :class="{ narrow: typeof query.data.value === 'string' }">
+    <QueryResult v-slot="{ data }" :query="query" page>
+      <div v-if="typeof data === 'string'" class="stack">
+        <PageTitle :title="t(`guestOrder.${data}.title`)" />
+        <p>{{ t(`guestOrder.${data}.text`) }}</p>
+        <p v-if="data === 'claimed'">
+          <RouterLink :to="{ name: 'order', params: { id: orderId } }" class="button main">
+            {{ t("confirmation.viewOrder") }}
+          </RouterLink>
+        </p>
+        <p v-else>
+          <RouterLink :to="{ name: 'guestOrders' }" class="button main">
+            {{ t("guestOrder.find") }}
+          </RouterLink>
+        </p>
+      </div>
+      <GuestOrderDetails
+        v-else
+        :guest-order="data"
+        :access="{ orderId, token }"
+        :refetch="query.refetch"
+        @erased="onErased"
+      />
+    </QueryResult>
+  </div>
+</template>
