@@ -172,6 +172,15 @@ spec:
       queue: events_popularity_queue
       routingKey: payments.order.refunded
     - exchange: eventonight
+      queue: events_popularity_queue
+      routingKey: payments.guest-order.confirmed
+    - exchange: eventonight
+      queue: events_popularity_queue
+      routingKey: payments.order.claimed
+    - exchange: eventonight
+      queue: events_popularity_queue
+      routingKey: payments.ticket-holder.updated
+    - exchange: eventonight
       queue: media_queue
       routingKey: user.deleted
     - exchange: eventonight
@@ -218,7 +227,13 @@ spec:
       routingKey: payments.order.confirmed
     - exchange: eventonight
       queue: interactions_queue
+      routingKey: payments.order.claimed
+    - exchange: eventonight
+      queue: interactions_queue
       routingKey: payments.order.refunded
+    - exchange: eventonight
+      queue: interactions_queue
+      routingKey: payments.ticket-holder.updated
     - exchange: eventonight
       queue: interactions_queue
       routingKey: moderation.restriction.updated
@@ -248,7 +263,13 @@ spec:
       routingKey: payments.order.confirmed
     - exchange: eventonight
       queue: chat_queue
+      routingKey: payments.order.claimed
+    - exchange: eventonight
+      queue: chat_queue
       routingKey: payments.order.refunded
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: payments.ticket-holder.updated
     - exchange: eventonight
       queue: chat_queue
       routingKey: moderation.restriction.updated
@@ -317,13 +338,43 @@ spec:
       routingKey: payments.order.refunded
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: payments.guest-order.confirmed
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.guest-order.refunded
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: payments.order.resend-requested
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.guest-order.resend-requested
     - exchange: eventonight
       queue: notifications_queue
       routingKey: payments.order.ticket-reissued
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: payments.guest-order.ticket-reissued
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.ticket-holder.updated
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.ticket-transfer.expired
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.order.claimed
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.guest-code.requested
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: payments.complimentary-order.updated
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: waiting-list.entry.updated
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: waiting-list.resale.updated
     - exchange: eventonight
       queue: notifications_queue
       routingKey: organizer-message.created
@@ -332,10 +383,19 @@ spec:
       routingKey: payments.order.refund-failed
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: payments.guest-order.refund-failed
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: payments.order.rejected
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: payments.guest-order.rejected
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: payments.order.disputed
+    - exchange: eventonight
+      queue: notifications_queue
+      routingKey: payments.guest-order.disputed
     - exchange: eventonight
       queue: notifications_queue
       routingKey: payments.payout.updated

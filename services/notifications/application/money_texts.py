@@ -113,17 +113,18 @@ DISPUTES: Final[Mapping[str, Mapping[str, str]]] = {
         "fr": "La banque restitue le montant à l'acheteur, à la charge de l'organisateur.",
     },
 }
+# This email also reaches users who only received a ticket by transfer.
 EVENT_CANCELLED: Final = {
-    "en": "Paid tickets are refunded automatically to your original payment method. "
-    "You get the full price back, including fees.",
+    "en": "Paid tickets are refunded automatically to the original payment method. "
+    "The buyer gets the full price back, including fees.",
     "it": "I biglietti pagati sono rimborsati automaticamente sul metodo di pagamento usato. "
-    "Riceverai l'intero importo, commissioni incluse.",
-    "de": "Bezahlte Tickets werden automatisch über deine ursprüngliche Zahlungsart erstattet. "
-    "Du erhältst den vollen Preis inklusive Gebühren zurück.",
-    "es": "Las entradas pagadas se reembolsan automáticamente en tu método de pago original. "
-    "Recibirás el importe íntegro, gastos de gestión incluidos.",
-    "fr": "Les billets payés sont remboursés automatiquement sur ton moyen de paiement. "
-    "Tu récupères la totalité du prix, frais inclus.",
+    "Chi li ha acquistati riceve l'intero importo, commissioni incluse.",
+    "de": "Bezahlte Tickets werden automatisch über die ursprüngliche Zahlungsart erstattet. "
+    "Wer sie gekauft hat, erhält den vollen Preis inklusive Gebühren zurück.",
+    "es": "Las entradas pagadas se reembolsan automáticamente en el método de pago original. "
+    "Quien las compró recibe el importe íntegro, gastos de gestión incluidos.",
+    "fr": "Les billets payés sont remboursés automatiquement sur le moyen de paiement utilisé. "
+    "La personne qui les a achetés récupère la totalité du prix, frais inclus.",
 }
 EVENT_CHANGED: Final = {
     "en": "Your tickets remain valid. Nothing is refunded because of this change.",

@@ -79,6 +79,9 @@ class AttendeeView(View, frozen=True, kw_only=True):
     purchase_date: Annotated[Timestamp, about("Time at which the order was placed.")]
     used_at: Annotated[Timestamp | None, about("Time of the check-in, if there was one.")] = None
     guest_kind: Annotated[GuestKind | None, about("Set if the ticket was given away.")] = None
+    is_transferred: Annotated[
+        bool | None, about("True if a user other than the buyer holds the ticket.")
+    ] = None
 
 
 class AttendeePage(CursorPage[AttendeeView], frozen=True, kw_only=True):
@@ -143,4 +146,5 @@ def attendee(order_and_ticket: Attendee, caller: Identity) -> AttendeeView:
         purchase_date=view.purchase_date,
         used_at=view.used_at,
         guest_kind=order.guest.kind if order.guest else None,
+        is_transferred=view.is_transferred,
     )
