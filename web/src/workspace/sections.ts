@@ -15,6 +15,7 @@ export const SECTIONS: Section[] = [
   { routes: ["dashboard"], icon: "chart", label: "workspace.dashboard" },
   { routes: ["organizerEvents", "sales"], icon: "calendar", label: "workspace.events" },
   { routes: ["organizerOrders", "organizerOrder"], icon: "ticket", label: "workspace.orders" },
+  { routes: ["organizerSelling"], icon: "tag", label: "selling.title" },
   { routes: ["organizerAttendees"], icon: "person", label: "workspace.attendees" },
   { routes: ["organizerDoor"], icon: "door", label: "door.title" },
   { routes: ["organizerMessages"], icon: "chat", label: "workspace.messages" },

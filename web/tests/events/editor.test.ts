@@ -62,6 +62,10 @@ const TYPE = {
   heldQuantity: 0,
   totalQuantity: 100,
   isSoldOut: false,
+  isHidden: false,
+  allottedQuantity: 0,
+  waitingQuantity: 0,
+  withheldQuantity: 0,
   phases: [],
 };
 const savedForm = () => toForm(structuredClone(EVENT), [TYPE], ZONE);
@@ -301,3 +305,40 @@ it.each(["2030-05-31T21:59:59Z", "2030-10-27T01:30:00Z"])(
     expect(ticketBody(retyped, when, "EUR").saleEnd).toBe("2030-05-30T10:00:00Z");
   },
 );
+
+describe("a hidden ticket type with a quantity phase", () => {
+  const type = { ...TYPE, isHidden: true, phases: [{ quantity: 50, price: 10, totalPrice: 10 }] };
+  const form = toForm(EVENT, [type], ZONE);
+  const bodies = ({ tickets, when }: Form) => tickets.map((row) => ticketBody(row, when, "EUR"));
+
+  it("keeps both when it is duplicated to another date", () => {
+    expect(bodies(duplicateForm(form, "2030-10-28"))).toMatchObject([
+      { isHidden: true, phases: [{ until: undefined, quantity: 50, price: 10 }] },
+    ]);
+  });
+
+  it("keeps both when a backup without these fields is restored", () => {
+    const oldTickets = savedForm().tickets.map((row) => ({ ...row, isHidden: undefined }));
+    const base: Form = JSON.parse(JSON.stringify({ ...savedForm(), tickets: oldTickets }));
+    const edited = { ...base, tickets: base.tickets.map((row) => ({ ...row, quantity: 70 })) };
+    expect(bodies(restoreBackup(form, base, edited))).toMatchObject([
+      { quantity: 70, isHidden: true, phases: [{ quantity: 50 }] },
+    ]);
+  });
+
+  it("does not count withheld tickets as sold", () => {
+    const counts = { soldQuantity: 30, heldQuantity: 2, withheldQuantity: 20 };
+    expect(toTicketFields({ ...type, ...counts }, form.when).sold).toBe(8);
+  });
+});
+
+it.each([
+  [[{ quantity: 50 }, { until: "2030-05-01T12:00" }, { quantity: 80 }], undefined],
+  [[{ quantity: 50 }, { until: "2030-05-01T12:00" }, { quantity: 50 }], "phases"],
+  [[{ until: "2030-05-02T12:00" }, { quantity: 5 }, { until: "2030-05-01T12:00" }], "phases"],
+  [[{ until: "2030-05-01T12:00", quantity: 0 }], "phases"],
+  [[{}], "phases"],
+])("price phases that end at %j give the validation error %s", (ends, problem) => {
+  const phases = ends.map((end) => ({ until: "", price: 10, ...end }));
+  expect(validateTicket({ ...newTicket("Early"), price: 20, phases }, [])).toBe(problem);
+});

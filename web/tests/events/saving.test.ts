@@ -58,6 +58,10 @@ const TYPE = {
   heldQuantity: 0,
   totalQuantity: 100,
   isSoldOut: false,
+  isHidden: false,
+  allottedQuantity: 0,
+  waitingQuantity: 0,
+  withheldQuantity: 0,
   phases: [],
 };
 

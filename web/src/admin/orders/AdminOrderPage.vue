@@ -11,8 +11,8 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { moderationLabel } from "@/moderation/labels";
-import { ticketStatusLabel } from "@/ticketing/ticketStatus";
 import OrderStatus from "@/workspace/orders/OrderStatus.vue";
+import { ticketStates } from "@/workspace/orders/ticketStates";
 
 const orderId = String(useRoute().params.id);
 const query = useAdminQuery(["order", orderId], () =>
@@ -34,13 +34,17 @@ const query = useAdminQuery(["order", orderId], () =>
           :facts="[
             ['admin.order.buyer', order.buyerName],
             ['admin.order.total', formatPrice(order.total)],
+            ['orders.usedCode', order.promoCode],
+            ['codes.discount', order.discount && formatPrice(order.discount)],
+            ['orders.promoterRef', order.ref],
             ['orders.status.refunded', order.refunded && formatPrice(order.refunded)],
             ['admin.order.paymentId', order.paymentIntentId],
           ]"
         />
         <p class="row small">
+          <span v-if="order.isGuestBuyer" class="quiet">{{ t("orders.withoutAccount") }}</span>
           <RouterLink
-            v-if="order.buyerName"
+            v-else-if="order.buyerName"
             :to="{ name: 'adminSearch', query: { query: order.userId } }"
             class="chip"
             >{{ t("admin.order.buyer") }}</RouterLink
@@ -66,7 +70,7 @@ const query = useAdminQuery(["order", orderId], () =>
           <li v-for="ticket in order.tickets" :key="ticket.id" class="row">
             <span class="strong">{{ ticket.attendeeName }}</span>
             <code class="quiet small">{{ ticket.id }}</code>
-            <span>{{ ticketStatusLabel(ticket) }}</span>
+            <span>{{ ticketStates(ticket).join(" · ") }}</span>
           </li>
         </ul>
       </AdminSection>

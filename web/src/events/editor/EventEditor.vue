@@ -131,6 +131,11 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
             :is-rejected="needsPayoutAccount"
             @activated="saveRejectedDraft"
           />
+          <p v-if="saved.tickets.length">
+            <RouterLink :to="{ name: 'organizerSelling', query: { event: id } }">{{
+              t("editor.sellingTools")
+            }}</RouterLink>
+          </p>
         </TicketList>
         <RefundPolicyFields
           v-if="showsRefundPolicy"

@@ -20,7 +20,8 @@ watch(
 );
 
 function closeOnBackdrop(event: MouseEvent): void {
-  if (event.target === dialog.value) open.value = false;
+  // If a double click makes the dialog shrink, its second click can land on the backdrop.
+  if (event.target === dialog.value && event.detail < 2) open.value = false;
 }
 </script>
 

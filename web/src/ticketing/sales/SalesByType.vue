@@ -8,10 +8,22 @@ import type { Sales } from "@/ticketing/sales/sales";
 
 const { sales } = defineProps<{ sales: Sales }>();
 
-const COUNTS = ["sold", "givenAway", "held", "available", "admitted", "refunded"] as const;
+const COUNTS = [
+  "sold",
+  "givenAway",
+  "held",
+  "allotted",
+  "listed",
+  "available",
+  "waiting",
+  "admitted",
+  "refunded",
+] as const;
+/** The columns that are shown only if a ticket type has such tickets. */
+const OPTIONAL_COUNTS = new Set(["givenAway", "allotted", "listed", "waiting"]);
 
 const counts = computed(() =>
-  COUNTS.filter((count) => count !== "givenAway" || sales.types.some((type) => type.givenAway)),
+  COUNTS.filter((count) => !OPTIONAL_COUNTS.has(count) || sales.types.some((type) => type[count])),
 );
 </script>
 
@@ -38,11 +50,12 @@ const counts = computed(() =>
         </tbody>
       </table>
     </div>
+    <p v-if="counts.includes('allotted')" class="quiet small">{{ t("ticketing.allottedHint") }}</p>
   </section>
 </template>
 
 <style scoped>
-th {
+tbody th {
   white-space: nowrap;
 }
 

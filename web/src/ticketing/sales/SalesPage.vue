@@ -40,6 +40,9 @@ const { data: terms } = useSaleTerms(() => id);
             <RouterLink :to="{ name: 'organizerOrders', query }" class="chip">{{
               t("workspace.orders")
             }}</RouterLink>
+            <RouterLink :to="{ name: 'organizerSelling', query }" class="chip">{{
+              t("selling.title")
+            }}</RouterLink>
             <RouterLink
               v-if="can('contact-attendees')"
               :to="{ name: 'organizerMessages', query }"

@@ -37,6 +37,7 @@ function refund(): void {
           })
         }}
       </p>
+      <p v-if="attendee.isTransferred" class="notice">{{ t("orders.refundGoesToPayer") }}</p>
       <PayoutWarning v-slot="{ isChecking }" :event-id="eventId"
         ><p>
           <button type="button" class="button danger" :disabled="isChecking" @click="refund">

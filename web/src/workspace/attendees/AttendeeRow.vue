@@ -60,6 +60,7 @@ function toggleCheckIn(click: MouseEvent): void {
         <template v-if="attendee.guestKind"
           >{{ t(`guests.kind.${attendee.guestKind}`) }} ·
         </template>
+        <template v-if="attendee.isTransferred">{{ t("orders.transferredTicket") }} · </template>
         <RouterLink
           v-if="isSeller && can('read-orders')"
           :to="{ name: 'organizerOrder', params: { id: attendee.orderId } }"

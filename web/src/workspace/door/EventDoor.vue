@@ -6,6 +6,7 @@ import { t } from "@/kit/language";
 import { can } from "@/teams/acting";
 import DeviceList from "@/workspace/door/DeviceList.vue";
 import GuestList from "@/workspace/door/GuestList.vue";
+import GuestReservations from "@/workspace/door/GuestReservations.vue";
 import LiveView from "@/workspace/door/LiveView.vue";
 import { useDoorRules } from "@/workspace/door/queries";
 import RulesForm from "@/workspace/door/RulesForm.vue";
@@ -40,12 +41,10 @@ const tab = computed(() => tabs.value.find((name) => name === requestedTab.value
       {{ t(`door.tab.${name}`) }}
     </button>
   </div>
-  <GuestList
-    v-if="tab === 'guests' || tab === 'complimentary-tickets'"
-    :key="tab"
-    v-bind="scope"
-    :kind="tab"
-  />
+  <template v-if="tab === 'guests' || tab === 'complimentary-tickets'">
+    <GuestReservations :event-id="event.eventId" />
+    <GuestList :key="tab" v-bind="scope" :kind="tab" />
+  </template>
   <QueryResult v-else v-slot="{ data }" :query="rules">
     <LiveView v-if="tab === 'live'" v-bind="scope" :rules="data" />
     <DeviceList v-else-if="tab === 'devices'" v-bind="scope" :rules="data" />

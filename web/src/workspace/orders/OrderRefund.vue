@@ -43,6 +43,11 @@ const amount = computed(() =>
 const isValid = computed(() =>
   scope.value === "amount" ? isValidAmount(order, enteredAmount.value) : ticketIds.value.length > 0,
 );
+const hasTransferredTicket = computed(
+  () =>
+    scope.value !== "amount" &&
+    tickets.value.some(({ id, isTransferred }) => isTransferred && ticketIds.value.includes(id)),
+);
 const format = (value: number) => formatMoney(value, order.total.currency);
 const { mutate, isLoading } = useTicketingChange("ticketing.refundOneStarted", (orderId) =>
   scope.value === "amount"
@@ -82,6 +87,8 @@ function refund(): void {
         <span>
           <strong>{{ ticket.attendeeName }}</strong> · {{ typeName(ticket.type) }}
           <template v-if="ticket.usedAt"> · {{ t("attendees.checkedIn") }}</template>
+          <template v-if="ticket.resaleStatus"> · {{ t("orders.resale.listed") }}</template>
+          <template v-if="ticket.isTransferred"> · {{ t("orders.transferredTicket") }}</template>
         </span>
         <span class="number">{{ format(ticket.price.amount) }}</span>
       </label>
@@ -96,6 +103,7 @@ function refund(): void {
       <PriceInput v-bind="bind" v-model="enteredAmount" :currency="order.total.currency" required />
     </FormField>
     <p class="quiet">{{ t(HINTS[scope]) }}</p>
+    <p v-if="hasTransferredTicket" class="notice">{{ t("orders.refundGoesToPayer") }}</p>
     <PayoutWarning v-if="order.refundable.amount" v-slot="{ isChecking }" :event-id="order.eventId">
       <p>
         <button

@@ -16,14 +16,22 @@ const { order } = defineProps<{ order: Order }>();
         {{ t(`guests.kind.${order.guestKind}`) }} ·
         {{ order.tickets[0]?.attendeeName || t("guests.erased") }}
       </p>
-      <p v-else class="strong">{{ order.buyerName ?? t("orders.deletedBuyer") }}</p>
-      <p class="quiet small number">{{ order.orderNumber }}</p>
+      <p v-else class="strong">
+        {{ order.buyerName ?? t(order.isGuestBuyer ? "guests.erased" : "orders.deletedBuyer") }}
+      </p>
+      <p class="quiet small number">
+        {{ order.orderNumber }}
+        <template v-if="order.isGuestBuyer">· {{ t("orders.withoutAccount") }}</template>
+      </p>
     </div>
     <div class="event">
       <p>{{ order.eventTitle }}</p>
       <p class="quiet small">
         {{ t("orders.ticketCount", { count: order.tickets.length }) }} ·
         {{ formatDateTime(order.createdAt) }}
+      </p>
+      <p v-if="order.promoCode || order.ref" class="source quiet small" translate="no">
+        {{ [order.promoCode, order.ref].filter(Boolean).join(" · ") }}
       </p>
     </div>
     <div class="total">
@@ -46,6 +54,10 @@ a {
 
 a:hover {
   background: var(--raised);
+}
+
+.source {
+  overflow-wrap: anywhere;
 }
 
 .total {

@@ -13,12 +13,12 @@ import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
 import { useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
 import PriceBreakdown from "@/ticketing/prices/PriceBreakdown.vue";
 import { useOrder } from "@/ticketing/queries";
-import { ticketStatusLabel } from "@/ticketing/ticketStatus";
 import type { Order } from "@/ticketing/types";
 import OrderRefund from "@/workspace/orders/OrderRefund.vue";
 import OrderStatus from "@/workspace/orders/OrderStatus.vue";
 import { useResendTickets } from "@/workspace/orders/queries";
 import TicketReissue from "@/workspace/orders/TicketReissue.vue";
+import { ticketStates } from "@/workspace/orders/ticketStates";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const id = String(useRoute().params.id);
@@ -27,7 +27,10 @@ const order = query.data;
 usePollForDocuments(() => order.value, query.refetch);
 const canResend = computed(
   () =>
-    order.value?.buyerName && order.value.tickets.some(({ status }) => status.value === "ACTIVE"),
+    order.value?.buyerName &&
+    order.value.tickets.some(
+      ({ status, isTransferred }) => status.value === "ACTIVE" && !isTransferred,
+    ),
 );
 const { mutate: resend } = useResendTickets();
 const { mutate: release } = useReleaseHold();
@@ -61,7 +64,11 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
       <dl class="facts panel">
         <div>
           <dt>{{ t("orders.buyer") }}</dt>
-          <dd v-if="data.buyerName">
+          <dd v-if="data.isGuestBuyer">
+            {{ data.buyerName ?? t("guests.erased") }}
+            <p class="quiet small">{{ t("orders.withoutAccount") }}</p>
+          </dd>
+          <dd v-else-if="data.buyerName">
             <RouterLink :to="{ name: 'user', params: { id: data.userId } }">{{
               data.buyerName
             }}</RouterLink>
@@ -85,6 +92,18 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
           <dt>{{ t("orders.statusLabel") }}</dt>
           <dd><OrderStatus :order="data" /></dd>
         </div>
+        <div v-if="data.promoCode">
+          <dt>{{ t("orders.usedCode") }}</dt>
+          <dd translate="no">{{ data.promoCode }}</dd>
+        </div>
+        <div v-if="data.discount">
+          <dt>{{ t("codes.discount") }}</dt>
+          <dd>{{ format(data.discount) }}</dd>
+        </div>
+        <div v-if="data.ref">
+          <dt>{{ t("orders.promoterRef") }}</dt>
+          <dd translate="no">{{ data.ref }}</dd>
+        </div>
       </dl>
       <section class="panel stack">
         <h2>{{ t("orders.ticketCount", { count: data.tickets.length }) }}</h2>
@@ -93,14 +112,16 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
             <div>
               <p class="strong">{{ ticket.attendeeName }}</p>
               <p class="quiet small">
-                {{ [typeName(ticket.type), ticketStatusLabel(ticket)].filter(Boolean).join(" · ") }}
+                {{ [typeName(ticket.type), ...ticketStates(ticket)].join(" · ") }}
                 <template v-if="ticket.generation">· {{ t("orders.reissued") }}</template>
               </p>
             </div>
             <div class="row">
               <TicketReissue
                 v-if="
-                  can('contact-attendees') && data.buyerName && ticket.status.value === 'ACTIVE'
+                  can('contact-attendees') &&
+                  (data.buyerName || ticket.isTransferred) &&
+                  ticket.status.value === 'ACTIVE'
                 "
                 :ticket="ticket"
               />

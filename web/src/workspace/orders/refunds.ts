@@ -5,9 +5,12 @@ import { currencyDigits } from "@/kit/money";
 import { getUserItem, removeUserItem, setUserItem } from "@/kit/userStorage";
 import type { Order, Ticket } from "@/ticketing/types";
 
-/** Returns the tickets that a refund can cancel. */
+/** Returns the tickets that a refund can cancel, including those listed for resale. */
 export function refundableTickets(order: Order): Ticket[] {
-  return order.tickets.filter(({ status }) => ["ACTIVE", "USED"].includes(status.value));
+  return order.tickets.filter(
+    ({ status, resaleStatus }) =>
+      ["ACTIVE", "USED"].includes(status.value) || resaleStatus === "listed",
+  );
 }
 
 /** Returns the refund for some tickets: their prices, but no more than is left of the payment. */

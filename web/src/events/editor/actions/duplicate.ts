@@ -45,6 +45,7 @@ export function useDuplicate() {
       if (hasOwnPoster(event)) await copyPoster(event.poster ?? "", id).catch(warn);
       await saveTicketTypes(id, changes, form, () => undefined).catch(warn);
       if (types.length) await copyBuyerLimit(eventId, id).catch(warn);
+      if (types.length) await copySaleSettings(eventId, id).catch(warn);
       if (types.length && refundPolicy.length) await saveRefundPolicy(id, refundPolicy).catch(warn);
       return id;
     },
@@ -77,6 +78,21 @@ async function copyPoster(url: string, targetId: string): Promise<void> {
   const response = await fetch(imageUrl(url, 1280));
   if (!response.ok) throw new Error(`poster download failed: ${response.status}`);
   await uploadPoster(targetId, await response.blob());
+}
+
+/** Copies the capacity and the transfer policy, unless they have their default values. */
+async function copySaleSettings(sourceId: string, targetId: string): Promise<void> {
+  const { capacity, allowsTransfers } = await body(
+    ticketing.GET("/events/{event_id}", { params: { path: { event_id: sourceId } } }),
+  );
+  const params = { path: { event_id: targetId } };
+  if (capacity) {
+    await body(ticketing.PUT("/events/{event_id}/capacity", { params, body: { capacity } }));
+  }
+  if (allowsTransfers === false) {
+    const options = { params, body: { allowsTransfers } };
+    await body(ticketing.PUT("/events/{event_id}/transfer-policy", options));
+  }
 }
 
 async function copyBuyerLimit(sourceId: string, targetId: string): Promise<void> {

@@ -14,9 +14,16 @@ const MAX_PHASES = 10;
 const list = useTemplateRef<HTMLElement>("list");
 
 async function add(): Promise<void> {
-  phases.value.push({ until: "", price: null });
+  phases.value.push({ until: "", quantity: undefined, price: null });
   await nextTick();
   list.value?.querySelector<HTMLElement>(".phase:nth-last-child(1 of .phase) input")?.focus();
+}
+
+/** Text that is not a whole number becomes 0, which fails validation instead of being ignored. */
+function parseQuantity(event: Event): number | undefined {
+  const text = (event.target as HTMLInputElement).value.trim();
+  if (!text) return undefined;
+  return /^\d+$/.test(text) ? Number(text) : 0;
 }
 
 function remove(index: number): void {
@@ -34,7 +41,16 @@ function remove(index: number): void {
         <PriceInput v-bind="bind" v-model="phase.price" :currency="currency" required />
       </FormField>
       <FormField v-slot="{ bind }" :label="t('editor.until')">
-        <input v-bind="bind" v-model="phase.until" type="datetime-local" required />
+        <input v-bind="bind" v-model="phase.until" type="datetime-local" />
+      </FormField>
+      <FormField v-slot="{ bind }" :label="t('editor.phaseQuantity')">
+        <input
+          v-bind="bind"
+          :value="phase.quantity"
+          inputmode="numeric"
+          maxlength="6"
+          @input="phase.quantity = parseQuantity($event)"
+        />
       </FormField>
       <button
         type="button"
@@ -64,17 +80,23 @@ legend {
   display: grid;
   gap: var(--gap-small);
   align-items: end;
-  grid-template-columns: minmax(0, 1fr) minmax(0, 2fr) auto;
+  grid-template-columns: minmax(0, 1fr) minmax(13rem, 2fr) minmax(0, 1fr) auto;
 }
 
 @media (width < 40rem) {
   .phase {
     grid-template-columns: minmax(0, 1fr) auto;
+    padding-block-start: var(--gap-small);
+    border-block-start: 1px solid var(--line);
   }
 
   /* The date and time input needs the full row. */
   .phase > :nth-child(2) {
     grid-area: 2 / 1 / 3 / -1;
+  }
+
+  .phase > :nth-child(3) {
+    grid-area: 3 / 1 / 4 / -1;
   }
 }
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The fields of one ticket type: name, price, quantity and collapsible advanced options. */
-import { computed, reactive, useId } from "vue";
+import { computed, reactive, ref, useId, watchEffect } from "vue";
 import FeeFields from "@/events/editor/tickets/FeeFields.vue";
 import PhaseFields from "@/events/editor/tickets/PhaseFields.vue";
 import PriceInput from "@/events/editor/tickets/PriceInput.vue";
@@ -28,6 +28,7 @@ const ticket = defineModel<TicketFields>({ required: true });
 const emit = defineEmits<{ remove: [] }>();
 
 const headingId = useId();
+const hiddenHintId = useId();
 // Do not show errors for fields that the user has not touched yet.
 const untouched = reactive(
   new Set<TicketProblem | undefined>(ticket.value.id ? [] : ["name", "price"]),
@@ -37,12 +38,17 @@ const error = computed(() =>
 );
 const hasAdvancedOptions = computed(() =>
   Boolean(
+    ticket.value.isHidden ||
     ticket.value.phases.length ||
     ticket.value.saleStart ||
     ticket.value.saleEnd ||
     ticket.value.buyerLimit,
   ),
 );
+
+// Clearing the last option must not collapse the section under the user's pointer.
+const isExpanded = ref(false);
+watchEffect(() => hasAdvancedOptions.value && (isExpanded.value = true));
 
 function parseInteger(event: InputEvent | Event): number | null {
   const { value } = event.target as HTMLInputElement;
@@ -110,7 +116,7 @@ function errorOf(...problems: TicketProblem[]): string {
       :stored="stored"
       :error="errorOf('vat')"
     />
-    <details :open="hasAdvancedOptions">
+    <details :open="isExpanded">
       <summary>{{ t("editor.advancedSettings") }}</summary>
       <div class="stack">
         <div class="fields wide">
@@ -129,6 +135,18 @@ function errorOf(...problems: TicketProblem[]): string {
               @input="ticket.buyerLimit = parseInteger($event)"
             />
           </FormField>
+        </div>
+        <div class="stack small">
+          <label class="switch row strong">
+            <input
+              v-model="ticket.isHidden"
+              type="checkbox"
+              role="switch"
+              :aria-describedby="hiddenHintId"
+            />
+            {{ t("editor.hiddenType") }}
+          </label>
+          <p :id="hiddenHintId" class="quiet">{{ t("editor.hiddenTypeHint") }}</p>
         </div>
         <PhaseFields v-model="ticket.phases" :currency="currency" :error="errorOf('phases')" />
       </div>
@@ -149,6 +167,10 @@ h2 {
 
 .fields.wide {
   grid-template-columns: repeat(auto-fit, minmax(min(100%, 14rem), 1fr));
+}
+
+.switch {
+  flex-wrap: nowrap;
 }
 
 summary {

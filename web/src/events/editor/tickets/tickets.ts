@@ -2,13 +2,17 @@
 import type { components } from "@/api/types/ticketing";
 import type { Schedule } from "@/events/editor/schedule/schedule";
 import { toUtc, toWallTime } from "@/events/editor/schedule/wallClock";
+import { soldCount } from "@/ticketing/soldCount";
 
 export type TicketType = components["schemas"]["TicketTypeView"];
 export type TicketTypeBody = components["schemas"]["TicketTypeInput"];
 
+/** A price phase. It ends at a time, at a quantity, or at whichever comes first. */
 export interface Phase {
-  /** The end of the price phase in the venue's local time, such as `2026-10-25T02:30`. */
+  /** The end in the venue's local time, such as `2026-10-25T02:30`, or "". */
   until: string;
+  /** The number of tickets at which the phase ends, including those of earlier phases. */
+  quantity?: number;
   price: number | null;
 }
 
@@ -25,6 +29,8 @@ export interface TicketFields {
   /** The VAT included in the price, in percent. It is `null` while the input is not a number. */
   vatRate: number | null;
   passesFee: boolean;
+  /** Whether buyers need a promo code. Undefined in a backup that an earlier release wrote. */
+  isHidden?: boolean;
   quantity: number | null;
   buyerLimit: number | null;
   saleStart: string;
@@ -46,6 +52,7 @@ export function newTicket(name: string, previous?: TicketFields): TicketFields {
     price: null,
     vatRate: previous?.vatRate ?? 0,
     passesFee: previous?.passesFee ?? false,
+    isHidden: false,
     quantity: 100,
     buyerLimit: null,
     saleStart: "",
@@ -70,13 +77,18 @@ export function toTicketFields(type: TicketType, { timeZone }: Schedule): Ticket
     price: type.lastPrice,
     vatRate: type.vatRate,
     passesFee: type.passesFee,
+    isHidden: type.isHidden ?? false,
     quantity: type.requestedQuantity ?? type.totalQuantity,
     buyerLimit: type.buyerLimit ?? null,
     saleStart: toLocal(type.saleStart),
     saleEnd: toLocal(type.saleEnd),
-    phases: type.phases.map(({ until, price }) => ({ until: toLocal(until), price })),
+    phases: type.phases.map(({ until, quantity, price }) => ({
+      until: toLocal(until),
+      quantity: quantity ?? undefined,
+      price,
+    })),
     exactTimes: times.flatMap((utc) => (utc && losesPrecision(utc) ? utc : [])),
-    sold: type.soldQuantity - type.heldQuantity,
+    sold: soldCount(type),
     held: type.heldQuantity,
   };
 }
@@ -97,12 +109,14 @@ export function ticketBody(
     currency,
     vatRate: ticket.vatRate ?? 0,
     passesFee: ticket.passesFee,
+    isHidden: ticket.isHidden ?? false,
     quantity: ticket.quantity ?? 0,
     buyerLimit: ticket.buyerLimit || null,
     saleStart: utc(ticket.saleStart),
     saleEnd: utc(ticket.saleEnd),
-    phases: ticket.phases.map(({ until, price }) => ({
-      until: utc(until) ?? "",
+    phases: ticket.phases.map(({ until, quantity, price }) => ({
+      until: utc(until) ?? undefined,
+      quantity,
       price: price ?? 0,
     })),
   };
@@ -154,11 +168,18 @@ export function validateTicket(
   if (!isValidVatRate(ticket.vatRate)) return "vat";
   if (!ticket.quantity || ticket.quantity < 1) return "quantity";
   if (ticket.saleStart && ticket.saleEnd && ticket.saleStart >= ticket.saleEnd) return "sale";
-  const ends = ticket.phases.map(({ until }) => until);
-  const isInOrder = ends.every((end, index) => end && (!index || end > (ends[index - 1] ?? "")));
-  return isInOrder && ticket.phases.every(({ price }) => isValidPrice(price))
-    ? undefined
-    : "phases";
+  return arePhasesValid(ticket.phases) ? undefined : "phases";
+}
+
+/** Returns whether each phase has a price and an end, and both kinds of end increase. */
+function arePhasesValid(phases: Phase[]): boolean {
+  const times = phases.flatMap(({ until }) => until || []);
+  const quantities = phases.flatMap(({ quantity }) => quantity ?? []);
+  return (
+    phases.every(({ until, quantity, price }) => (until || quantity) && isValidPrice(price)) &&
+    times.every((time, index) => time > (times[index - 1] ?? "")) &&
+    quantities.every((quantity, index) => quantity > (quantities[index - 1] ?? 0))
+  );
 }
 
 /** Returns whether a price is within the limit and has at most two decimals. */

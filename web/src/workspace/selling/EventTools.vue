@@ -1,0 +1,53 @@
+<script setup lang="ts">
+/** The tabs of one event's selling tools. The selected tab is stored in the URL as `?tab=NAME`. */
+import { computed } from "vue";
+import QueryResult from "@/kit/components/QueryResult.vue";
+import { t } from "@/kit/language";
+import { can } from "@/teams/acting";
+import { useSaleTerms, useTicketTypes } from "@/ticketing/queries";
+import { useSalesUpdates } from "@/ticketing/sales/sales";
+import GuestReservations from "@/workspace/door/GuestReservations.vue";
+import { useQueryParameter, type OrganizedEvent } from "@/workspace/eventFilter";
+import CodeList from "@/workspace/selling/codes/CodeList.vue";
+import PromoterList from "@/workspace/selling/promoters/PromoterList.vue";
+import SaleSettings from "@/workspace/selling/SaleSettings.vue";
+import { allowedTabs } from "@/workspace/selling/tabs";
+import WaitingList from "@/workspace/selling/WaitingList.vue";
+
+const { event } = defineProps<{ event: Pick<OrganizedEvent, "eventId" | "timeZone"> }>();
+
+const requestedTab = useQueryParameter("tab");
+const tabs = computed(() => allowedTabs());
+const tab = computed(() => tabs.value.find((name) => name === requestedTab.value) ?? tabs.value[0]);
+const types = useTicketTypes(() => event.eventId);
+const terms = useSaleTerms(() => event.eventId);
+useSalesUpdates(event.eventId);
+</script>
+
+<template>
+  <div class="row small" role="group" :aria-label="t('selling.title')">
+    <button
+      v-for="name in tabs"
+      :key="name"
+      type="button"
+      class="chip"
+      :aria-pressed="name === tab"
+      @click="requestedTab = name"
+    >
+      {{ t(`selling.tab.${name}`) }}
+    </button>
+  </div>
+  <QueryResult v-if="tab === 'codes'" v-slot="{ data }" :query="types">
+    <CodeList :event-id="event.eventId" :time-zone="event.timeZone ?? 'UTC'" :types="data" />
+  </QueryResult>
+  <PromoterList v-else-if="tab === 'promoters'" :event-id="event.eventId" />
+  <WaitingList v-else-if="tab === 'waiting-list'" :event-id="event.eventId" />
+  <QueryResult v-else-if="tab === 'settings'" v-slot="{ data }" :query="terms">
+    <SaleSettings
+      :event-id="event.eventId"
+      :capacity="data.capacity ?? null"
+      :allows-transfers="data.allowsTransfers"
+    />
+    <GuestReservations v-if="can('manage-door')" :event-id="event.eventId" />
+  </QueryResult>
+</template>

@@ -1,0 +1,26 @@
+/** Builds and copies the links that organizers and promoters share. */
+import { t } from "@/kit/language";
+import { showToast } from "@/kit/toasts";
+
+/** Returns an event's URL. It has no language prefix, so each buyer gets their own language. */
+export function shareUrl(eventId: string, { ref = "", code = "" }): string {
+  const url = new URL(`/events/${eventId}`, location.origin);
+  if (ref) url.searchParams.set("ref", ref);
+  if (code) url.searchParams.set("code", code);
+  return url.href;
+}
+
+/** Suggests a promoter's `ref` for a name, such as `zoe-ng` for `Zoë Ng`. It can be empty. */
+export function suggestRef(name: string): string {
+  const letters = name.toLowerCase().normalize("NFD").replace(/\p{M}/gu, "");
+  return (letters.match(/[a-z\d]+/g) ?? []).join("-").slice(0, 40);
+}
+
+export async function copyLink(url: string): Promise<void> {
+  try {
+    await navigator.clipboard.writeText(url);
+    showToast(t("event.linkCopied"));
+  } catch {
+    showToast(t("selling.copyFailed", { url }), "bad");
+  }
+}

@@ -1,0 +1,62 @@
+<script setup lang="ts">
+/** A promoter's link for buyers, optionally with a promo code. */
+import { computed, ref, useId } from "vue";
+import { useDebounced } from "@/api/debounce";
+import { uniqueItems } from "@/api/pagination";
+import FormField from "@/kit/components/FormField.vue";
+import { t } from "@/kit/language";
+import { can } from "@/teams/acting";
+import LinkField from "@/workspace/selling/LinkField.vue";
+import { shareUrl } from "@/workspace/selling/links";
+import { useCodes } from "@/workspace/selling/queries";
+
+const { eventId, promoterRef } = defineProps<{ eventId: string; promoterRef: string }>();
+
+const listId = useId();
+const enteredCode = ref("");
+const code = computed(() => enteredCode.value.toUpperCase());
+const prefix = useDebounced(enteredCode);
+const list = useCodes(
+  eventId,
+  () => prefix.value,
+  () => can("edit-events"),
+);
+const suggestions = computed(() =>
+  uniqueItems(list.data.value, ({ id }) => id)
+    .filter(({ status }) => status === "active" || status === "scheduled")
+    .map((promoCode) => promoCode.code),
+);
+const isUnusable = computed(() => {
+  const isSearched = prefix.value === enteredCode.value && list.data.value;
+  // The code may be on a later page.
+  const isComplete = isSearched && !list.hasNextPage.value;
+  return Boolean(code.value && isComplete && !suggestions.value.includes(code.value));
+});
+</script>
+
+<template>
+  <LinkField
+    :label="t('promoters.shareLink')"
+    :hint="t('promoters.shareLinkHint')"
+    :url="shareUrl(eventId, { ref: promoterRef, code })"
+  />
+  <FormField
+    v-if="can('edit-events')"
+    v-slot="{ bind }"
+    :label="t('promoters.code')"
+    :error="isUnusable ? t('promoters.codeUnusable') : ''"
+  >
+    <input
+      v-model.trim="enteredCode"
+      v-bind="bind"
+      :list="listId"
+      maxlength="40"
+      autocomplete="off"
+      autocapitalize="characters"
+      spellcheck="false"
+    />
+    <datalist :id="listId">
+      <option v-for="suggestion in suggestions" :key="suggestion" :value="suggestion" />
+    </datalist>
+  </FormField>
+</template>

@@ -1,0 +1,13 @@
+/** The tabs of the selling tools, and the permission that each one needs. */
+import { acting, can, type Permission } from "@/teams/acting";
+
+const TABS = [
+  ["codes", "edit-events"],
+  ["promoters", "read-sales"],
+  ["waiting-list", "read-orders"],
+  ["settings", "edit-events"],
+] as const satisfies [string, Permission][];
+
+export function allowedTabs(membership = acting.value) {
+  return TABS.filter(([, permission]) => can(permission, membership)).map(([name]) => name);
+}
