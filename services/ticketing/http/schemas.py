@@ -142,7 +142,10 @@ class TicketTypeInput(TicketTypeChange, frozen=True, kw_only=True, forbid_unknow
 class PhaseView(View, frozen=True, kw_only=True):
     """A price that applies until a time or a quantity, whichever is first."""
 
-    until: Annotated[Timestamp | None, about("Time at which the next price takes effect.")] = None
+    until: Annotated[
+        Timestamp,
+        about("End of the phase. It is in the year 9999 if the phase ends only by `quantity`."),
+    ]
     quantity: Annotated[
         int | None,
         about("The phase ends when this many are held or sold, including earlier phases."),
@@ -602,7 +605,7 @@ def ticket_type_view(ticket_type: TicketType, now: datetime) -> TicketTypeView:
         sale_end=_format_time(ticket_type.sale_end),
         phases=[
             PhaseView(
-                until=_format_time(phase.ends_at),
+                until=instant_text(phase.until),
                 quantity=phase.quantity,
                 price=amount(phase.price),
                 total_price=amount(ticket_type.with_booking_fee(phase.price)),

@@ -3,6 +3,7 @@ import { shallowRef, triggerRef, watch, watchEffect } from "vue";
 import { t } from "@/kit/language";
 import { formatMoney, formatPrice } from "@/kit/money";
 import { parseUtc, formatDateTime } from "@/kit/time";
+import { phaseEnd } from "@/ticketing/phases";
 import type { TicketType } from "@/ticketing/types";
 import type { Offer } from "@/ticketing/waiting-list/rules";
 
@@ -60,8 +61,7 @@ export function withOffers(types: TicketType[], offers: Offer[]): BuyerTicketTyp
 function openPhases({ phases, currentPhase }: TicketType, time: number) {
   return phases.filter(
     ({ until, quantity }, index) =>
-      (!until || time < parseUtc(until).getTime()) &&
-      (!quantity || index >= (currentPhase ?? Infinity)),
+      time < parseUtc(until).getTime() && (!quantity || index >= (currentPhase ?? Infinity)),
   );
 }
 
@@ -76,7 +76,7 @@ function priceAt(type: TicketType, time: number, phasesAhead = 0): number {
 
 /** Returns the times at which a sale starts, ends or changes price, in epoch milliseconds. */
 function changeTimes({ saleStart, saleEnd, phases }: TicketType): number[] {
-  const times = [saleStart, saleEnd, ...phases.map(({ until }) => until)];
+  const times = [saleStart, saleEnd, ...phases.map(phaseEnd)];
   return times.flatMap((time) => (time ? parseUtc(time).getTime() : []));
 }
 
@@ -116,7 +116,8 @@ export function offerNotes(type: BuyerTicketType, now = clock.value()): string[]
   const reason = unavailableReason(type, now);
   if (reason) return [reason];
   const { availableQuantity, leftAtPrice, offer } = type;
-  const until = openPhases(type, now)[0]?.until;
+  const [phase] = openPhases(type, now);
+  const until = phase && phaseEnd(phase);
   const next = formatMoney(priceAt(type, now, 1), type.currency);
   const endsByQuantity = leftAtPrice && leftAtPrice < availableQuantity;
   return [

@@ -204,7 +204,7 @@ describe("ticket types", () => {
     const edited = ticket({ phases: [{ until: "2030-05-01T12:00", price: 20 }] });
     const { phases = [], price } = ticketBody(edited, when, "EUR");
     expect(phases).toEqual([{ until: "2030-05-01T10:00:00Z", price: 20 }]);
-    const storedPhases = phases.map((phase) => ({ ...phase, totalPrice: phase.price }));
+    const storedPhases = phases.map(({ until, price }) => ({ until: until ?? "", price, totalPrice: price }));
     const view = { ...TYPE, price: 20, lastPrice: price, phases: storedPhases };
     expect(toTicketFields(view, when)).toMatchObject({ price: 30, phases: edited.phases });
   });
@@ -307,7 +307,8 @@ it.each(["2030-05-31T21:59:59Z", "2030-10-27T01:30:00Z"])(
 );
 
 describe("a hidden ticket type with a quantity phase", () => {
-  const type = { ...TYPE, isHidden: true, phases: [{ quantity: 50, price: 10, totalPrice: 10 }] };
+  const phase = { until: "9999-07-01T00:00:00Z", quantity: 50, price: 10, totalPrice: 10 };
+  const type = { ...TYPE, isHidden: true, phases: [phase] };
   const form = toForm(EVENT, [type], ZONE);
   const bodies = ({ tickets, when }: Form) => tickets.map((row) => ticketBody(row, when, "EUR"));
 

@@ -13,8 +13,8 @@ const PHASED = {
   availableQuantity: 100,
   lastPrice: 20,
   phases: [
-    { quantity: 50, price: 10 },
-    { quantity: 80, price: 15 },
+    { until: "9999-07-01T00:00:00Z", quantity: 50, price: 10 },
+    { until: "9999-07-01T00:00:00Z", quantity: 80, price: 15 },
   ],
 } as TicketType;
 

@@ -2,6 +2,7 @@
 import type { components } from "@/api/types/ticketing";
 import type { Schedule } from "@/events/editor/schedule/schedule";
 import { toUtc, toWallTime } from "@/events/editor/schedule/wallClock";
+import { phaseEnd } from "@/ticketing/phases";
 import { soldCount } from "@/ticketing/soldCount";
 
 export type TicketType = components["schemas"]["TicketTypeView"];
@@ -66,7 +67,7 @@ export function newTicket(name: string, previous?: TicketFields): TicketFields {
 /** Converts a ticket type from the API to form values. */
 export function toTicketFields(type: TicketType, { timeZone }: Schedule): TicketFields {
   const toLocal = (utc?: string | null) => (utc ? utcToLocal(utc, timeZone) : "");
-  const times = [type.saleStart, type.saleEnd, ...type.phases.map(({ until }) => until)];
+  const times = [type.saleStart, type.saleEnd, ...type.phases.map(phaseEnd)];
   const losesPrecision = (utc: string) =>
     Date.parse(utc) !== Date.parse(localToUtc(toLocal(utc), timeZone) ?? "");
   return {
@@ -82,10 +83,10 @@ export function toTicketFields(type: TicketType, { timeZone }: Schedule): Ticket
     buyerLimit: type.buyerLimit ?? null,
     saleStart: toLocal(type.saleStart),
     saleEnd: toLocal(type.saleEnd),
-    phases: type.phases.map(({ until, quantity, price }) => ({
-      until: toLocal(until),
-      quantity: quantity ?? undefined,
-      price,
+    phases: type.phases.map((phase) => ({
+      until: toLocal(phaseEnd(phase)),
+      quantity: phase.quantity ?? undefined,
+      price: phase.price,
     })),
     exactTimes: times.flatMap((utc) => (utc && losesPrecision(utc) ? utc : [])),
     sold: soldCount(type),
