@@ -204,7 +204,11 @@ describe("ticket types", () => {
     const edited = ticket({ phases: [{ until: "2030-05-01T12:00", price: 20 }] });
     const { phases = [], price } = ticketBody(edited, when, "EUR");
     expect(phases).toEqual([{ until: "2030-05-01T10:00:00Z", price: 20 }]);
-    const storedPhases = phases.map(({ until, price }) => ({ until: until ?? "", price, totalPrice: price }));
+    const storedPhases = phases.map(({ until, price }) => ({
+      until: until ?? "",
+      price,
+      totalPrice: price,
+    }));
     const view = { ...TYPE, price: 20, lastPrice: price, phases: storedPhases };
     expect(toTicketFields(view, when)).toMatchObject({ price: 30, phases: edited.phases });
   });
