@@ -20,7 +20,13 @@ from services.kit.storage.intents import Intents
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.tombstones import Tombstones
 
-IMPERSONAL = ("ticket-type.", "event.cancelled", "event.completed", "event.hidden-pictures.")
+IMPERSONAL = (
+    "ticket-type.",
+    "event.cancelled",
+    "event.completed",
+    "event.hidden-pictures.",
+    "payments.guest-code.requested",  # Contains only the random ID of a confirmation.
+)
 # These contain only IDs and codes, and must take effect after a restore even for a deleted account.
 OUTLIVE_ACCOUNTS = ("moderation.", "audit.")
 
