@@ -111,6 +111,7 @@ from services.ticketing.storage.sales_overview import MongoSalesOverview
 from services.ticketing.storage.sellers import MongoSellers
 from services.ticketing.storage.settlements import MongoSettlements
 from services.ticketing.storage.ticket_keys import TicketKeys
+from services.ticketing.storage.ticket_transfers import MongoTicketTransfers
 from services.ticketing.storage.ticket_types import MongoTicketTypes
 from services.ticketing.storage.waiting_list import MongoListings, MongoWaitingList
 from services.ticketing.storage.webhook_events import MongoWebhookEvents
@@ -314,6 +315,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
         events=events,
         orders=orders,
         order_writer=order_writer,
+        transfers=MongoTicketTransfers(database),
         record_revocation=revoked_codes.add,
         revoked_links=Revocations(database, LINK_REVOCATIONS),
         outbox=context.outbox,
@@ -487,6 +489,7 @@ def build(settings: Settings) -> Service:  # noqa: PLR0915 - one statement per d
                 ticket_types=ticket_types,
                 ticket_type_use_cases=ticket_type_use_cases,
                 allotments=allotments,
+                stock=order_writer.stock,
                 code_lookup=promo_codes.lookup,
                 min_charge=min_charge,
             ),

@@ -6,6 +6,7 @@ An operation creates the state that it needs, because most events end after a fe
 from collections import defaultdict
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
+from operator import itemgetter
 from random import Random
 from typing import NamedTuple, TypeVar
 
@@ -139,7 +140,23 @@ class SellingSimulation(Simulation):
         self.scarce_ids[listing.id] = type_id
         return listing
 
-    async def _prices(self, listing: Listing, type_ids: list[str]) -> list[int]:
+    async def _face_values(self, type_id: str, buyer: str, code: Code | None) -> list[int | None]:
+        """Return the stock in the order in which a buyer takes it. Only listings have a value."""
+        ticket_type = await self.platform.pod.types.get(type_id)
+        rows = await self._rows("allotments", {"typeId": type_id})
+        rows.sort(key=itemgetter("createdAt", "_id"))
+
+        def owned_by(owner_id: str) -> list[int | None]:
+            owned = [row for row in rows if row["ownerId"] == owner_id]
+            return [row.get("faceValue") for row in owned for _ in range(row["remaining"])]
+
+        reserved = owned_by(code.id) if code else []
+        free = [None] * (ticket_type.free_for_sale if ticket_type else 0)
+        return [*owned_by(f"offer:{buyer}"), *reserved, *free, *owned_by("")]
+
+    async def _prices(
+        self, listing: Listing, type_ids: list[str], buyer: str, code: Code | None
+    ) -> list[int]:
         """Return the organizer's price of each ticket in an order that is placed now."""
         prices = [listing.prices[type_id] for type_id in type_ids]
         scarce_id = self.scarce_ids[listing.id]
@@ -152,15 +169,21 @@ class SellingSimulation(Simulation):
             )
             listings = await self._rows("allotments", {"typeId": scarce_id, "kind": "resale"})
             position += sum(row["remaining"] for row in listings)
-            for index in indexes[: max(PHASE_QUANTITY - position, 0)]:
-                prices[index] = self.phase_prices[scarce_id]
+            face_values = await self._face_values(scarce_id, buyer, code)
+            for index, face_value in zip(indexes, face_values, strict=False):
+                if position < PHASE_QUANTITY:
+                    prices[index] = self.phase_prices[scarce_id]
+                if face_value is None:
+                    position += 1
+                else:
+                    prices[index] = min(prices[index], face_value)
         return prices
 
     async def _place(
         self, listing: Listing, type_ids: list[str], buyer: str = "", code: Code | None = None
     ) -> Order:
-        prices = await self._prices(listing, type_ids)
         buyer = buyer or f"buyer-{self.platform.next_number()}"
+        prices = await self._prices(listing, type_ids, buyer, code)
         text = code.text if code else None
         order = await self._send(lambda _: self.platform.check_out(type_ids, buyer, text))
         discount = (code.amount or sum(prices) * code.percent / 100) if code else 0

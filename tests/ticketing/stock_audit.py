@@ -87,6 +87,18 @@ class StockAudit:
         listings = [row["listedTicketId"] for row in self.allotments if row["kind"] == "resale"]
         assert sorted(listings) == sorted(item["id"] for item in self.tickets if "listedAt" in item)
 
+    def check_face_values(self) -> None:
+        """Check that a listing has its ticket's face value, and that its buyer pays no more."""
+        listings = {row["_id"]: row for row in self.allotments if row["kind"] == "resale"}
+        for ticket in self.tickets:
+            booking_fee = ticket.get("fee", 0) if ticket.get("passesFee") else 0
+            face_value = ticket["price"] - booking_fee + ticket.get("discount", 0)
+            listing = listings.get(ticket.get("allotmentId"))
+            if listing and listing["listedTicketId"] == ticket["id"]:
+                assert face_value == listing["faceValue"], ticket
+            elif listing and ticket["status"] in HELD + SOLD:
+                assert face_value <= listing["faceValue"], ticket
+
     def check_codes(self) -> None:
         live = [order for order in self.orders if order["status"] != "CANCELLED"]
         uses = Counter(order["code"]["id"] for order in live if "code" in order)
@@ -124,6 +136,7 @@ async def check_stock(platform: Platform) -> StockAudit:
     stock = StockAudit(**rows)
     stock.check_counters()
     stock.check_allotments()
+    stock.check_face_values()
     stock.check_codes()
     stock.check_holders()
     return stock

@@ -1,6 +1,7 @@
 """Resale at face value, on a real MongoDB and the payment simulator."""
 
 import asyncio
+from datetime import timedelta
 from functools import partial
 
 import pytest
@@ -9,6 +10,7 @@ from msgspec.structs import replace
 from services.contracts.errors import ConflictError, ForbiddenError
 from services.ticketing.application.door.recorder import account_scan
 from services.ticketing.application.promo_codes.management import CodeTerms
+from services.ticketing.application.quotes import QuoteUseCases
 from services.ticketing.application.ticket_types import PhaseTerms
 from services.ticketing.application.waiting_list.resales import ResaleUseCases
 from services.ticketing.domain.door.projection import matches_log, projected
@@ -232,16 +234,92 @@ async def test_order_of_a_listed_ticket_cannot_be_paid_by_bank_debit(platform: P
     assert not order.checkout.requires_card
 
 
-async def test_listed_and_offered_tickets_do_not_reopen_an_earlier_phase(
+async def quoted(sale: Sale, user_id: str | None, count: int = 1) -> int:
+    pod = sale.platform.pod
+    quotes = QuoteUseCases(
+        ticket_types=pod.types,
+        ticket_type_use_cases=pod.selling,
+        allotments=pod.allotments,
+        stock=pod.waiting_list.resales.stock,
+        code_lookup=pod.promotions.lookup,
+        min_charge=lambda _: 0,
+        clock=sale.platform.clock,
+    )
+    visitor = as_user(user_id) if user_id else None
+    return (await quotes.quote(visitor, EVENT, [sale.type_id] * count)).total
+
+
+async def early_order(platform: Platform) -> tuple[Sale, Order]:
+    """Sell a type's only ticket for 5, in a phase that has ended by the time of the return."""
+    phase = PhaseTerms(platform.clock() + timedelta(hours=1), 5)
+    sale = await Sale.open(platform, 1, phases=[phase])
+    order = await sale.buy("anna")
+    platform.clock.advance(hours=2)
+    return sale, order
+
+
+async def test_quote_and_checkout_use_the_face_value_of_the_buyers_listings(
     platform: Platform,
 ) -> None:
-    sale = await Sale.open(platform, 2, phases=[PhaseTerms(None, 5, 2)])
+    phases = [PhaseTerms(None, 5, 1), PhaseTerms(None, 8, 2)]
+    sale = await Sale.open(platform, 2, phases=phases)
     orders = [await sale.buy(user_id) for user_id in ("anna", "bruno")]
     await sale.join("carla")
     for order in orders:
         await list_ticket(platform, order)
+        await sale.run_jobs()
+    await sale.change(3, phases=phases)
+
+    # The listings do not reopen a phase, so the free ticket has the last price.
+    assert [await quoted(sale, None), await quoted(sale, None, 2)] == [2_000, 2_800]
+    assert await quoted(sale, "carla") == 500
+    assert (await sale.check_out("stranger", 2, expected_total=40)).total == 2_800
+    with pytest.raises(ConflictError, match=r"the total is now 5\.00"):
+        await sale.check_out("carla", expected_total=4)
+    assert (await sale.check_out("carla", expected_total=5)).total == 500
+
+
+async def test_face_value_excludes_discount_and_fee_and_is_capped_by_the_current_price(
+    platform: Platform,
+) -> None:
+    platform.restart(WITH_FEE)
+    sale = await Sale.open(platform, 1, passes_fee=True)
+    full_total = await quoted(sale, None)
+    codes = platform.pod.promotions.management
+    await codes.create(as_user(CLUB), EVENT, "HALF", CodeTerms(Rules(), 50))
+    await list_ticket(platform, await sale.pay(await sale.check_out("anna", code="HALF")))
+    await sale.change(1, phases=[PhaseTerms(None, 30, 9)])
+    assert await quoted(sale, None) == full_total
+    await sale.change(1, phases=[PhaseTerms(None, 10, 9)])
+    order = await sale.buy("bruno")
+    assert order.total - order.booking_fee == 1_000
+
+
+async def test_buyers_who_lose_a_listing_are_not_told_that_the_price_changed(
+    platform: Platform,
+) -> None:
+    sale, order = await early_order(platform)
+    await list_ticket(platform, order)
+    checkouts = (sale.check_out(f"buyer{n}", expected_total=5) for n in range(4))
+    results = await asyncio.gather(*checkouts, return_exceptions=True)
+    assert [item.total for item in results if isinstance(item, Order)] == [500]
+    assert [item.code for item in results if isinstance(item, ConflictError)] == ["in-carts"] * 3
+
+
+@pytest.mark.parametrize(("quantity", "status"), [(1, "COMPLETED"), (2, "CANCELLED")])
+async def test_late_payment_at_face_value_gets_the_listing_but_no_regular_ticket(
+    platform: Platform, quantity: int, status: str
+) -> None:
+    sale, order = await early_order(platform)
+    await list_ticket(platform, order)
+    late = await sale.check_out("late")
+    await platform.pod.payments.cancel_order(late)
+    await sale.change(quantity)
+    platform.simulator.sessions.pay(late.checkout.id, late=True)
+    await platform.deliver_webhooks()
     await sale.run_jobs()
-    assert [(await sale.buy(user_id)).total for user_id in ("stranger", "carla")] == [2_000] * 2
+    assert (late.total, (await platform.order(late.id)).status) == (500, status)
+    await audit(platform)
 
 
 async def test_discount_never_applies_to_a_listed_ticket(platform: Platform) -> None:

@@ -137,6 +137,21 @@ def test_paying_for_a_listed_ticket_marks_it_as_resold() -> None:
     assert (resold.is_closed, resold.is_resold) == (True, True)
 
 
+@pytest.mark.parametrize(
+    ("price", "fits_new", "fits_late"),
+    [(999, True, False), (1000, True, True), (1001, False, False)],
+)
+def test_price_must_fit_the_face_value_of_a_listing(
+    price: int, *, fits_new: bool, fits_late: bool
+) -> None:
+    listings = [allotment_of("resale", face_value=1000)]
+    order = order_of(price)
+    expired = with_tickets(order, status="PAYMENT_FAILED")
+    restored = with_tickets(order, status="ACTIVE")
+    assert (stock.plan(None, order, listings, {}) is not None) == fits_new
+    assert (stock.plan(expired, restored, listings, {}) is not None) == fits_late
+
+
 def test_listed_ticket_cannot_be_taken_back_once_it_is_ordered() -> None:
     listed = with_tickets(order_of(0), status="CANCELLED", allotment_id="resale", listed_at=NOW)
     taken_back = with_tickets(listed, status="ACTIVE")

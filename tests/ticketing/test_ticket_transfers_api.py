@@ -175,6 +175,17 @@ async def test_other_services_follow_holder(party: Party) -> None:
     assert "ticket-reissued" not in await party.notifications(payer)
 
 
+async def test_reissue_withdraws_the_open_link_and_allows_a_new_one(party: Party) -> None:
+    path = f"/tickets/{party.kept.id}"
+    leaked = (await party.send(party.payer, "POST", f"{path}/transfer")).json()["token"]
+    await party.door.send("POST", f"{path}/reissue", generation=0)
+    response = await party.send(
+        party.friend, "POST", "/transfer-acceptance", token=leaked, attendeeName="Zelda"
+    )
+    assert (response.status_code, response.json().get("code")) == (409, "transfer-closed")
+    await party.transfer(party.payer, party.friend, party.kept)
+
+
 async def test_erasure_removes_only_the_erased_users_data(party: Party) -> None:
     orders = party.door.database["orders"]
     other = await party.door.ticket()

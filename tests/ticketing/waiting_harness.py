@@ -43,11 +43,21 @@ class Sale:
         await self.platform.pod.selling.change(as_user(CLUB), self.type_id, all_terms)
 
     async def check_out(
-        self, user_id: str, count: int = 1, code: str | None = None, key: str | None = None
+        self,
+        user_id: str,
+        count: int = 1,
+        code: str | None = None,
+        key: str | None = None,
+        expected_total: float | None = None,
     ) -> Order:
         items = [Item(self.type_id, user_id)] * count
         purchase = Purchase(
-            user_id=user_id, items=items, code=code, success_url=URL, cancel_url=URL
+            user_id=user_id,
+            items=items,
+            code=code,
+            success_url=URL,
+            cancel_url=URL,
+            expected_total=expected_total,
         )
         checkouts = self.platform.pod.checkouts
         return await checkouts.place(as_user(user_id), purchase, key, check_login=fakes.signed_in)

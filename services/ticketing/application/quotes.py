@@ -10,6 +10,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.ticketing.application.ports import Allotments, TicketTypes
 from services.ticketing.application.promo_codes.lookup import Client, CodeLookup
+from services.ticketing.application.stock import Stock
 from services.ticketing.application.ticket_types import TicketTypeUseCases
 from services.ticketing.domain.orders import AppliedCode, Ticket
 from services.ticketing.domain.promo_codes import PromoCode, is_unlocked, normalized
@@ -51,6 +52,7 @@ class QuoteUseCases:
     ticket_types: TicketTypes
     ticket_type_use_cases: TicketTypeUseCases
     allotments: Allotments
+    stock: Stock
     code_lookup: CodeLookup
     min_charge: Callable[[str], int]
     clock: Clock = utc_now
@@ -82,7 +84,14 @@ class QuoteUseCases:
             raise NotFoundError("tickets: no such ticket type")
         items = [Item(type_id, "") for type_id in type_ids]
         currency = event_types[type_ids[0]].currency
-        tickets = priced_tickets(items, event_types, self.clock(), code, self.min_charge(currency))
+        face_values: Sequence[int | None] = ()
+        if any(event_types[type_id].awaiting_resale for type_id in type_ids):
+            user_id = visitor.user_id if visitor else None
+            face_values = await self.stock.face_values(type_ids, user_id, code.id if code else None)
+        min_charge = self.min_charge(currency)
+        tickets = priced_tickets(
+            items, event_types, self.clock(), code, min_charge, face_values=face_values
+        )
         return Quote(
             currency=currency,
             total=sum(ticket.price for ticket in tickets),

@@ -17,6 +17,7 @@ from services.ticketing.application.guest_buyers import RevocationLog
 from services.ticketing.application.holder_messages import holder_updated
 from services.ticketing.application.order_writer import OrderWriter
 from services.ticketing.application.ports import Events, Orders
+from services.ticketing.application.transfer_ports import TicketTransfers
 from services.ticketing.domain.events import Event
 from services.ticketing.domain.orders import Order, Ticket
 from services.ticketing.domain.organizer_messages import DAILY_LIMIT, check_daily_limit
@@ -32,6 +33,7 @@ class ReissueUseCases:
     events: Events
     orders: Orders
     order_writer: OrderWriter
+    transfers: TicketTransfers
     record_revocation: Callable[[str, int], Awaitable[None]]
     revoked_links: RevocationLog
     outbox: Outbox
@@ -91,6 +93,9 @@ class ReissueUseCases:
             await self.revoked_links.add(f"{order.id}:{buyer.link_generation}")
             buyer = replace(buyer, link_generation=buyer.link_generation + 1)
             changed = replace(changed, guest_buyer=buyer)
+        if transfer := await self.transfers.find_offered(ticket_id):
+            # A leaked transfer link would give the ticket, with a valid code, to a stranger.
+            await self.transfers.save(transfer.closed("withdrawn", now))
         await self.record_revocation(ticket_id, generation)
         await audit.record_team_action(self.outbox, caller, "ticket.reissue", ticket_id)
         return await self.order_writer.write(order, changed, message)

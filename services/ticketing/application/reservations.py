@@ -1,7 +1,7 @@
 """Reserves tickets for a purchase by storing a new order and deducting its tickets from stock."""
 
 from collections import defaultdict
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 
@@ -182,10 +182,14 @@ class Reservations:
         if buyer is None and await self.users.is_deleted(purchase.user_id):
             raise NotFoundError("userId: no such user")
         build = partial(self._build_order, order_id, purchase, event, buyer or User(), code)
-        order = build(ticket_types)
-        is_priced_by_quantity = any(item.has_quantity_phases for item in ticket_types.values())
+        has_listings = any(item.awaiting_resale for item in ticket_types.values())
+        build = partial(build, has_listings=has_listings)
+        order = await build(ticket_types)
+        is_priced_by_stock = has_listings or any(
+            item.has_quantity_phases for item in ticket_types.values()
+        )
         payment_error = None
-        if self.collects_payment and (order.total or is_priced_by_quantity):
+        if self.collects_payment and (order.total or is_priced_by_stock):
             payment_error = await self._find_payment_error(order, event)
         if payment_error and order.total:
             raise payment_error
@@ -194,7 +198,7 @@ class Reservations:
         await check_login()
 
         work = partial(self._store, order, ticket_types, event)
-        if is_priced_by_quantity:
+        if is_priced_by_stock:
             work = partial(self._reprice_and_store, build, ticket_types, event, payment_error)
         with (
             self.orders.prefetching(order.user_id, order.event_id),
@@ -209,7 +213,7 @@ class Reservations:
             HELD_ORDERS.inc()
         return result
 
-    def _build_order(
+    async def _build_order(
         self,
         order_id: str,
         purchase: Purchase,
@@ -217,12 +221,15 @@ class Reservations:
         buyer: User,
         code: PromoCode | None,
         ticket_types: Mapping[str, TicketType],
+        *,
+        has_listings: bool = False,
     ) -> Order:
         """Check and price a purchase against one state of its types. A free order is confirmed."""
         now = self.clock()
         _check_unlocked(purchase, ticket_types, code)
         for ticket_type in ticket_types.values():
             ticket_type.check_sale(now)
+        face_values = await self._face_values(purchase, ticket_types, code) if has_listings else ()
         order = purchase.to_order(
             order_id,
             ticket_types,
@@ -231,28 +238,39 @@ class Reservations:
             now=now,
             code=code,
             min_charge=self.min_charge(next(iter(ticket_types.values())).currency),
+            face_values=face_values,
         )
         purchase.check_total(order)
         return order if self.collects_payment and order.total else apply_step(order, Step.CONFIRM)
 
+    async def _face_values(
+        self, purchase: Purchase, ticket_types: Mapping[str, TicketType], code: PromoCode | None
+    ) -> Sequence[int | None]:
+        # If another buyer took the listing, report that instead of a changed price.
+        allotted = await self._count_allotted(purchase, ticket_types, code)
+        purchase.check_availability(ticket_types, self.clock(), allotted)
+        type_ids = [item.type_id for item in purchase.items]
+        code_id = code.id if code else None
+        return await self.order_writer.stock.face_values(type_ids, purchase.user_id, code_id)
+
     async def _reprice_and_store(
         self,
-        build: Callable[[Mapping[str, TicketType]], Order],
+        build: Callable[[Mapping[str, TicketType]], Awaitable[Order]],
         ticket_types: Mapping[str, TicketType],
         event: Event,
         payment_error: ConflictError | None,
     ) -> Order | RefusedError | None:
         """Price an order from the stock in the current transaction, and store it like `_store`.
 
-        Every sale can change a price that depends on the quantity. An optimistic lock would
-        therefore fail for most buyers in a rush.
+        Every sale can change a price that depends on the quantity or on a listing. An optimistic
+        lock would therefore fail for most buyers in a rush.
         """
         current_types = {}
         for type_id in ticket_types:
             if ticket_type := await self.ticket_types.current(type_id):
                 current_types[type_id] = ticket_type
         try:
-            order = build(current_types)
+            order = await build(current_types)
         except RefusedError as error:
             return error
         if payment_error and order.total:

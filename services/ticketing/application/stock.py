@@ -1,6 +1,6 @@
 """Applies the stock rule (`domain.stock`) to orders and allotments."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from msgspec.structs import replace
@@ -31,8 +31,8 @@ class Stock:
                 an optimistic lock.
 
         Returns:
-            None if the stock is insufficient, a ticket type has changed, or a listed ticket would
-            be discounted. Nothing is stored then.
+            None if the stock is insufficient, a ticket type has changed, a listed ticket would be
+            discounted, or a ticket's price does not fit its source. Nothing is stored then.
         """
         plan = await self._plan(before, after, expected_types)
         if plan is None or plan.discounts_listing:
@@ -40,6 +40,15 @@ class Stock:
         versions = {ticket_type.id: ticket_type.version for ticket_type in expected_types}
         changes = [replace(change, version=versions.get(change.type_id)) for change in plan.changes]
         return plan if await self._apply(changes, plan.allotments) else None
+
+    async def face_values(
+        self, type_ids: Sequence[str], user_id: str | None, code_id: str | None
+    ) -> Sequence[int | None]:
+        """Return `stock.face_values` for a buyer's order with one ticket per ID in `type_ids`."""
+        owner_ids = [stock.offer_owner(user_id)] if user_id else []
+        owner_ids += [code_id] if code_id else []
+        allotments, free_by_type = await self._load_sources(type_ids, owner_ids)
+        return stock.face_values(type_ids, owner_ids, allotments, free_by_type)
 
     async def discounts_listing(self, order: Order) -> bool:
         """Return whether a new order would take a listed ticket at a discount."""
@@ -77,18 +86,29 @@ class Stock:
             allotments += await self.allotments.get_many(listing_ids)
         # If an outdated count hides an allotment, the change is rejected and the checkout retries.
         unallotted_ids = {item.id for item in expected_types if not item.allotted}
-        needed = [item.ticket.type_id for item in movements if item.takes_stock]
+        needed = [
+            item.ticket.type_id
+            for item in movements
+            if item.takes_stock and item.ticket.type_id not in unallotted_ids
+        ]
+        sources, free_by_type = await self._load_sources(needed, stock.owners_of(before, after))
+        return stock.plan(before, after, [*allotments, *sources], free_by_type)
+
+    async def _load_sources(
+        self, type_ids: Sequence[str], owner_ids: Sequence[str]
+    ) -> tuple[Sequence[Allotment], Mapping[str, int]]:
+        """Return the allotments that new tickets can come from, and the free tickets by type ID."""
+        allotments: list[Allotment] = []
         free_by_type = {}
-        for type_id in sorted(set(needed) - unallotted_ids):
+        for type_id in sorted(set(type_ids)):
             ticket_type = await self.ticket_types.current(type_id)
             if ticket_type is None or not ticket_type.allotted:
                 continue
             free_by_type[type_id] = ticket_type.free_for_sale
-            owner_ids = stock.owners_of(before, after)
             allotments += await self.allotments.list_by_owners(owner_ids, [type_id])
             if ticket_type.listed:
-                allotments += await self.allotments.oldest_listed(type_id, needed.count(type_id))
-        return stock.plan(before, after, allotments, free_by_type)
+                allotments += await self.allotments.oldest_listed(type_id, type_ids.count(type_id))
+        return allotments, free_by_type
 
     async def _referenced_allotments(self, movements: Sequence[Movement]) -> Sequence[Allotment]:
         allotment_ids = {

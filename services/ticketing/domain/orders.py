@@ -80,6 +80,7 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
             retains its whole price, and has its listing as `allotment_id`.
         listing_count: how often the ticket has been listed for resale.
         resold_at: when the ticket was refunded because the next buyer had paid.
+        has_resale_price: whether a listing's face value made the ticket cheaper than its type.
         holder_id: the user who received the ticket by transfer. None means the order's payer.
         transfer_count: how often the ticket has changed its holder.
     """
@@ -104,6 +105,7 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     listed_at: datetime | None = None
     listing_count: int = 0
     resold_at: datetime | None = None
+    has_resale_price: bool = False
     holder_id: str | None = None
     transfer_count: int = 0
 
@@ -111,6 +113,11 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     def booking_fee(self) -> int:
         """The platform fee that the buyer pays on top of the organizer's price."""
         return self.fee if self.passes_fee else 0
+
+    @property
+    def face_value(self) -> int:
+        """The organizer's price that the ticket was sold at, before discount and booking fee."""
+        return self.price - self.booking_fee + self.discount
 
     @property
     def unrefunded_price(self) -> int:

@@ -130,7 +130,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         """Check that an order has the total and the refund policy that the buyer expects.
 
         The fixed fee applies once per order, so a client that adds up the listed prices expects
-        more than the total. An order with a booking fee may therefore cost less than expected.
+        more than the total. An order with a booking fee may therefore cost less than expected. So
+        may an order with a resale ticket, whose face value can be below the listed price.
 
         Raises:
             ConflictError: with the code ``price-changed`` or ``policy-changed``.
@@ -138,7 +139,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         total = money.major(order.total, order.currency)
         # Clients add prices as floating-point numbers, so the sum can be slightly off.
         expected = total if self.expected_total is None else round(self.expected_total, 6)
-        is_expected = expected >= total if order.booking_fee else expected == total
+        may_cost_less = order.booking_fee or any(item.has_resale_price for item in order.tickets)
+        is_expected = expected >= total if may_cost_less else expected == total
         if not is_expected or self.expected_currency not in {None, order.currency}:
             message = f"expectedTotal: the total is now {total:.2f} {order.currency}"
             raise ConflictError(message, code="price-changed", field="expectedTotal")
@@ -156,9 +158,12 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         now: datetime,
         code: PromoCode | None = None,
         min_charge: int = 0,
+        face_values: Sequence[int | None] = (),
     ) -> Order:
         """Build a pending order, priced by `priced_tickets`. All types belong to one event."""
-        tickets = priced_tickets(self.items, ticket_types, now, code, min_charge)
+        tickets = priced_tickets(
+            self.items, ticket_types, now, code, min_charge, face_values=face_values
+        )
         first_type = next(iter(ticket_types.values()))
         return Order(
             id=order_id,
@@ -192,8 +197,12 @@ def priced_tickets(
     now: datetime,
     code: PromoCode | None = None,
     min_charge: int = 0,
+    *,
+    face_values: Sequence[int | None] = (),
 ) -> tuple[Ticket, ...]:
     """Return the unpaid tickets of one order, each at the price of its own phase.
+
+    A ticket from a listing costs its entry in `face_values` (see `stock.face_values`), if lower.
 
     The fee and VAT apply to the prices after the discount. If the discount leaves less than
     `min_charge` (in minor units), which the payment provider cannot collect, the rest is waived.
@@ -202,7 +211,26 @@ def priced_tickets(
         ConflictError: the order has more hidden or reserved tickets than the code allows.
     """
     item_types = [ticket_types[item.type_id] for item in items]
-    prices = _phase_prices(item_types, now)
+    face_values = face_values or [None] * len(items)
+    phase_prices = _phase_prices(item_types, face_values, now)
+    prices = [
+        price if face_value is None else min(price, face_value)
+        for price, face_value in zip(phase_prices, face_values, strict=True)
+    ]
+    tickets = _discounted_tickets(items, item_types, prices, code, min_charge)
+    return tuple(
+        replace(ticket, has_resale_price=True) if ticket.face_value < price else ticket
+        for ticket, price in zip(tickets, phase_prices, strict=True)
+    )
+
+
+def _discounted_tickets(
+    items: Sequence[Item],
+    item_types: Sequence[TicketType],
+    prices: Sequence[int],
+    code: PromoCode | None,
+    min_charge: int,
+) -> tuple[Ticket, ...]:
     if code is None:
         return _tickets(items, item_types, prices, [0] * len(items))
     code.check_ticket_count(item_types)
@@ -225,12 +253,15 @@ def applied_code(
     return AppliedCode(id=code.id, text=code.text, version=code.version)
 
 
-def _phase_prices(item_types: Sequence[TicketType], now: datetime) -> list[int]:
+def _phase_prices(
+    item_types: Sequence[TicketType], face_values: Sequence[int | None], now: datetime
+) -> list[int]:
     ahead: Counter[str] = Counter()
     prices = []
-    for ticket_type in item_types:
+    for ticket_type, face_value in zip(item_types, face_values, strict=True):
         prices.append(ticket_type.price_at(now, ahead[ticket_type.id]))
-        ahead[ticket_type.id] += 1
+        if face_value is None:  # `TicketType.position` already includes a listed ticket.
+            ahead[ticket_type.id] += 1
     return prices
 
 

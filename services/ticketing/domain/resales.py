@@ -56,6 +56,7 @@ def new_listing(order: Order, ticket: Ticket) -> Allotment:
         remaining=0,
         listed_ticket_id=ticket.id,
         origin_id=ticket.allotment_id,
+        face_value=ticket.face_value,
     )
 
 

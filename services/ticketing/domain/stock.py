@@ -29,6 +29,7 @@ class Allotment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
         is_closed: whether released tickets become free instead of returning to the allotment.
         listed_ticket_id: the ticket that its holder listed for resale.
         origin_id: the allotment that the listed ticket came from. It applies after a take-back.
+        face_value: the listed ticket's `Ticket.face_value`. The next buyer pays at most this.
         is_resold: the next buyer has paid, and the listed ticket has not been refunded yet.
     """
 
@@ -42,6 +43,7 @@ class Allotment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
     is_closed: bool = False
     listed_ticket_id: str | None = None
     origin_id: str | None = None
+    face_value: int | None = None
     is_resold: bool = False
 
     @property
@@ -64,7 +66,9 @@ class Allotment(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
 
     def without_ticket(self) -> "Allotment":
         """Return a copy of a listing whose ticket has been refunded. An offer stays valid."""
-        allotment = replace(self, kind="offer", listed_ticket_id=None, is_resold=False)
+        allotment = replace(
+            self, kind="offer", listed_ticket_id=None, face_value=None, is_resold=False
+        )
         return allotment if self.owner_id else allotment.closed()
 
 
@@ -247,9 +251,10 @@ def plan(
         free_by_type: how many free tickets to take before any listed ones, by ticket type ID.
 
     Returns:
-        None if a holder takes back a listed ticket that another buyer has ordered.
+        None if a holder takes back a listed ticket that another buyer has ordered, or if a ticket's
+        price does not fit its source.
     """
-    planner = _Planner(after, owners_of(before, after), allotments, free_by_type)
+    planner = _Planner(before, after, allotments, free_by_type)
     for movement in movements(before, after):
         if not planner.add(movement):
             return None
@@ -257,16 +262,64 @@ def plan(
     return planner.finish()
 
 
+def face_values(
+    type_ids: Sequence[str],
+    owner_ids: Sequence[str],
+    allotments: Sequence[Allotment],
+    free_by_type: Mapping[str, int],
+) -> list[int | None]:
+    """Return, for each ticket of a new order, the face value of the listing that `plan` takes.
+
+    The value is None for a ticket that does not come from a listing.
+    """
+    by_id = {allotment.id: allotment for allotment in allotments}
+    free = defaultdict(int, free_by_type)
+    values = []
+    for type_id in type_ids:
+        if source := _choose_source(type_id, owner_ids, by_id.values(), free):
+            by_id[source.id] = replace(source, remaining=source.remaining - 1)
+        values.append(source.face_value if source else None)
+    return values
+
+
+def _choose_source(
+    type_id: str,
+    owner_ids: Sequence[str],
+    allotments: Collection[Allotment],
+    free: defaultdict[str, int],
+) -> Allotment | None:
+    """Return the allotment of the next ticket, or None for the free stock. Decrements `free`."""
+    for owner_id in owner_ids:
+        if allotment := _first_with_tickets(allotments, type_id, owner_id):
+            return allotment
+    free[type_id] -= 1
+    if free[type_id] >= 0 or GUEST_LIST_OWNER in owner_ids:
+        return None
+    return _first_with_tickets(allotments, type_id, "")
+
+
+def _first_with_tickets(
+    allotments: Iterable[Allotment], type_id: str, owner_id: str
+) -> Allotment | None:
+    matches = (
+        allotment
+        for allotment in allotments
+        if (allotment.type_id, allotment.owner_id) == (type_id, owner_id) and allotment.remaining
+    )
+    return next(matches, None)
+
+
 class _Planner:
     def __init__(
         self,
+        before: Order | None,
         order: Order,
-        owner_ids: Sequence[str],
         allotments: Sequence[Allotment],
         free_by_type: Mapping[str, int],
     ) -> None:
         self._order = order
-        self._owner_ids = owner_ids
+        self._is_new = before is None
+        self._owner_ids = owners_of(before, order)
         self._stored = {allotment.id: allotment for allotment in allotments}
         self._allotments = dict(self._stored)
         self._free = defaultdict(int, free_by_type)
@@ -294,7 +347,9 @@ class _Planner:
             )
             change = replace(change, taken_back=1)
         elif movement.takes_stock:
-            source = self._choose_source(ticket.type_id)
+            source = self._next_source(ticket.type_id)
+            if not self._fits_price(ticket, source):
+                return False
             is_public = not is_given_away and not (source and source.owner_id)
             change = replace(change, public=int(is_public), needs_open_sale=not is_given_away)
             if source is not None and source.kind == "resale":
@@ -318,25 +373,19 @@ class _Planner:
         for listing_id in self._allotments.keys() & listing_ids:
             self._allotments[listing_id] = self._allotments[listing_id].without_ticket()
 
-    def _choose_source(self, type_id: str) -> Allotment | None:
-        for owner_id in self._owner_ids:
-            if allotment := self._first_with_tickets(type_id, owner_id):
-                if owner_id == offer_owner(self._order.user_id):
-                    self._offer_type_ids.add(type_id)
-                return allotment
-        self._free[type_id] -= 1
-        if self._free[type_id] >= 0 or self._order.guest is not None:
-            return None
-        return self._first_with_tickets(type_id, "")
+    def _next_source(self, type_id: str) -> Allotment | None:
+        source = _choose_source(type_id, self._owner_ids, self._allotments.values(), self._free)
+        if source is not None and source.owner_id == offer_owner(self._order.user_id):
+            self._offer_type_ids.add(type_id)
+        return source
 
-    def _first_with_tickets(self, type_id: str, owner_id: str) -> Allotment | None:
-        matches = (
-            allotment
-            for allotment in self._allotments.values()
-            if (allotment.type_id, allotment.owner_id) == (type_id, owner_id)
-            and allotment.remaining
-        )
-        return next(matches, None)
+    def _fits_price(self, ticket: Ticket, source: Allotment | None) -> bool:
+        if source is None or source.face_value is None:
+            return not ticket.has_resale_price
+        # Only a new order can be below the face value, because the type's price has fallen.
+        if self._is_new:
+            return ticket.face_value <= source.face_value
+        return ticket.face_value == source.face_value
 
     def finish(self) -> StockPlan:
         buyer = offer_owner(self._order.user_id)

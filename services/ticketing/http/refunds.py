@@ -111,6 +111,8 @@ class RefundController(Controller):
         """Return the total, booking fee and VAT of a selection of tickets, without reserving it.
 
         The fixed part of the fee applies once, so the total can be below the sum of the prices.
+        A resale ticket costs its face value, if that is below the current price. Send the buyer's
+        access token, so that the quote includes their waiting list offer.
         """
         type_ids = _type_ids(selection)
         quote = await quotes.quote(visitor, event_id, type_ids, code, ip_address=client_address)
@@ -211,10 +213,7 @@ def return_quote_view(quote: ReturnQuote) -> ReturnQuoteView:
 
 
 def _lines(quote: Quote) -> list[QuoteLineView]:
-    quantities = Counter(
-        (ticket.type_id, ticket.price - ticket.booking_fee + ticket.discount)
-        for ticket in quote.tickets
-    )
+    quantities = Counter((ticket.type_id, ticket.face_value) for ticket in quote.tickets)
     return [
         QuoteLineView(ticket_type_id=type_id, quantity=quantity, price=money(price, quote.currency))
         for (type_id, price), quantity in quantities.items()

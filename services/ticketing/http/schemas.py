@@ -178,6 +178,14 @@ class TicketTypeView(View, frozen=True, kw_only=True):
     total_quantity: Annotated[int, about("Sum of `availableQuantity` and `soldQuantity`.")]
     is_sold_out: Annotated[bool, about("Whether `availableQuantity` is 0.")]
     held_quantity: Annotated[int, about("Number of tickets reserved by unpaid orders.")]
+    resale_quantity: Annotated[
+        int | None,
+        about(
+            "Number of tickets for resale, including those in waiting list offers. Absent if 0. "
+            "They can cost less than `price`, so request a quote.",
+            1,
+        ),
+    ] = None
     withheld_quantity: Annotated[
         int,
         about(
@@ -244,7 +252,11 @@ class GuestPurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields
     ]
     expected_total: Annotated[
         float | None,
-        about("The total shown to the buyer, in major units. Another total causes a 409.", 15.0),
+        about(
+            "The total shown to the buyer, in major units. Another total causes a 409, unless it "
+            "is lower and includes a booking fee or a resale ticket's lower face value.",
+            15.0,
+        ),
     ] = None
     expected_currency: Annotated[
         str | None, about("The currency shown to the buyer. Another one causes a 409.", "USD")
@@ -592,6 +604,7 @@ def ticket_type_view(ticket_type: TicketType, now: datetime) -> TicketTypeView:
         available_quantity=ticket_type.available,
         # Old editors send the total back as the quantity, and expect it to be available + sold.
         sold_quantity=ticket_type.total - ticket_type.available,
+        resale_quantity=ticket_type.awaiting_resale or None,
         withheld_quantity=ticket_type.withheld,
         allotted_quantity=ticket_type.allotted,
         waiting_quantity=ticket_type.waiting,

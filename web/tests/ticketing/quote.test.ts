@@ -79,6 +79,14 @@ it("requests a new quote when the listed price changes", async () => {
   await vi.waitFor(() => expect(pricing.total.value).toBe(82.37));
 });
 
+it("requests a new quote when the resale tickets change", async () => {
+  get.mockResolvedValueOnce(quoteOf(20)).mockResolvedValueOnce(quoteOf(40));
+  const pricing = select({ price: 30, basePrice: 30, vatRate: 0, resaleQuantity: 2 });
+  expect(await pricing.confirmTotal()).toBe(20);
+  pricing.type.value = { ...pricing.type.value, resaleQuantity: 1 };
+  await vi.waitFor(() => expect(pricing.total.value).toBe(40));
+});
+
 it("waits for the discounted total, also without fee and VAT", async () => {
   get.mockResolvedValue(quoteOf(16));
   const pricing = select({ price: 10, basePrice: 10, vatRate: 0 }, "FRIENDS");

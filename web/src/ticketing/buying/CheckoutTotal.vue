@@ -31,7 +31,9 @@ const { approximate } = useConversion(() => currency);
 const lastQuote = shallowRef(quote.value);
 watch(quote, () => (lastQuote.value = quote.value ?? lastQuote.value));
 const breakdown = computed(() => (isLoading.value ? lastQuote.value : quote.value));
-const hasLines = computed(() => spansPhases.value || Boolean(breakdown.value?.discount?.amount));
+const hasLines = computed(
+  () => spansPhases.value || pricing.hasResale.value || Boolean(breakdown.value?.discount?.amount),
+);
 
 function nameOf(typeId: string): string {
   return typeName(types.find(({ id }) => id === typeId)?.type ?? "");

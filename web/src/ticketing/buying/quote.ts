@@ -6,6 +6,7 @@ import { ApiError } from "@/api/errors";
 import type { Item } from "@/ticketing/buying/purchase";
 import { includesFee, MAX_TICKETS } from "@/ticketing/offers";
 import type { TicketType } from "@/ticketing/types";
+import { userId } from "@/users/session";
 
 export type CheckoutQuote = ReturnType<typeof useQuote>;
 
@@ -38,8 +39,12 @@ export function useQuote(
   const spansPhases = computed(() =>
     lines.value.some(({ type, count }) => count > (type.leftAtPrice ?? Infinity)),
   );
+  /** A resale ticket can cost less than the listed price. */
+  const hasResale = computed(() => lines.value.some(({ type }) => type.resaleQuantity));
   /** Whether the total can differ from the sum of the listed prices. */
-  const decidesTotal = computed(() => hasFee.value || spansPhases.value || Boolean(code()));
+  const decidesTotal = computed(
+    () => hasFee.value || spansPhases.value || hasResale.value || Boolean(code()),
+  );
   const isNeeded = computed(
     () =>
       (decidesTotal.value || hasVat.value) && tickets.value !== "" && items().length <= MAX_TICKETS,
@@ -49,6 +54,12 @@ export function useQuote(
     listedTotal.value,
     code() ?? "",
     spansPhases.value ? lines.value.map(({ type }) => type.leftAtPrice).join() : "",
+    hasResale.value ? resaleInputs().join() : "",
+  ];
+  /** Which resale tickets a buyer gets depends on their offer and on the remaining stock. */
+  const resaleInputs = () => [
+    userId.value,
+    ...lines.value.flatMap(({ type }) => [type.resaleQuantity, type.availableQuantity]),
   ];
 
   const query = useQuery({
@@ -85,6 +96,7 @@ export function useQuote(
     hasFee: computed(() => hasFee.value || Boolean(quote.value?.bookingFee?.amount)),
     decidesTotal,
     spansPhases,
+    hasResale,
     /** The reason why the server rejects the selection or the code. */
     rejection: computed(() => {
       const error = isMissing.value ? query.error.value : null;
