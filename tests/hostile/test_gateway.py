@@ -154,8 +154,8 @@ async def test_every_route_handles_options_and_head(
         plain = path.replace("{", "").replace("}", "")
         response = await endpoint.send(endpoint.head(f"{method} {plain}", "Connection: close"))
         expected = {204} if method == "OPTIONS" else {200, 302, 401, 404, 405}
-        if method == "HEAD" and path.endswith("/quote"):
-            expected = {400}  # The query parameter `tickets` is required.
+        if method == "HEAD" and path.endswith(("/quote", "/promo-code")):
+            expected = {400}  # These routes have a required query parameter.
         assert response.status in expected, f"{method} {path}: {response.status}"
         assert response.body == b""
         assert response.headers["access-control-allow-origin"] == "*"
