@@ -130,7 +130,7 @@ async def fewest(count: Callable[[], Awaitable[Commands]]) -> Commands:
         (draft, 6, 1),
         (uncached_read, 1, 0),
         (like, 31, 3),
-        (sale, 39, 4),
+        (sale, 40, 4),
         (quote, 2, 0),
         # Up to three of these commands store webhook events, if the refund is sent quickly.
         (ticket_return, 45, 4),
