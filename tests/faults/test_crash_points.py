@@ -175,9 +175,12 @@ class CrashRunner:
 
 
 @asynccontextmanager
-async def single_replicas(stack: FaultStack) -> AsyncIterator[None]:
-    """Run one replica per service and delay intent recovery, to avoid background writes."""
-    all_replicas = dict(stack.replicas)
+async def single_replicas(stack: FaultStack, *services: str) -> AsyncIterator[None]:
+    """Run one replica of each given service with delayed intent recovery.
+
+    Background writes would otherwise be counted as writes of the use case.
+    """
+    all_replicas = {service: stack.replicas[service] for service in services}
     for service, (first, *others) in all_replicas.items():
         await asyncio.gather(*map(stack.hold, others))
         await stack.change(first, environment=DELAYED_RECOVERY)
@@ -196,7 +199,7 @@ async def test_use_case_is_atomic_after_crash_at_any_write(
 ) -> None:
     name, use_case, services = walk
     runner = CrashRunner(stack, checker, rng)
-    async with single_replicas(stack):
+    async with single_replicas(stack, *services):
         for service in services:
             await runner.crash_at_each_write(name, use_case(clients), service)
     assert await checker.findings() + await runner.findings() == []
@@ -211,7 +214,7 @@ async def test_connect_use_case_is_atomic_after_crash_at_any_write(
     use_case: Callable[[LoadClients], Begin],
 ) -> None:
     runner = CrashRunner(stack, checker, rng)
-    async with single_replicas(stack):
+    async with single_replicas(stack, "ticketing"):
         await stack.change(stack.replicas["ticketing"][0], environment=CONNECT)
         await runner.crash_at_each_write(use_case.__name__, use_case(clients), "ticketing")
         findings = await runner.findings()
