@@ -11,6 +11,7 @@ from unittest.mock import Mock
 import pytest
 
 from services.contracts.errors import RefusedError
+from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import revocations
 from services.ticketing.application.promo_codes.lookup import GUESSES_PER_ACCOUNT, Client
@@ -291,8 +292,7 @@ async def prices_in_rush(shop: Shop, first_price: float) -> Counter[tuple[int, s
     try:
         orders = await asyncio.gather(*(shop.buy(f"buyer-{n}", None) for n in range(130)))
     finally:
-        repricing.cancel()
-        await asyncio.wait([repricing])
+        await cancel_and_wait(repricing)
     return Counter((order.total, order.status) for order in orders)
 
 
