@@ -26,9 +26,10 @@ test("an organization publishes an event by keyboard", async () => {
   await activate(link("Create your first event"));
   await typeInto(field("Title"), TITLE);
   await expect(saved).toBeVisible();
-  await tabTo(field("Flyer"));
   const poster = { name: "a.png", mimeType: "image/png", buffer: await organization.screenshot() };
+  // Playwright starts to intercept the dialog asynchronously, so an immediate key press can miss it.
   const chooser = organization.waitForEvent("filechooser");
+  await tabTo(field("Flyer"));
   await organization.keyboard.press("Space");
   await (await chooser).setFiles(poster);
   await expect(organization.locator("#event-poster img")).toBeVisible();
