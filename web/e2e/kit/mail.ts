@@ -35,7 +35,10 @@ export function mailedCode(page: Page, email: string, usedCode = ""): Promise<st
   );
 }
 
-/** Verifies an email address with the link in its verification email. */
+/**
+ * Verifies an email address with the link in its verification email.
+ * List the calling file under `NEEDS_VERIFICATION_EMAIL` in playwright.config.ts.
+ */
 export async function verifyEmail(page: Page, email: string): Promise<void> {
   const link = await mailedLink(page, email, /action-token/);
   const tab = await page.context().newPage();
