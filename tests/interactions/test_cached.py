@@ -6,7 +6,6 @@ from typing import Any, NamedTuple
 
 import httpx
 import pytest
-from prometheus_client.parser import text_string_to_metric_families
 
 from client import Person, eventually
 from in_process.backend import Backend
@@ -15,6 +14,7 @@ from services.interactions.app import Settings, build
 from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS
 from services.kit.caching.change_stream import ChangeStream
+from services.kit.runtime import metrics
 from services.kit.runtime.settings import load
 from services.kit.storage.mongo import Mongo
 
@@ -53,23 +53,27 @@ async def lagging_replica(
         await close()
 
 
-async def hits(backend: Backend) -> float:
-    """Return the number of response cache hits."""
-    families = text_string_to_metric_families((await backend.interactions("GET", "/metrics")).text)
-    samples = [sample for family in families if "cache" in family.name for sample in family.samples]
+def hits() -> float:
+    """Return the number of response cache hits.
+
+    Parsing all of ``/metrics`` can block the event loop, which the services share with the test,
+    for so long that the change streams appear to lag and the cache is bypassed.
+    """
+    [family] = metrics.CACHED.collect()
+    labels = {"service": "interactions", "outcome": "hit"}
     return sum(
         sample.value
-        for sample in samples
-        if sample.name.endswith("_total") and "hit" in sample.labels.values()
+        for sample in family.samples
+        if sample.name.endswith("_total") and sample.labels == labels
     )
 
 
 async def wait_until_cached(backend: Backend, path: str) -> None:
-    before = await hits(backend)
+    before = hits()
 
     async def is_cached() -> bool:
         await backend.interactions("GET", path)
-        return await hits(backend) > before
+        return hits() > before
 
     await eventually(is_cached)
 
@@ -123,9 +127,9 @@ async def test_like_of_another_event_keeps_cached_likes(
     await lagging_replica.get(liked.path)
     response = await lagging_replica.post(f"/events/{other_id}/likes", headers=liked.fan.auth)
     response.raise_for_status()
-    before = await hits(backend)
+    before = hits()
     await lagging_replica.get(liked.path)
-    assert await hits(backend) == before + 1
+    assert hits() == before + 1
 
 
 async def test_signed_in_user_bypasses_stale_likes_cache(
