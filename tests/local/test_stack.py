@@ -394,7 +394,7 @@ def dashboard_queries() -> Iterator[str]:
 
 
 @pytest.mark.long
-def test_idle_stack_has_no_alerts_and_hung_service_raises_one(command: Command) -> None:
+def test_idle_stack_fires_only_the_watchdog_and_hung_service_raises_alert(command: Command) -> None:
     code, output = command("up", "--no-seed", "--monitoring")
     assert code == 0, output
     address = f"http://localhost:{command.ports['prometheus']}/"
@@ -415,7 +415,8 @@ def test_idle_stack_has_no_alerts_and_hung_service_raises_one(command: Command) 
         lambda: all(item["health"] == "up" for item in prometheus_list("targets", "activeTargets"))
     )
     # Rules may have been evaluated before the last target was first scraped.
-    wait_until(lambda: alerts() == {})
+    idle = {"Watchdog": "firing"}
+    wait_until(lambda: alerts() == idle)
     for expression in dashboard_queries():
         response = httpx.get(f"{address}api/v1/query", params={"query": expression})
         assert response.status_code == 200, (expression, response.text)
@@ -427,5 +428,5 @@ def test_idle_stack_has_no_alerts_and_hung_service_raises_one(command: Command) 
         None,
     }
     os.kill(pid, signal.SIGCONT)
-    wait_until(lambda: alerts() == {}, seconds=120)
+    wait_until(lambda: alerts() == idle, seconds=120)
     assert command("down")[0] == 0
