@@ -16,7 +16,12 @@ RETRY_SECONDS = 0.1
 
 
 class RealtimeClient:
-    """A Socket.IO client that reconnects automatically and records the events it receives."""
+    """A Socket.IO client that reconnects automatically and records the events it receives.
+
+    Attributes:
+        requests_pages: Whether to request the remaining replay pages after reconnecting. A client
+            with a cursor that has missed more than one page gets no new pushes until it does so.
+    """
 
     def __init__(
         self, url: str, auth: Mapping[str, object], headers: Mapping[str, str] | None = None
@@ -27,6 +32,7 @@ class RealtimeClient:
         self.received: list[tuple[str, dict[str, Any]]] = []
         self.received_at = 0.0
         self.connections = 0
+        self.requests_pages = False
         self.connect_error: object = None
         self.http = aiohttp.ClientSession()
         self.socket = socketio.AsyncClient(
@@ -50,6 +56,15 @@ class RealtimeClient:
         self.received_at = time.perf_counter()
         if "number" in data and "cursor" in self.auth:
             self.auth["cursor"] = data["number"]
+        if event == "resumed" and self.requests_pages:
+            await self._request_next_page(data)
+
+    async def _request_next_page(self, position: dict[str, Any]) -> None:
+        if "error" in position:
+            self.drop_connection()
+        elif position["hasMore"]:
+            cursor = {"cursor": position["number"]}
+            await self.socket.emit("resume", cursor, callback=self._request_next_page)
 
     def events(self, name: str) -> list[dict[str, Any]]:
         return [data for event, data in self.received if event == name]

@@ -115,7 +115,9 @@ async def pairs(stack: FaultStack, clients: LoadClients) -> AsyncIterator[list[P
             for person, legacy_url in zip((pair.member, pair.organization), urls, strict=True):
                 sockets = [connected_client(url, token=person.access, cursor=0) for url in urls]
                 for socket in (*sockets, connected_client(legacy_url, token=person.access)):
-                    pair.sockets.append((person, await exit_stack.enter_async_context(socket)))
+                    client = await exit_stack.enter_async_context(socket)
+                    client.requests_pages = True
+                    pair.sockets.append((person, client))
             await pair.begin(clients)
         yield user_pairs
 
