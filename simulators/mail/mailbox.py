@@ -6,6 +6,7 @@ import functools
 import time
 import uuid
 from collections.abc import Iterator
+from contextlib import suppress
 from email.message import EmailMessage
 from pathlib import Path
 
@@ -43,7 +44,10 @@ class Mailbox:
     def add(self, content: bytes) -> None:
         """Store an email and delete the oldest ones beyond `MAX_MAILS`."""
         name = f"{time.time_ns():020d}-{uuid.uuid4().hex[:8]}.eml"
-        (self._folder / name).write_bytes(content)
+        # Other threads cache what they read, so they must never see a partial file.
+        partial = self._folder / f"{name}.part"
+        partial.write_bytes(content)
+        partial.rename(self._folder / name)
         for old in sorted(self._folder.glob("*.eml"), key=lambda path: path.name)[:-MAX_MAILS]:
             old.unlink(missing_ok=True)
 
@@ -58,7 +62,9 @@ class Mailbox:
 
     def _all(self) -> Iterator[Mail]:
         for path in sorted(self._folder.glob("*.eml"), reverse=True):
-            yield _read(path)
+            # `add` may have deleted the oldest files since they were listed.
+            with suppress(FileNotFoundError):
+                yield _read(path)
 
     def smtp(self) -> SMTP:
         """Return an SMTP protocol instance that stores every email in this mailbox."""

@@ -2,7 +2,7 @@
 
 import email
 from pathlib import Path
-from unittest.mock import Mock
+from unittest.mock import DEFAULT, Mock
 
 import pytest
 import yaml
@@ -45,6 +45,23 @@ def test_mailbox_parses_each_email_only_once(
     mailbox.add(b"To: ada@example.com\r\nSubject: One\r\n\r\nText")
     assert [len(mailbox.newest(to="ada")) for _ in range(3)] == [1, 1, 1]
     parse.assert_called_once()
+
+
+def test_mailbox_skips_email_that_is_deleted_during_listing(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    mailbox = Mailbox(tmp_path)
+    mailbox.add(b"Subject: Old\r\n\r\nText")
+    [oldest] = tmp_path.iterdir()
+    mailbox.add(b"Subject: New\r\n\r\nText")
+
+    def delete_oldest(*_: object, **__: object) -> object:
+        oldest.unlink()
+        return DEFAULT
+
+    parse = Mock(wraps=email.message_from_bytes, side_effect=delete_oldest)
+    monkeypatch.setattr(email, "message_from_bytes", parse)
+    assert [mail.subject for mail in mailbox.newest()] == ["New"]
 
 
 def test_portal_serves_runbook_of_every_alert(tmp_path: Path) -> None:
