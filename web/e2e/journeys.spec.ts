@@ -141,7 +141,7 @@ test("chat messages and presence update in real time for both participants", SMO
   await organization.getByRole("link", { name: `@member-${runId}` }).click();
   await organization.getByLabel(/^Message /).fill("There is, for two euros.");
   await organization.keyboard.press("Enter");
-  await expect(member.getByText("There is, for two euros.")).toBeVisible();
+  await expect(member.getByRole("article").getByText("There is, for two euros.")).toBeVisible();
   await expect(organization.getByText("Online", { exact: true })).toBeVisible();
   await member.goto("about:blank");
   await expect(organization.getByText("Offline", { exact: true })).toBeVisible();

@@ -80,7 +80,7 @@ test("a member and an organization exchange messages by keyboard", async () => {
   await activate(locators(organization).link(`member-${runId}`));
   await typeInto(organization.getByLabel(/^Message /), "There is.");
   await organization.keyboard.press("Enter");
-  await expect(member.getByText("There is.")).toBeVisible();
+  await expect(member.getByRole("article").getByText("There is.")).toBeVisible();
 });
 
 test("a member writes and deletes a review by keyboard", async ({ page }) => {
