@@ -17,7 +17,8 @@ from eventonight_operator.systems.keycloak.texts import LOCALES
 
 pytestmark = pytest.mark.apiserver
 MIN_POINTS = 20
-MAX_RUNS = 250
+# Each run completes one write, so this must exceed the number of writes of a first installation.
+MAX_RUNS = 500
 SERVICES = {"users", "events", "media"}
 SERVER_FIELDS = ("uid", "resourceVersion", "creationTimestamp", "managedFields", "generation")
 
