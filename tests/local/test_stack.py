@@ -414,8 +414,8 @@ def test_idle_stack_fires_only_the_watchdog_and_hung_service_raises_alert(comman
     wait_until(
         lambda: all(item["health"] == "up" for item in prometheus_list("targets", "activeTargets"))
     )
-    # Rules may have been evaluated before the last target was first scraped.
     idle = {"Watchdog": "firing"}
+    # Rules may have been evaluated before the last target was first scraped.
     wait_until(lambda: alerts() == idle)
     for expression in dashboard_queries():
         response = httpx.get(f"{address}api/v1/query", params={"query": expression})
