@@ -3,6 +3,7 @@
 import runpy
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -98,6 +99,12 @@ def test_check_after_topology_change_requires_newer_charts(repository: Path) -> 
 
 def test_record_of_recorded_version_is_rejected(repository: Path) -> None:
     assert "already recorded" in release_error(repository, "record", "HEAD~")
+
+
+@pytest.mark.parametrize("name", ["charts/eventonight/values.yaml", "manifests/ha.yaml"])
+def test_default_image_has_the_project_version(name: str) -> None:
+    version = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["version"]
+    assert f"eventonight:{version}" in (ROOT / name).read_text().split()
 
 
 def test_chart_interface_names_existing_files() -> None:
