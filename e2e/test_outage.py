@@ -73,6 +73,8 @@ def snapshot(etn: Installation) -> dict[str, Any]:
         base = f"admin/realms/{spec['identity']['realm']['name']}"
         export = f"{base}/partial-export?exportClients=true&exportGroupsAndRoles=true"
         realm = realms.post(export).raise_for_status().json()
+        # On a realm's first update, Keycloak copies this top-level setting into an attribute.
+        realm["attributes"].pop("scimApiEnabled", None)
         state["realm"] = {key: item for key, item in realm.items() if key != "components"}
     return {key: _sorted(item) for key, item in state.items()}
 
