@@ -44,7 +44,7 @@ def test_second_operator_can_be_reinstalled_under_another_release_name(
     output = second.cluster.helm(
         "install", "another", chart, *second.values(), "--wait", seconds=180
     )
-    assert "is not managed by this release" in output
+    assert "are not managed by this release" in output
     second.release = "another"
     second.create()
     second.wait_for_condition("Ready")
