@@ -1,10 +1,8 @@
 """Runs the `python -m local` commands as subprocesses with their own ports and state."""
 
-import contextlib
 import json
 import os
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
@@ -15,7 +13,7 @@ import httpx
 
 import stack_manifest
 from eventonight_operator.runtime import ca_bundles
-from local import configuration, ports, supervisor
+from local import configuration, lifecycle, ports
 from local.configuration import ROOT
 
 
@@ -71,9 +69,8 @@ class Command:
         return httpx.request(method, url, auth=login, timeout=10, verify=ca_bundles.public())
 
     def clean_up(self) -> None:
-        for pid in supervisor.orphans(str(self.state)):
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGKILL)
+        """Stop the stack if a failed test left it running, and delete its state."""
+        lifecycle.stop(self.config.paths)
         shutil.rmtree(self.state, ignore_errors=True)
         shutil.rmtree(self.config.paths.postgres_folder.parent, ignore_errors=True)
         shutil.rmtree(self._manifest.parent, ignore_errors=True)

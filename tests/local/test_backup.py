@@ -40,8 +40,6 @@ def command(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Command
     monkeypatch.setenv(backup_options.DIRECTORY_VARIABLE, str(tmp_path / "backups"))
     cli = Command()
     yield cli
-    # A supervisor that is still running would restart the processes that `clean_up` kills.
-    cli("down")
     cli.clean_up()
 
 
