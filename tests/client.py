@@ -17,6 +17,7 @@ from PIL import Image, ImageChops, ImageStat
 from machine_speed import Deadline
 from servers import Servers
 from services.contracts.messages import Message, encode
+from services.contracts.security import STEP_UP_HEADER
 from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
 from services.kit.messaging.broker import Broker
@@ -252,6 +253,15 @@ class Client:
         assert response.status_code == 201, response.text
         user = response.json()
         return Person(user["id"], name, email, role, user["accessToken"], user["refreshToken"])
+
+    async def stepped_up(self, person: Person) -> dict[str, str]:
+        """Return a user's Authorization header together with a new step-up token."""
+        headers = person.auth | random_ip_header()
+        response = await self.users(
+            "POST", "/step-up", json={"password": PASSWORD}, headers=headers
+        )
+        assert response.status_code == 200, response.text
+        return person.auth | {STEP_UP_HEADER: response.json()["stepUpToken"]}
 
     async def create_event(
         self, organizer: Person, *, poster: bytes | None = None, **fields: Any

@@ -845,17 +845,46 @@ class HiddenPicturesUpdated(Message, frozen=True, kw_only=True, rename="camel"):
     event_ids: list[str]
 
 
-class ModerationNoticeCreated(Message, frozen=True, kw_only=True, rename="camel"):
-    """A reporter or an affected user must be informed about a moderation case.
+class NoticeCreated(Message, frozen=True, kw_only=True, rename="camel"):
+    """A user must be informed about a moderation case or a sensitive change to an account.
 
     The notifications service requests the address and the text when it sends the email.
     ``userId`` is absent for a reporter without an account.
     """
 
+    # Release 0.2.0 consumes this key, and had only notices about moderation.
     routing_key: ClassVar[str] = "moderation.notice.created"
 
     notice_id: str
     user_id: str | None = None
+
+
+class SecurityNoticeRequested(Message, frozen=True, kw_only=True, rename="camel"):
+    """A sensitive change must be emailed to an account and to the owners in its team.
+
+    ``kind`` is a `NoticeKind`. ``actorId`` is absent if the account made the change itself.
+    Recipients can object until ``objectionDeadline``, if it is set.
+    """
+
+    routing_key: ClassVar[str] = "security.notice.requested"
+
+    kind: str
+    account_id: str
+    actor_id: str | None = None
+    target_id: str | None = None
+    target_label: str | None = None
+    objection_deadline: str | None = None
+
+
+class SecurityNoticeObjected(Message, frozen=True, kw_only=True, rename="camel"):
+    """A recipient of a security notice has objected. The service that requested it must react."""
+
+    routing_key: ClassVar[str] = "security.notice.objected"
+
+    kind: str
+    account_id: str
+    actor_id: str | None = None
+    target_id: str | None = None
 
 
 class ActionAudited(Message, frozen=True, kw_only=True, rename="camel"):
@@ -936,10 +965,12 @@ MESSAGES: tuple[type[Message], ...] = (
     TeamMemberInvited,
     RestrictionUpdated,
     HiddenPicturesUpdated,
-    ModerationNoticeCreated,
+    NoticeCreated,
     ActionAudited,
     WaitingListEntryUpdated,
     ResaleUpdated,
+    SecurityNoticeRequested,
+    SecurityNoticeObjected,
 )
 
 

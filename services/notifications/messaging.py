@@ -35,7 +35,7 @@ from services.contracts.messages import (
     MessageCreated,
     MessageDeleted,
     MessageUpdated,
-    ModerationNoticeCreated,
+    NoticeCreated,
     OrderClaimed,
     OrderConfirmed,
     OrderDisputed,
@@ -563,10 +563,8 @@ async def _restriction_updated(
     await use_cases.moderation.apply(message, delivery.version)
 
 
-@subscriptions.on(ModerationNoticeCreated)
-async def _notice_created(
-    use_cases: UseCases, message: ModerationNoticeCreated, _: Delivery
-) -> None:
+@subscriptions.on(NoticeCreated)
+async def _notice_created(use_cases: UseCases, message: NoticeCreated, _: Delivery) -> None:
     user_id = message.user_id or DELETED_USER_ID  # A reporter may have no account.
     metadata = {"noticeId": message.notice_id}
     await use_cases.notifier.email(MODERATION_NOTICE, user_id, metadata, key=message.notice_id)

@@ -32,6 +32,8 @@ from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
 from services.users.application.restore import AccountRecovery
+from services.users.application.security.notices import SecurityNotices
+from services.users.application.security.step_up import StepUp
 from services.users.application.sign_in import SignInUseCases
 from services.users.application.teams import TeamUseCases
 from services.users.application.throttle import Throttle
@@ -53,6 +55,7 @@ from services.users.storage.accounts import (
 )
 from services.users.storage.audit_log import AUDIT_INDEXES, MongoAuditEntries
 from services.users.storage.moderation import MODERATION_INDEXES, MongoCases, MongoReports
+from services.users.storage.security_notices import NOTICE_INDEXES, MongoSecurityNotices
 from services.users.storage.teams import TEAM_INDEXES, MongoTeams
 
 MODERATION_KEY = "moderation"
@@ -91,7 +94,9 @@ def build(settings: Settings) -> Service:
         context.consumers(messaging.subscriptions, use_cases),
         export=use_cases.exports.export,
         dependencies=RouteDependencies(
-            **_build_moderation(context, settings, lifecycle, moderation_jobs),
+            **_build_moderation(context, settings, lifecycle, moderation_jobs, use_cases),
+            step_up=use_cases.step_up,
+            security_notices=use_cases.security_notices,
             audit_log=use_cases.audit_log,
             profiles=use_cases.profiles,
             sign_in=use_cases.sign_in,
@@ -114,7 +119,13 @@ def build(settings: Settings) -> Service:
             "measure expiry": moderation_jobs.run_expiry,
             "moderation backlog": moderation_jobs.run_monitor,
         },
-        indexes={**INDEXES, **TEAM_INDEXES, **MODERATION_INDEXES, **AUDIT_INDEXES},
+        indexes={
+            **INDEXES,
+            **TEAM_INDEXES,
+            **MODERATION_INDEXES,
+            **AUDIT_INDEXES,
+            **NOTICE_INDEXES,
+        },
         memberships=teams,
         recovery_handlers=use_cases.recovery_handlers(),
         cached={COLLECTION: BY_ID},
@@ -153,7 +164,11 @@ def build_account_lifecycle(
 
 
 def _build_moderation(
-    context: PictureContext, settings: Settings, lifecycle: AccountLifecycle, jobs: ModerationJobs
+    context: PictureContext,
+    settings: Settings,
+    lifecycle: AccountLifecycle,
+    jobs: ModerationJobs,
+    use_cases: UseCases,
 ) -> ModerationDependencies:
     database = context.database
     users = MongoUsers(database)
@@ -190,6 +205,7 @@ def _build_moderation(
         notice_emails=NoticeEmails(
             reporting=reporting,
             appeals=lifecycle.appeals,
+            security_notices=use_cases.security_notices,
             contacts=lifecycle.appeals.contacts,
             contact_email=settings.contact_email,
         ),
@@ -290,11 +306,13 @@ def _build_use_cases(
         urls=urls,
         throttle=throttle,
     )
+    step_up = StepUp(users=users, accounts=keycloak, throttle=throttle)
     passwords = PasswordUseCases(
         users=users,
         intents=context.intents,
         accounts=keycloak,
         throttle=throttle,
+        step_up=step_up,
         reset_requests=MongoResetRequests(database),
         verify_new_accounts=settings.send_verification,
     )
@@ -306,6 +324,7 @@ def _build_use_cases(
         receipts=receipts,
         throttle=throttle,
         teams=MongoTeams(database),
+        security=MongoSecurityNotices(database),
         moderation=moderation,
     )
     account_deletion = AccountDeletion(
@@ -318,10 +337,22 @@ def _build_use_cases(
         moderation=moderation,
     )
     contacts = Contacts(users=users, accounts=keycloak)
+    security_notices = SecurityNotices(
+        store=MongoSecurityNotices(database),
+        users=users,
+        teams=MongoTeams(database),
+        accounts=keycloak,
+        contacts=contacts,
+        digests=moderation.digests,
+        outbox=context.outbox,
+        transaction=database.transaction,
+        contact_email=settings.contact_email,
+    )
     exports = Exports(
         users=users,
         accounts=keycloak,
         teams=teams,
+        security=security_notices,
         moderation=moderation,
         peers=peers,
         archive=ZipArchive,
@@ -335,4 +366,6 @@ def _build_use_cases(
         exports=exports,
         audit_log=AuditLog(moderation.audit_entries),
         receipts=receipts,
+        step_up=step_up,
+        security_notices=security_notices,
     )

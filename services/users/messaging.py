@@ -1,6 +1,13 @@
-"""Message handlers for verification emails, locales, deletion receipts and the audit log."""
+"""Message handlers for verification emails, locales, deletion receipts, audits and notices."""
 
-from services.contracts.messages import ActionAudited, UserCreated, UserErased, UserUpdated
+from services.contracts.messages import (
+    ActionAudited,
+    SecurityNoticeObjected,
+    SecurityNoticeRequested,
+    UserCreated,
+    UserErased,
+    UserUpdated,
+)
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.runtime.clock import parse_instant
@@ -29,3 +36,17 @@ async def _user_erased(use_cases: UseCases, message: UserErased, _: Delivery) ->
 @subscriptions.on(ActionAudited, idempotent=True)
 async def _action_audited(use_cases: UseCases, message: ActionAudited, delivery: Delivery) -> None:
     await use_cases.audit_log.record(message, delivery.id, parse_instant(delivery.occurred_at))
+
+
+@subscriptions.on(SecurityNoticeRequested, idempotent=True)
+async def _notice_requested(
+    use_cases: UseCases, message: SecurityNoticeRequested, delivery: Delivery
+) -> None:
+    await use_cases.security_notices.receive(message, delivery.id)
+
+
+@subscriptions.on(SecurityNoticeObjected)
+async def _notice_objected(
+    use_cases: UseCases, message: SecurityNoticeObjected, _: Delivery
+) -> None:
+    await use_cases.security_notices.sign_out_actor(message)

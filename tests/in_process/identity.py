@@ -79,7 +79,9 @@ class SignedAccounts(Accounts):
         record = account.record
         roles = [record.role] if account.has_role else []
         token = self._issuer.sign(record.subject, roles, user_id=record.user_id, sid=session)
-        return replace(super()._tokens(account, session, previous_issued_at), access=token)
+        tokens = super()._tokens(account, session, previous_issued_at)
+        step_up = "" if previous_issued_at else self._issuer.sign(record.subject, [], typ="ID")
+        return replace(tokens, access=token, step_up=step_up)
 
     async def ping(self) -> None:
         pass

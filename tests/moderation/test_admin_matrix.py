@@ -48,6 +48,7 @@ OPEN_TO_SUSPENDED_ACCOUNTS = {
     "ticketing PUT /tickets/{ticket_id}/verify",
     "users DELETE /{user_id}",
     "users POST /moderation/decisions/{decision_id}/appeal",
+    "users POST /step-up",
     "users POST /{user_id}/verification",
     "users PUT /{user_id}/password",
 }

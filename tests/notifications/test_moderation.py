@@ -167,14 +167,14 @@ async def test_notice_is_emailed_once_to_suspended_user_or_guest(user_id: str | 
     mailroom = Mailroom()
     await mailroom.consume(restriction("profile", "club", "suspend"))
     for _ in range(2):
-        await mailroom.consume(messages.ModerationNoticeCreated(notice_id="n", user_id=user_id))
+        await mailroom.consume(messages.NoticeCreated(notice_id="n", user_id=user_id))
     ((address, text, _),) = await mailroom.flush()
     assert address == "recipient of n"
     assert "http://app/it/reports/r#" in text
 
 
 async def test_notice_is_escaped() -> None:
-    content = templates.moderation_email(await Mailroom().notice("n"), "http://app/")
+    content = templates.notice_email(await Mailroom().notice("n"), "http://app/")
     assert "<b>Fatti</b>" in content.text
     assert "<b>" not in content.html
 

@@ -66,6 +66,16 @@ class NoTeams:
             yield line
 
 
+class NoNotices:
+    """Stands in for the security notices. tests/security covers them on MongoDB."""
+
+    async def erase(self, user_id: str) -> None:
+        pass
+
+    def export(self, user_id: str) -> AsyncIterator[ExportLine]:
+        return NoTeams().export(user_id)
+
+
 class NoModeration:
     """Stands in for the moderation data. tests/moderation covers it on MongoDB."""
 

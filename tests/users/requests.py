@@ -18,6 +18,13 @@ json_request(
     newPassword=PASSWORD,
     confirmPassword=PASSWORD,
 )
+json_request("users POST /step-up", password=PASSWORD)
+
+
+@request("users POST /security-notices/{notice_id}/status")
+@request("users POST /security-notices/{notice_id}/objection")
+async def _security_notice(_: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(notice_id="x"), {"json": {"token": "x"}})
 
 
 @request("users POST /login")

@@ -51,6 +51,8 @@ from services.users.application.passwords import MAX_WAITING, PasswordUseCases
 from services.users.application.profiles import Change, ProfileUseCases, PublicUrls
 from services.users.application.receipts import MAX_KINDS, RECEIPT_RETENTION
 from services.users.application.receipts import Receipts as ReceiptUseCases
+from services.users.application.security.notices import SecurityNotices
+from services.users.application.security.step_up import StepUp
 from services.users.application.sign_in import SignInUseCases
 from services.users.application.throttle import (
     ACCOUNT_AND_IP_LIMIT,
@@ -66,6 +68,7 @@ from users.fakes import (
     Counters,
     KeycloakAccount,
     NoModeration,
+    NoNotices,
     NoTeams,
     Peers,
     Receipts,
@@ -103,6 +106,7 @@ class Context:
             users=self.users,
             accounts=self.keycloak,
             teams=NoTeams(),
+            security=NoNotices(),
             peers=self.peers,
             archive=self._archive,
         )
@@ -126,11 +130,13 @@ class Context:
             urls=urls,
             throttle=throttle,
         )
+        self.step_up = StepUp(users=self.users, accounts=self.keycloak, throttle=throttle)
         self.passwords = PasswordUseCases(
             users=self.users,
             intents=self.intents,
             accounts=self.keycloak,
             throttle=throttle,
+            step_up=self.step_up,
             reset_requests=ResetRequests(),
             verify_new_accounts=verify_new_accounts,
         )
@@ -143,6 +149,7 @@ class Context:
             receipts=self.receipts,
             throttle=throttle,
             teams=NoTeams(),
+            security=NoNotices(),
         )
         self.deletion = AccountDeletion(
             moderation=NoModeration(),
@@ -155,6 +162,8 @@ class Context:
         )
         self.use_cases = UseCases(
             audit_log=AuditLog(Mock(AuditEntries)),
+            step_up=self.step_up,
+            security_notices=Mock(SecurityNotices),
             profiles=self.profiles,
             sign_in=self.sign_in,
             passwords=self.passwords,

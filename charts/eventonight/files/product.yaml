@@ -119,6 +119,12 @@ messaging:
     queue: users_queue
     routingKey: audit.action.recorded
   - exchange: eventonight
+    queue: users_queue
+    routingKey: security.notice.requested
+  - exchange: eventonight
+    queue: users_queue
+    routingKey: security.notice.objected
+  - exchange: eventonight
     queue: events-service-queue
     routingKey: user.created
   - exchange: eventonight

@@ -31,6 +31,7 @@ from services.contracts.errors import (
     UnavailableError,
 )
 from services.contracts.roles import ORGANIZATION
+from services.contracts.security import STEP_UP_HEADER
 from services.kit.caching import etags
 from services.kit.http import multipart, teams
 from services.kit.http.api_docs import openapi, swagger_ui
@@ -54,6 +55,7 @@ JSON_BYTES = 1_000_000
 MAX_BRACKETS = 20_000
 MAX_ERROR_LENGTH = 1_000
 SAFE_METHODS = frozenset({"GET", "HEAD", "OPTIONS"})
+RAW_STEP_UP_HEADER = STEP_UP_HEADER.lower().encode()
 BEARER: list[dict[str, list[str]]] = [{"bearer": []}]
 # Route option: a frequent request that shows no other user's private data and no money figures.
 # The last check of its login session may be a minute old, which saves Keycloak requests.
@@ -282,12 +284,18 @@ async def provide_visitor(request: AnyRequest) -> Identity | None:
 
 async def _identity(connection: AnyConnection) -> Identity:
     verifier: TokenVerifier = connection.app.state.verifier
-    return await verifier.verify(_bearer(connection))
+    caller = await verifier.verify(_bearer(connection))
+    step_up_token = _header(connection, RAW_STEP_UP_HEADER)
+    return await verifier.with_step_up(caller, step_up_token) if step_up_token else caller
+
+
+def _header(connection: AnyConnection, raw_name: bytes) -> str:
+    values = (value for name, value in connection.scope["headers"] if name == raw_name)
+    return next(values, b"").decode("latin-1")
 
 
 def _bearer(connection: AnyConnection) -> str:
-    values = (value for name, value in connection.scope["headers"] if name == b"authorization")
-    token = bearer_token(next(values, b"").decode("latin-1"))
+    token = bearer_token(_header(connection, b"authorization"))
     if not token:
         raise UnauthenticatedError("Authorization: expected 'Bearer <access token>'")
     return token

@@ -29,7 +29,7 @@ CORS_HEADERS: list[tuple[bytes, bytes]] = [
         b"access-control-allow-headers",
         (
             b"Content-Type, Authorization, Accept, X-Request-Id, Idempotency-Key, Prefer, "
-            b"X-Organization-Id"
+            b"X-Organization-Id, X-Step-Up-Token"
         ),
     ),
     (

@@ -13,6 +13,7 @@ from joserfc.errors import JoseError
 
 from services.contracts.errors import ForbiddenError, InvalidError, UnauthenticatedError
 from services.contracts.roles import ADMIN, SERVICE
+from services.contracts.security import STEP_UP_HEADER, STEP_UP_SECONDS
 from services.contracts.teams import Permission
 from services.kit.identity.signing_keys import SigningKeys
 
@@ -43,8 +44,9 @@ class Identity(msgspec.Struct, frozen=True):
         actor_id: User ID of the team member, or ``None`` if the account acts as itself.
         permissions: The team member's permissions. Use `can` to test them.
         event_ids: The events that the team member is limited to, or ``None`` for all events.
-        has_second_factor: The user entered a one-time code to sign in (``amr``, RFC 8176).
+        has_second_factor: The user signed in with a second factor (``amr``, RFC 8176).
         email: The token's ``email`` claim. It proves nothing unless `has_verified_email` is set.
+        has_stepped_up: The request has a valid step-up token (docs/adr/0092-step-up.md).
     """
 
     subject: str
@@ -60,6 +62,7 @@ class Identity(msgspec.Struct, frozen=True):
     event_ids: frozenset[str] | None = None
     has_second_factor: bool = False
     email: str = ""
+    has_stepped_up: bool = False
 
     @property
     def verified_email(self) -> str | None:
@@ -119,6 +122,18 @@ class Identity(msgspec.Struct, frozen=True):
             message = "email: verify your address, then refresh your token or sign in again"
             raise ForbiddenError(message, code="email-not-verified", field="email")
 
+    def check_step_up(self) -> None:
+        """Check that the user has recently entered the password, and the second factor if any.
+
+        Call this after the permission checks, so that only entitled users are prompted.
+
+        Raises:
+            ForbiddenError: The request has no valid step-up token (code ``step-up-required``).
+        """
+        if not self.has_stepped_up:
+            message = f"{STEP_UP_HEADER}: confirm your password with POST /api/users/step-up"
+            raise ForbiddenError(message, code="step-up-required")
+
     def check_self(self, user_id: str) -> None:
         """Raise `ForbiddenError` unless the caller is the given user."""
         if self.user_id != user_id:
@@ -167,6 +182,7 @@ class _Claims(msgspec.Struct, frozen=True):
     azp: str = ""
     sid: str = ""
     nbf: float = 0.0
+    auth_time: float = 0.0  # Absent after a password grant.
     typ: str = ""
     user_id: str | None = None
     email: str = ""  # Absent for service accounts.
@@ -230,6 +246,28 @@ class TokenVerifier:
         identity = self._identity(await self._signed_payload(token))
         self._cache_identity(digest, identity)
         return identity
+
+    async def with_step_up(self, caller: Identity, token: str) -> Identity:
+        """Return the caller with `has_stepped_up` set, if `token` is a valid step-up token.
+
+        A step-up token is a recent ID token for the same account and client. The users service
+        hands ID tokens out only after it has checked all of the account's credentials.
+
+        Raises:
+            UnavailableError: No signing keys are cached and Keycloak is unreachable.
+        """
+        try:
+            claims = _claims.decode(await self._signed_payload(token[:TOKEN_BYTES]))
+        except (UnauthenticatedError, msgspec.DecodeError):
+            return caller
+        age = self._clock() - (claims.auth_time or claims.iat)
+        is_valid = (
+            claims.typ == "ID"
+            and (claims.iss, claims.sub, claims.azp)
+            == (self._issuer, caller.subject, caller.client)
+            and -LEEWAY_SECONDS <= age < STEP_UP_SECONDS
+        )
+        return msgspec.structs.replace(caller, has_stepped_up=is_valid)
 
     async def ended_session(self, logout_token: str) -> str:
         """Verify a back-channel logout token and return the ID of the ended session.

@@ -292,8 +292,8 @@ def team_invitation_email(invitation: InvitationEmail, app_url: str) -> EmailCon
     return _email(subject, blocks, locale)
 
 
-def moderation_email(notice: NoticeEmail, app_url: str) -> EmailContent:
-    """Return an email about a moderation case. `app_url` ends in a slash."""
+def notice_email(notice: NoticeEmail, app_url: str) -> EmailContent:
+    """Return an email that the users service composed. `app_url` ends in a slash."""
     locale = supported_language(notice.language)
     blocks = [_paragraph(line) for text in notice.paragraphs for line in text.splitlines() if line]
     blocks.append(_link(notice.link_label, f"{app_url}{locale}/{notice.link_path.lstrip('/')}"))

@@ -117,7 +117,7 @@ class TransactionalEmails:
             return await mailer.send(invitation.email, content, unsubscribe_url=None)
         if notification.type == MODERATION_NOTICE:
             notice = await self.notices.notice(metadata["noticeId"])
-            content = templates.moderation_email(notice, self.app_url)
+            content = templates.notice_email(notice, self.app_url)
             return await mailer.send(notice.email, content, unsubscribe_url=None)
         if notification.type == GUEST_CODE:
             code = await self.tickets.guest_code(metadata["confirmationId"])

@@ -10,7 +10,7 @@ from services.contracts.messages import UserDeleted, UserErased
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Intents, Outbox, Transaction
 from services.users.application.models import REMOVAL
-from services.users.application.ports import Accounts, ModerationData, TeamData, Users
+from services.users.application.ports import Accounts, ModerationData, SecurityData, TeamData, Users
 from services.users.application.profiles import check_session
 from services.users.application.receipts import Receipts
 from services.users.application.throttle import Throttle
@@ -29,6 +29,7 @@ class ProfileDeletion:
     receipts: Receipts
     throttle: Throttle
     teams: TeamData
+    security: SecurityData
     moderation: ModerationData
 
     async def delete_profile(self, user_id: str, subject: str = "") -> str:
@@ -50,6 +51,7 @@ class ProfileDeletion:
                 raise NotFoundError("no such user")
             await self.users.remove(user_id)
             await self.teams.erase(user_id, user.account.email)
+            await self.security.erase(user_id)
             await self.moderation.erase(user)
             await self.throttle.delete_known_addresses(user_id)
             await self.intents.open(REMOVAL, user_id, account=subject)

@@ -79,6 +79,14 @@ class TeamExport(Protocol):
         ...
 
 
+class SecurityExport(Protocol):
+    """The source of a user's security notices."""
+
+    def export(self, user_id: str) -> AsyncIterator[ExportLine]:
+        """Yield the notices that a user was sent."""
+        ...
+
+
 class Exports:
     """Builds personal data exports, with a limit on how many run concurrently."""
 
@@ -88,6 +96,7 @@ class Exports:
         users: Users,
         accounts: Accounts,
         teams: TeamExport,
+        security: SecurityExport,
         moderation: ModerationData,
         peers: Peers,
         archive: Callable[[], Archive],
@@ -95,6 +104,7 @@ class Exports:
         self._users = users
         self._accounts = accounts
         self._teams = teams
+        self._security = security
         self._moderation = moderation
         self._peers = peers
         self._archive = archive
@@ -201,6 +211,8 @@ class Exports:
                 yield Item(dict(fields))
         verified_email = record.email if record and record.is_verified else None
         async for line in self._teams.export(user_id, verified_email):
+            yield line
+        async for line in self._security.export(user_id):
             yield line
         if user is not None:
             async for line in self._moderation.export(user_id):

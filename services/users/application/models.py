@@ -45,6 +45,7 @@ class Tokens(msgspec.Struct, frozen=True):
         refresh_expires_in: lifetime of the refresh token, in seconds.
         claims: the access token's claims.
         previous_issued_at: issue time of the exchanged refresh token, in epoch seconds.
+        step_up: the ID token. It proves a recent authentication, so a refresh leaves it empty.
     """
 
     access: str
@@ -53,6 +54,7 @@ class Tokens(msgspec.Struct, frozen=True):
     refresh_expires_in: int
     claims: Claims
     previous_issued_at: int = 0
+    step_up: str = ""
 
 
 class Device(msgspec.Struct, frozen=True):

@@ -8,7 +8,6 @@ from services.contracts import texts
 from services.contracts.errors import (
     InvalidError,
     NotFoundError,
-    UnauthenticatedError,
     UnavailableError,
 )
 from services.kit.identity.verifier import Identity
@@ -19,6 +18,7 @@ from services.kit.storage.ports import Intents
 from services.users import domain
 from services.users.application.models import PASSWORD, PASSWORD_RESET_SECONDS, PasswordChange
 from services.users.application.ports import Accounts, ResetRequests, Users
+from services.users.application.security.step_up import StepUp
 from services.users.application.throttle import (
     HOUR,
     RESET,
@@ -45,6 +45,7 @@ class PasswordUseCases:
         intents: Intents,
         accounts: Accounts,
         throttle: Throttle,
+        step_up: StepUp,
         reset_requests: ResetRequests,
         verify_new_accounts: bool = True,
     ) -> None:
@@ -52,6 +53,7 @@ class PasswordUseCases:
         self._intents = intents
         self._accounts = accounts
         self._throttle = throttle
+        self._step_up = step_up
         self._verify_new_accounts = verify_new_accounts
         self._reset_requests = reset_requests
         self._pending_reset_poller = Poller()
@@ -88,7 +90,7 @@ class PasswordUseCases:
         if new_password != domain.new_password("confirmPassword", confirmed):
             raise InvalidError("confirmPassword: differs from newPassword", field="confirmPassword")
         async with self._intents.hold(PASSWORD, user_id):
-            await self._check_current(await self._user(user_id), current, ip_address, otp)
+            await self._step_up.confirm(caller, current, otp, ip_address, field="currentPassword")
             before = await self._accounts.password_changed_at(caller.subject)
             await self._intents.open(PASSWORD, user_id, before=before)
             try:
@@ -116,19 +118,6 @@ class PasswordUseCases:
                 await self._accounts.revoke_sessions(
                     record.subject, keep=own_session, until=changed_at
                 )
-
-    async def _check_current(self, user: User, current: str, ip_address: str, otp: str) -> None:
-        domain.line("currentPassword", current, domain.MAX_NAME)
-        try:
-            async with self._throttle.attempt(user.id, ip_address):
-                code = domain.one_time_code(otp)
-                tokens = await self._accounts.sign_in(user.account.username, current, code)
-        except UnauthenticatedError as error:
-            if error.field == "otp":
-                raise InvalidError(error.message, code=error.code, field=error.field) from error
-            raise InvalidError("currentPassword: is wrong", field="currentPassword") from error
-        await self._accounts.sign_out(tokens.refresh)
-        await self._throttle.record_success(user.id, ip_address)
 
     async def _user(self, user_id: str) -> User:
         user = await self._users.get(user_id)

@@ -1,6 +1,7 @@
 """Interfaces that the use cases of the users service depend on."""
 
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
+from datetime import datetime
 from typing import Protocol
 
 from services.contracts.messages import RetainedData
@@ -15,6 +16,7 @@ from services.users.application.models import (
     ResetRequest,
     Tokens,
 )
+from services.users.application.security.models import SecurityNotice
 from services.users.application.team_models import Access, Invitation, Member
 from services.users.domain import Registration, User
 
@@ -120,6 +122,21 @@ class ModerationData(Protocol):
 
     async def retained(self, user_id: str) -> list[RetainedData]: ...
     def export(self, user_id: str) -> AsyncIterator[ExportLine]: ...
+
+
+class NoticeStore(Protocol):
+    """Repository of security notices. `insert` returns False if the ID exists."""
+
+    async def insert(self, notice: SecurityNotice) -> bool: ...
+    async def get(self, notice_id: str) -> SecurityNotice | None: ...
+    async def set_objected(self, notice_id: str, objected_at: datetime) -> None: ...
+    def of_recipient(self, user_id: str) -> AsyncIterator[SecurityNotice]: ...
+
+
+class SecurityData(Protocol):
+    """The erasure of security notices."""
+
+    async def erase(self, user_id: str) -> None: ...
 
 
 class TeamData(Protocol):

@@ -11,6 +11,8 @@ from services.users.application.mail_recipients import Contacts
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases
 from services.users.application.receipts import Receipts
+from services.users.application.security.notices import SecurityNotices
+from services.users.application.security.step_up import StepUp
 from services.users.application.sign_in import SignInUseCases
 
 
@@ -26,6 +28,8 @@ class UseCases:
     exports: Exports
     receipts: Receipts
     audit_log: AuditLog
+    step_up: StepUp
+    security_notices: SecurityNotices
 
     def recovery_handlers(self) -> dict[str, RecoveryHandler]:
         """Return the handlers that complete operations interrupted by a crash, by kind."""

@@ -305,7 +305,8 @@ class Keycloak:
         except KeycloakError as error:
             message = "refreshToken: invalid or expired"
             raise InvalidError(message, field="refreshToken") from error
-        return msgspec.structs.replace(tokens, previous_issued_at=_payload(token, _Issued).iat)
+        issued_at = _payload(token, _Issued).iat
+        return msgspec.structs.replace(tokens, previous_issued_at=issued_at, step_up="")
 
     async def sign_out(self, token: str, *, account_page: bool = False) -> None:
         """Revoke a refresh token's session. An invalid token is ignored.
@@ -484,6 +485,7 @@ def _tokens(fields: dict[str, Any]) -> Tokens:
         int(fields["expires_in"]),
         int(fields["refresh_expires_in"]),
         _payload(fields["access_token"], Claims),
+        step_up=fields.get("id_token", ""),
     )
 
 

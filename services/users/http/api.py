@@ -24,6 +24,8 @@ from services.users.application.operations import Operations
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
+from services.users.application.security.notices import SecurityNotices
+from services.users.application.security.step_up import StepUp
 from services.users.application.sign_in import SignInUseCases
 from services.users.application.teams import TeamUseCases
 from services.users.domain import MAX_NAME, ROLES
@@ -40,6 +42,8 @@ from services.users.http.moderation.controllers import (
 from services.users.http.moderation.parameters import MODERATION_PARAMETERS
 from services.users.http.operations import OperationsController
 from services.users.http.personal_data import PrivacyController, get_contact
+from services.users.http.security.notices import SecurityNoticeController
+from services.users.http.security.step_up import create_step_up_token
 from services.users.http.teams import (
     MembershipController,
     TeamController,
@@ -55,6 +59,9 @@ PARAMETERS: Parameters = {
     ),
     "invitation_id": described(
         "The invitation's ID.", "8d4f6b12-0c3e-4a7d-b5f9-1e2c3d4a5b6c", format="id"
+    ),
+    "notice_id": described(
+        "The security notice's ID.", "7a1c9e0b5d3f4a2e8b6c0d1e2f3a4b5c", format="id"
     ),
     "queue": described("Name of the queue.", "media_queue", format="id"),
     "receipt_id": described(
@@ -84,6 +91,8 @@ API = Api(
         PrivacyController,
         SessionController,
         BrowserSessionController,
+        create_step_up_token,
+        SecurityNoticeController,
         UserController,
         TeamController,
         MembershipController,
@@ -125,6 +134,8 @@ class RouteDependencies(ModerationDependencies):
     exports: Exports
     receipts: Receipts
     audit_log: AuditLog
+    step_up: StepUp
+    security_notices: SecurityNotices
     teams: TeamUseCases
     invitations: InvitationUseCases
     urls: PublicUrls

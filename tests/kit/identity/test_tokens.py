@@ -17,6 +17,7 @@ from joserfc.jwk import RSAKey
 
 from client import eventually
 from services.contracts.errors import UnauthenticatedError, UnavailableError
+from services.contracts.security import STEP_UP_SECONDS
 from services.kit.identity import service_tokens, signing_keys
 from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
@@ -460,3 +461,25 @@ async def test_service_token_renewal_after_rejection_is_rate_limited(
     for _ in range(5):
         assert (await client.get("http://media/", auth=tokens)).status_code == 401
     assert (token_server.token_requests, len(token_server.served)) == (1, 5)
+
+
+@pytest.mark.parametrize(
+    ("change", "age", "is_valid"),
+    [
+        ({}, 0, True),
+        ({}, STEP_UP_SECONDS, False),
+        ({"auth_time": 1}, 0, False),
+        ({"typ": "Bearer"}, 0, False),
+        ({"sub": "another account"}, 0, False),
+        ({"azp": "another client"}, 0, False),
+        ({"iss": "http://auth.x/realms/other"}, 0, False),
+        ({"key": OTHER}, 0, False),
+    ],
+)
+async def test_step_up_needs_a_recent_id_token_of_the_same_account_and_client(
+    verifier: TokenVerifier, clock: FakeClock, change: dict[str, Any], age: int, *, is_valid: bool
+) -> None:
+    caller = await verifier.verify(token(clock))
+    id_token = token(clock, **{"typ": "ID", "iat": clock.now - age, **change})
+    assert not caller.has_stepped_up
+    assert (await verifier.with_step_up(caller, id_token)).has_stepped_up == is_valid

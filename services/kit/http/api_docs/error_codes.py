@@ -26,6 +26,9 @@ MEANINGS: Final = {
     "second-factor-required": "An administrator must sign in with a one-time code.",
     "otp-required": "The account requires a valid one-time code in `otp`.",
     "required-action": "The user must first complete an action on the account page.",
+    # Account security
+    "step-up-required": "The request needs a token from `POST /step-up` in `X-Step-Up-Token`.",
+    "objection-closed": "The period in which a change could be cancelled has ended.",
     # Moderation
     "case-changed": "The case has a newer decision, appeal or resolution. Load it again.",
     "not-appealable": "The decision was already appealed or reversed.",

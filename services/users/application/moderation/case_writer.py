@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from typing import Literal
 
-from services.contracts.messages import ActionAudited, ModerationNoticeCreated, RestrictionUpdated
+from services.contracts.messages import ActionAudited, NoticeCreated, RestrictionUpdated
 from services.kit import audit
 from services.kit.storage.ports import Outbox, Restrictions
 from services.users.application.moderation.models import Case, Report
@@ -67,5 +67,5 @@ class CaseWriter:
 
     async def _notify(self, notice_id: str, user_id: str | None) -> None:
         # A notice is not stored. `NoticeEmails` finds its content from the parts of the ID.
-        message = ModerationNoticeCreated(notice_id=notice_id, user_id=user_id)
+        message = NoticeCreated(notice_id=notice_id, user_id=user_id)
         await self.outbox.append(message, key=notice_id, version=1)

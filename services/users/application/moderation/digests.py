@@ -1,4 +1,4 @@
-"""Keyed hashes of email addresses and reports."""
+"""Keyed hashes of email addresses, reports and notices."""
 
 import hmac
 from collections.abc import Callable
@@ -28,6 +28,10 @@ class Digests:
     def report_token(self, report_id: str) -> str:
         """Return the secret with which a reporter reads the status of a report."""
         return self._digest("token", report_id)
+
+    def objection_token(self, notice_id: str, user_id: str) -> str:
+        """Return the secret with which a recipient objects to a security notice."""
+        return self._digest("objection", notice_id, user_id)
 
     def _digest(self, *parts: object) -> str:
         digest = hmac.digest(self.key().encode(), msgspec.json.encode(parts), "sha256")

@@ -1,0 +1,19 @@
+"""Step-up authentication and security notices (docs/adr/0092-step-up.md)."""
+
+from datetime import timedelta
+from enum import StrEnum
+from typing import Final
+
+STEP_UP_HEADER: Final = "X-Step-Up-Token"
+STEP_UP_SECONDS: Final = 600
+# An objection travels through the broker. A delayed action runs this long after its deadline.
+OBJECTION_GRACE: Final = timedelta(minutes=15)
+
+
+class NoticeKind(StrEnum):
+    """The subject of a security notice. Its texts are in `users/application/security/languages`."""
+
+    PASSWORD_CHANGED = "password-changed"  # noqa: S105 - a kind, not a secret
+    SECOND_FACTOR_ADDED = "second-factor-added"
+    SECOND_FACTOR_REMOVED = "second-factor-removed"
+    RECOVERY_CODES_CREATED = "recovery-codes-created"

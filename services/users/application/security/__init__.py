@@ -1,0 +1,1 @@
+"""Step-up authentication, second factors, sessions and security notices."""

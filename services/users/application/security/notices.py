@@ -1,0 +1,233 @@
+"""Emails the people who answer for an account about sensitive changes, and takes objections."""
+
+import hmac
+from collections.abc import AsyncIterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from prometheus_client import Counter
+
+from services.contracts.errors import ConflictError, NotFoundError
+from services.contracts.languages import first_language
+from services.contracts.messages import (
+    ActionAudited,
+    NoticeCreated,
+    SecurityNoticeObjected,
+    SecurityNoticeRequested,
+)
+from services.contracts.moderation import NoticeEmail
+from services.contracts.personal_data import ExportLine, Item, Section
+from services.contracts.roles import ORGANIZATION
+from services.contracts.teams import TeamRole
+from services.contracts.translations import Catalog
+from services.kit import audit
+from services.kit.runtime.clock import Clock, instant_text, parse_instant, utc_now
+from services.kit.storage.ports import Outbox, Transaction
+from services.users.application.mail_recipients import Contacts
+from services.users.application.moderation.digests import Digests
+from services.users.application.moderation.statements import contact_paragraphs, time_text
+from services.users.application.ports import Accounts, NoticeStore, Teams, Users
+from services.users.application.security.models import SecurityNotice
+
+TEXTS: Final = Catalog(Path(__file__).with_name("languages"))
+# The ID of an email is `security:<notice ID>:<recipient's user ID>`.
+EMAIL_PREFIX: Final = "security"
+NO_NOTICE: Final = "no such notice"
+
+NOTICES = Counter(
+    "eventonight_security_notices_total",
+    "Security notices about sensitive changes to accounts: created, objected.",
+    ["outcome"],
+)
+
+
+@dataclass(frozen=True)
+class NoticeText:
+    """A notice with its description in the recipient's language."""
+
+    notice: SecurityNotice
+    subject: str
+    body: str
+    accepts_objection: bool
+
+
+@dataclass(frozen=True, kw_only=True)
+class SecurityNotices:
+    """Stores security notices, composes their emails and publishes objections."""
+
+    store: NoticeStore
+    users: Users
+    teams: Teams
+    accounts: Accounts
+    contacts: Contacts
+    digests: Digests
+    outbox: Outbox
+    transaction: Transaction
+    contact_email: str
+    clock: Clock = utc_now
+
+    async def receive(self, request: SecurityNoticeRequested, message_id: str) -> None:
+        """Create the notice that a message requests. Idempotent."""
+        await self.transaction(lambda: self.create(request, message_id))
+
+    async def create(
+        self, request: SecurityNoticeRequested, notice_id: str, *, email: str | None = None
+    ) -> None:
+        """Store a notice and request its emails, in the current transaction. Idempotent."""
+        if await self.users.get(request.account_id) is None:
+            return
+        members = await self.teams.members(request.account_id)
+        owner_ids = [member.user_id for member in members if member.access.role == TeamRole.OWNER]
+        actor_id = request.actor_id or request.account_id
+        deadline = request.objection_deadline
+        notice = SecurityNotice(
+            id=notice_id,
+            kind=request.kind,
+            account_id=request.account_id,
+            recipient_ids=tuple(dict.fromkeys([request.account_id, *owner_ids, actor_id])),
+            created_at=self.clock(),
+            actor_id=request.actor_id,
+            target_id=request.target_id,
+            target_label=request.target_label,
+            email=email,
+            objection_deadline=parse_instant(deadline) if deadline else None,
+        )
+        if not await self.store.insert(notice):
+            return
+        for user_id in notice.recipient_ids:
+            email_id = f"{EMAIL_PREFIX}:{notice_id}:{user_id}"
+            created = NoticeCreated(notice_id=email_id, user_id=user_id)
+            await self.outbox.append(created, key=email_id, version=1)
+        NOTICES.labels("created").inc()
+
+    async def compose(self, notice_id: str, user_id: str) -> NoticeEmail:
+        """Return the email to one recipient of a notice.
+
+        Raises:
+            NotFoundError: the notice or the recipient no longer exists.
+            UnavailableError: Keycloak is unreachable.
+        """
+        notice = await self.store.get(notice_id)
+        if notice is None or user_id not in notice.recipient_ids:
+            raise NotFoundError(NO_NOTICE)
+        contact = await self.contacts.get(user_id)
+        language = first_language(contact.language)
+        text = await self._describe(notice, language)
+        advice = TEXTS.translate(language, "advice.review")
+        link_path = "/settings#security"
+        link_label = TEXTS.translate(language, "link.review")
+        if notice.objection_deadline is not None:
+            deadline = time_text(notice.objection_deadline)
+            advice = TEXTS.translate(language, "advice.object", deadline=deadline)
+            link_path = f"/security-notices/{notice_id}#{self._token(notice_id, user_id)}"
+            link_label = TEXTS.translate(language, "link.object")
+        is_to_account = user_id == notice.account_id
+        return NoticeEmail(
+            email=(notice.email if is_to_account else None) or contact.email,
+            language=language,
+            subject=text.subject,
+            paragraphs=[text.body, advice, *contact_paragraphs(language, self.contact_email)],
+            link_path=link_path,
+            link_label=link_label,
+        )
+
+    async def read(self, notice_id: str, token: str) -> NoticeText:
+        """Return a notice to the holder of its link.
+
+        Raises:
+            NotFoundError: the notice does not exist, or the token is wrong.
+        """
+        notice, user_id = await self._authorized(notice_id, token)
+        recipient = await self.users.get(user_id)
+        language = first_language(recipient.account.language if recipient else "")
+        return await self._describe(notice, language)
+
+    async def object(self, notice_id: str, token: str) -> NoticeText:
+        """Publish a recipient's objection to the change. Idempotent.
+
+        Raises:
+            NotFoundError: the notice does not exist, or the token is wrong.
+            ConflictError: the deadline has passed (code ``objection-closed``).
+        """
+        if await self.transaction(lambda: self._object(notice_id, token)):
+            NOTICES.labels("objected").inc()
+        return await self.read(notice_id, token)
+
+    async def _object(self, notice_id: str, token: str) -> bool:
+        notice, user_id = await self._authorized(notice_id, token)
+        if notice.objected_at is not None:
+            return False
+        if not notice.accepts_objection(self.clock()):
+            raise ConflictError("the period for objections has ended", code="objection-closed")
+        await self.store.set_objected(notice_id, self.clock())
+        objected = SecurityNoticeObjected(
+            kind=notice.kind,
+            account_id=notice.account_id,
+            actor_id=notice.actor_id,
+            target_id=notice.target_id,
+        )
+        await self.outbox.append(objected, key=notice.account_id, version=1)
+        account = await self.users.get(notice.account_id)
+        entry = ActionAudited(
+            actor_id=user_id,
+            organization_id=account.id if account and account.role == ORGANIZATION else None,
+            action="notice.object",
+            target_id=notice.target_id or notice.account_id,
+            reason=notice.kind,
+        )
+        await audit.record(self.outbox, entry)
+        return True
+
+    async def sign_out_actor(self, objection: SecurityNoticeObjected) -> None:
+        """End the sessions of the account that made a disputed change, which may be stolen."""
+        record = await self.accounts.find_by_user_id(objection.actor_id or objection.account_id)
+        if record is not None:
+            await self.accounts.revoke_sessions(record.subject)
+
+    async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
+        """Yield the notices to a user for the personal data export."""
+        yield Section(name="security notices", about="Sensitive changes that we emailed you about.")
+        async for notice in self.store.of_recipient(user_id):
+            yield Item(
+                {
+                    "kind": notice.kind,
+                    "accountId": notice.account_id,
+                    "createdAt": instant_text(notice.created_at),
+                }
+            )
+
+    async def _authorized(self, notice_id: str, token: str) -> tuple[SecurityNotice, str]:
+        """Return a notice, and the ID of the recipient whose link has the token."""
+        notice = await self.store.get(notice_id)
+        for user_id in notice.recipient_ids if notice else ():
+            if notice and hmac.compare_digest(
+                token.encode(), self._token(notice_id, user_id).encode()
+            ):
+                return notice, user_id
+        raise NotFoundError(NO_NOTICE)
+
+    def _token(self, notice_id: str, user_id: str) -> str:
+        return self.digests.objection_token(notice_id, user_id)
+
+    async def _describe(self, notice: SecurityNotice, language: str) -> NoticeText:
+        actor_id = notice.actor_id or notice.account_id
+        users = await self.users.get_many([notice.account_id, actor_id])
+        names = {user_id: user.profile.name for user_id, user in users.items()}
+        deleted = TEXTS.translate(language, "deletedAccount")
+        deadline = notice.objection_deadline
+        values = {
+            "account": names.get(notice.account_id, deleted),
+            "actor": names.get(actor_id, deleted),
+            "target": notice.target_label or "",
+            "time": time_text(notice.created_at),
+            "deadline": time_text(deadline) if deadline else "",
+        }
+        # A newer release can request a kind that this release has no text for.
+        key = f"kinds.{notice.kind}" if TEXTS.has(f"kinds.{notice.kind}.body") else "unknownKind"
+        return NoticeText(
+            notice,
+            subject=TEXTS.translate(language, f"{key}.subject", **values),
+            body=TEXTS.translate(language, f"{key}.body", **values),
+            accepts_objection=notice.accepts_objection(self.clock()),
+        )

@@ -1,0 +1,1 @@
+"""HTTP routes for step-up authentication, second factors, sessions and security notices."""

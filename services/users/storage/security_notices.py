@@ -1,0 +1,57 @@
+"""The MongoDB repository of security notices."""
+
+from collections.abc import AsyncIterator
+from datetime import datetime, timedelta
+
+from pymongo import IndexModel
+
+from services.contracts.messages import DELETED_USER_ID
+from services.kit.storage.documents import from_document, to_document
+from services.kit.storage.mongo import Indexes, Mongo
+from services.users.application.security.models import SecurityNotice
+
+COLLECTION = "security_notices"
+RETENTION = timedelta(days=90)
+
+NOTICE_INDEXES: Indexes = {
+    COLLECTION: [
+        IndexModel("recipientIds"),
+        IndexModel("createdAt", expireAfterSeconds=int(RETENTION.total_seconds())),
+    ]
+}
+
+
+class MongoSecurityNotices:
+    """Implements `NoticeStore` and `SecurityData`."""
+
+    def __init__(self, database: Mongo) -> None:
+        self._rows = database[COLLECTION]
+
+    async def insert(self, notice: SecurityNotice) -> bool:
+        """Store a notice and return True, or return False if its ID exists."""
+        update = {"$setOnInsert": to_document(notice)}
+        result = await self._rows.update_one({"_id": notice.id}, update, upsert=True)
+        return result.upserted_id is not None
+
+    async def get(self, notice_id: str) -> SecurityNotice | None:
+        """Return a notice, or ``None``."""
+        row = await self._rows.find_one({"_id": notice_id})
+        return from_document(row, SecurityNotice) if row else None
+
+    async def set_objected(self, notice_id: str, objected_at: datetime) -> None:
+        """Record the time of the first objection."""
+        await self._rows.update_one({"_id": notice_id}, {"$set": {"objectedAt": objected_at}})
+
+    async def of_recipient(self, user_id: str) -> AsyncIterator[SecurityNotice]:
+        """Yield the notices that a user was sent."""
+        async for row in self._rows.find({"recipientIds": user_id}):
+            yield from_document(row, SecurityNotice)
+
+    async def erase(self, user_id: str) -> None:
+        """Delete the notices about an account, and remove the user from the others."""
+        of_user = {"recipientIds": user_id}
+        await self._rows.delete_many({**of_user, "accountId": user_id})
+        await self._rows.update_many(
+            {**of_user, "actorId": user_id}, {"$set": {"actorId": DELETED_USER_ID}}
+        )
+        await self._rows.update_many(of_user, {"$pull": of_user})
