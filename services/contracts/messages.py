@@ -890,7 +890,8 @@ class SecurityNoticeObjected(Message, frozen=True, kw_only=True, rename="camel")
 class ActionAudited(Message, frozen=True, kw_only=True, rename="camel"):
     """An entry for the audit log. It contains only IDs and codes.
 
-    ``action`` is ``<target type>.<verb>``. ``organizationId`` is set if the actor acted for a team.
+    ``action`` is ``<target type>.<verb>``. ``organizationId`` is the organization that the actor
+    acted for. ``ownerId`` is the organization that owns the target, if that is another one.
     ``actorId`` is absent for an automatic action and for a visitor without an account.
     ``targetLabel`` is what orders show for the target, such as a promo code, never a person's name.
     """
@@ -899,6 +900,7 @@ class ActionAudited(Message, frozen=True, kw_only=True, rename="camel"):
 
     actor_id: str | None = None
     organization_id: str | None = None
+    owner_id: str | None = None
     action: str
     target_id: str
     target_label: str | None = None

@@ -232,7 +232,8 @@ class RefundUseCases:
             if order is None:
                 raise NotFoundError("no such order")
             check_buyer_or_seller(caller, order, await self.events.get(order.event_id))
-            await audit.record_team_action(self.outbox, caller, "order.retry-refund", order_id)
+            if not caller.is_account(order.user_id):
+                await audit.record_team_action(self.outbox, caller, "order.retry-refund", order_id)
             if not order.has_failed_refund:
                 return order
             failures = len(order.payment.failed_refunds)

@@ -23,6 +23,7 @@ class AuditEntry(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     target_label: str | None = None
     actor_id: str | None = None
     organization_id: str | None = None
+    owner_id: str | None = None
     reason: str | None = None
     case_id: str | None = None
 
@@ -75,6 +76,7 @@ class AuditLog:
             target_label=message.target_label,
             actor_id=message.actor_id,
             organization_id=message.organization_id,
+            owner_id=message.owner_id,
             reason=message.reason,
             case_id=message.case_id,
         )

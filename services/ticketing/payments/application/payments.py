@@ -191,7 +191,8 @@ class PaymentUseCases:
         async def work() -> None:
             if payment is not None:
                 await self.apply_payment(order.id, payment)
-            await audit.record_team_action(self.outbox, caller, "order.cancel", order.id)
+            if not caller.is_account(order.user_id):
+                await audit.record_team_action(self.outbox, caller, "order.cancel", order.id)
 
         await self.transaction(work)
 
