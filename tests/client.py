@@ -4,7 +4,8 @@ import asyncio
 import io
 import json
 import uuid
-from collections.abc import Awaitable, Callable
+from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from http.cookiejar import CookieJar, DefaultCookiePolicy
@@ -48,14 +49,60 @@ def random_ip_header() -> dict[str, str]:
     return {"X-Forwarded-For": f"198.18.{third}.{fourth}"}
 
 
+class StepUpAuth(httpx.Auth):
+    """Responds to `step-up-required` with the test password and retries, as the web app does.
+
+    Args:
+        users_url: Returns the base URL of the users service.
+    """
+
+    def __init__(self, users_url: Callable[[], str]) -> None:
+        self._users_url = users_url
+
+    async def async_auth_flow(
+        self, request: httpx.Request
+    ) -> AsyncGenerator[httpx.Request, httpx.Response]:
+        response = yield request
+        if response.status_code != httpx.codes.FORBIDDEN or STEP_UP_HEADER in request.headers:
+            return
+        if b'"step-up-required"' not in await response.aread():
+            return
+        confirmation = yield httpx.Request(
+            "POST",
+            f"{self._users_url()}/step-up",
+            json={"password": PASSWORD},
+            headers={"Authorization": request.headers["Authorization"], **random_ip_header()},
+            extensions=request.extensions,
+        )
+        if confirmation.is_success:
+            await confirmation.aread()
+            request.headers[STEP_UP_HEADER] = confirmation.json()["stepUpToken"]
+            yield request
+
+
 class Client:
-    """Sends requests to the services, either directly or through the gateway."""
+    """Sends requests to the services, either directly or through the gateway.
+
+    The client confirms the password when a route requires step-up. To test that requirement, pass
+    `auth=None` to a request or use `without_step_up`.
+    """
 
     def __init__(self, servers: Servers) -> None:
         self.servers = servers
         # Discard cookies, so that a cookie from one test cannot affect a later test.
         no_cookies = CookieJar(DefaultCookiePolicy(allowed_domains=[]))
-        self.http = httpx.AsyncClient(timeout=30, cookies=no_cookies)
+        step_up = StepUpAuth(lambda: servers.url("users"))
+        self.http = httpx.AsyncClient(timeout=30, cookies=no_cookies, auth=step_up)
+
+    @contextmanager
+    def without_step_up(self) -> Iterator[None]:
+        """Return `step-up-required` errors to the test, like a client that has only a token."""
+        step_up = self.http.auth or httpx.Auth()
+        self.http.auth = httpx.Auth()
+        try:
+            yield
+        finally:
+            self.http.auth = step_up
 
     async def __aenter__(self) -> Self:
         return self

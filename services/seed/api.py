@@ -9,6 +9,8 @@ from typing import Any
 import httpx
 import msgspec
 
+from services.contracts.security import STEP_UP_HEADER
+from services.seed.demo_accounts import PASSWORD
 from services.seed.journal import Journal
 
 CALL_SECONDS = 30.0
@@ -69,6 +71,14 @@ class Api:
         """Return the JSON body of a resource."""
         response = await self.call("GET", path, params=query, headers=user.headers, expected={200})
         return response.json()
+
+    async def stepped_up(self, user: Session) -> dict[str, str]:
+        """Confirm a demo account's password, and return its headers with a step-up token."""
+        body = {"password": PASSWORD}
+        response = await self.call(
+            "POST", "users/step-up", json=body, headers=user.headers, expected={200}
+        )
+        return user.headers | {STEP_UP_HEADER: response.json()["stepUpToken"]}
 
     async def post_when_replicated(
         self, path: str, user: Session, *, retry_on: Collection[int] = (404,), **options: Any

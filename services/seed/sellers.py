@@ -50,7 +50,8 @@ async def set_up(
             "vatNumber": account.seller.vat_number,
             "email": account.email,
         }
-        await api.call("PUT", path, json=details, headers=session.headers, expected={200})
+        headers = await api.stepped_up(session)
+        await api.call("PUT", path, json=details, headers=headers, expected={200})
     state = seller.get("accountState", "none")
     if settings.payout_mode == "manual" or state == "active":
         return True
@@ -60,7 +61,7 @@ async def set_up(
         "POST",
         f"{path}/onboarding",
         json={"returnUrl": f"{api.gateway}/"},
-        headers=session.headers,
+        headers=await api.stepped_up(session),
         expected={200, 201},
     )
     if not await api.submit_simulator_page(onboarding.json()["url"], "complete"):

@@ -84,7 +84,7 @@ MAX_STEPS = 2_000
 
 
 def as_user(user_id: str) -> Identity:
-    return Identity("s", user_id, frozenset({ORGANIZATION}), "web", 0.0)
+    return Identity("s", user_id, frozenset({ORGANIZATION}), "web", 0.0, has_stepped_up=True)
 
 
 class Network:

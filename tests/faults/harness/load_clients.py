@@ -12,7 +12,7 @@ from typing import Any
 import httpx
 from PIL import Image
 
-from client import PASSWORD, Person, local_date, random_ip_header
+from client import PASSWORD, Person, StepUpAuth, local_date, random_ip_header
 from faults.harness.ledger import ExpectedEvent, Ledger
 from faults.harness.stack import FaultStack
 
@@ -35,7 +35,8 @@ class LoadClients:
     def __init__(self, stack: FaultStack, ledger: Ledger) -> None:
         self.stack = stack
         self.ledger = ledger
-        self.http = httpx.AsyncClient(timeout=30)
+        step_up = StepUpAuth(lambda: self._next_address("users"))
+        self.http = httpx.AsyncClient(timeout=30, auth=step_up)
         self._request_numbers = itertools.count()
         self._numbers = itertools.count()
         self._organizer: Person | None = None
@@ -46,9 +47,11 @@ class LoadClients:
         Raises:
             httpx.HTTPError: the outcome of the request is unknown.
         """
+        return await self.http.request(method, self._next_address(service) + path, **options)
+
+    def _next_address(self, service: str) -> str:
         replicas = self.stack.replicas[service]
-        url = self.stack.address(replicas[next(self._request_numbers) % len(replicas)]) + path
-        return await self.http.request(method, url, **options)
+        return self.stack.address(replicas[next(self._request_numbers) % len(replicas)])
 
     async def retry(self, step: Step) -> Any:
         """Retry `step` with exponential backoff until it succeeds, and return its result.

@@ -58,6 +58,7 @@ class SellerUseCases:
             InvalidError: a field is invalid.
         """
         check_organization(caller, user_id)
+        caller.check_step_up()
         valid_details = details.validated()
         vat_numbers.check(valid_details.vat_number, valid_details.country)
 
