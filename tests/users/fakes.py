@@ -29,6 +29,7 @@ from services.users.application.models import (
     Tokens,
 )
 from services.users.application.receipts import Receipt, Report
+from services.users.application.security.models import SecondFactor
 from services.users.application.throttle import Limit
 from services.users.domain import Registration, User, sign_in_name
 
@@ -182,6 +183,7 @@ class KeycloakAccount:
     locale: str = ""
     sessions: list[str] = field(default_factory=list)
     codes: list[str] | None = None
+    second_factors: list[SecondFactor] = field(default_factory=list)
 
     @property
     def names(self) -> set[str]:
@@ -327,6 +329,18 @@ class Accounts(Remote):
     async def password_changed_at(self, subject: str) -> int:
         await self._called()
         return self.accounts[subject].changed_at if subject in self.accounts else 0
+
+    async def second_factors(self, subject: str) -> list[SecondFactor]:
+        await self._called()
+        return list(self.accounts[subject].second_factors) if subject in self.accounts else []
+
+    async def remove_credential(self, subject: str, credential_id: str) -> None:
+        await self._called()
+        account = self.accounts[subject]
+        account.second_factors = [
+            factor for factor in account.second_factors if factor.id != credential_id
+        ]
+        await self._wrote()
 
     async def has_session(self, subject: str, session: str) -> bool:
         await self._called()

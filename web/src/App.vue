@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { onErrorCaptured, ref } from "vue";
+import { defineAsyncComponent, onErrorCaptured, ref } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import DeferredContent from "@/kit/components/DeferredContent.vue";
 import LiveRegion from "@/kit/components/LiveRegion.vue";
@@ -19,6 +19,9 @@ import { acting } from "@/teams/acting";
 import TeamBar from "@/teams/TeamBar.vue";
 import { useAutomaticClaim } from "@/ticketing/guest-checkout/claims";
 import { onSignOut, userId } from "@/users/session";
+import { openChallenge } from "@/users/stepUp";
+
+const StepUpDialog = defineAsyncComponent(() => import("@/users/security/StepUpDialog.vue"));
 
 const route = useRoute();
 const router = useRouter();
@@ -67,6 +70,7 @@ onErrorCaptured((error, _page, errorSource) => {
   </main>
   <AppFooter v-if="!route.meta.full" />
   <TabBar v-if="!route.meta.bare" />
+  <StepUpDialog v-if="openChallenge" :key="openChallenge.type" v-bind="openChallenge" />
   <KeyboardShortcuts />
   <ToastList />
   <LiveRegion />

@@ -16,6 +16,7 @@ import {
   restoreSession,
   userId,
 } from "@/users/session";
+import { sendWithStepUp } from "@/users/stepUp";
 import "@fontsource-variable/figtree/wght.css";
 import "@/styles/tokens.css";
 import "@/styles/elements.css";
@@ -52,6 +53,7 @@ configureApi({
   accessToken,
   refreshAccessToken,
   sendForTeam,
+  sendWithStepUp,
   showSaveError,
 });
 void restoreSession();

@@ -253,6 +253,11 @@ export const pages: RouteRecordRaw[] = [
     component: () => import("@/moderation/reports/ReportPage.vue"),
   },
   {
+    path: "security-notices/:id",
+    name: "securityNotice",
+    component: () => import("@/users/security/NoticePage.vue"),
+  },
+  {
     path: "welcome",
     name: "welcome",
     component: () => import("@/users/sign-in/WelcomePage.vue"),

@@ -6,6 +6,7 @@ import contextlib
 import copy
 import itertools
 from collections.abc import AsyncIterator, Awaitable
+from datetime import UTC, datetime
 from typing import Any, Self, TypeVar
 from urllib.parse import quote
 
@@ -39,6 +40,7 @@ from services.users.application.models import (
     Device,
     Tokens,
 )
+from services.users.application.security.models import SECOND_FACTOR_TYPES, SecondFactor
 from services.users.domain import Registration, User, password_forms, sign_in_name
 from services.users.gateways import keycloak_export
 
@@ -331,6 +333,15 @@ class Keycloak:
         dates = [row.get("createdDate", 0) for row in rows if row["type"] == "password"]
         return max(dates, default=0) // 1000
 
+    async def second_factors(self, subject: str) -> list[SecondFactor]:
+        """Return an account's authenticators, passkeys and recovery codes, in order of priority."""
+        rows = await _call_or_none(self._admin.a_get_credentials(subject)) or ()
+        return [_second_factor(row) for row in rows if row["type"] in SECOND_FACTOR_TYPES]
+
+    async def remove_credential(self, subject: str, credential_id: str) -> None:
+        """Delete one of an account's credentials, if it exists."""
+        await _call_or_none(self._admin.a_delete_credential(subject, credential_id))
+
     async def has_session(self, subject: str, session: str) -> bool:
         """Return whether a login session of the account is still active."""
         rows = await _call_or_none(self._admin.a_get_sessions(subject))
@@ -537,6 +548,17 @@ def _account_record(row: dict[str, Any]) -> AccountRecord:
         role=first("registered_role"),
         is_verified=bool(row.get("emailVerified")),
         created_at=row.get("createdTimestamp", 0) / 1000,
+    )
+
+
+def _second_factor(row: dict[str, Any]) -> SecondFactor:
+    details = msgspec.json.decode(row.get("credentialData") or "{}")
+    return SecondFactor(
+        id=row["id"],
+        type=row["type"],
+        label=row.get("userLabel") or "",
+        created_at=datetime.fromtimestamp(row.get("createdDate", 0) / 1000, UTC),
+        remaining=details.get("remainingCodes"),
     )
 
 

@@ -234,6 +234,9 @@ class SessionView(View, frozen=True, kw_only=True):
     profile: Annotated[ProfileView, about("The public profile.")]
     access_token: Annotated[str, about("JWT to send as `Authorization: Bearer <token>`.")]
     expires_in: Annotated[int, about("Lifetime of the access token, in seconds.")]
+    step_up_token: Annotated[
+        str | None, about("Token for `X-Step-Up-Token`. It is absent after a refresh.")
+    ] = None
 
 
 class Key(View, frozen=True, kw_only=True):
@@ -323,6 +326,7 @@ def session_view(profiles: ProfileUseCases, user: User, tokens: Tokens) -> Sessi
         account=account_view(user),
         profile=profile_view(profiles, user),
         access_token=tokens.access,
+        step_up_token=tokens.step_up or None,
         expires_in=tokens.expires_in,
     )
 

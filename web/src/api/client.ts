@@ -2,7 +2,7 @@
 import createClient from "openapi-fetch";
 import { ref } from "vue";
 import { apiContext } from "@/api/context";
-import { ApiError, toApiError, TOKEN_UNAVAILABLE } from "@/api/errors";
+import { ApiError, readApiError, toApiError, TOKEN_UNAVAILABLE } from "@/api/errors";
 import { enqueue } from "@/api/queue";
 import { sendRequest } from "@/api/request";
 import type { paths as ChatPaths } from "@/api/types/chat";
@@ -51,15 +51,10 @@ export function queuedForUser<T>(queueKey: string, change: () => Promise<T>): Pr
 }
 
 async function send(request: Request): Promise<Response> {
-  const response = await apiContext().sendForTeam(request, sendWithToken);
-  if (response.status === 403) {
-    const problem: unknown = await response
-      .clone()
-      .json()
-      .catch(() => undefined);
-    if (toApiError(response, problem).code === "account-suspended")
-      suspendedRequestCount.value += 1;
-  }
+  const { sendForTeam, sendWithStepUp } = apiContext();
+  const response = await sendWithStepUp(request, (attempt) => sendForTeam(attempt, sendWithToken));
+  if (response.status === 403 && (await readApiError(response)).code === "account-suspended")
+    suspendedRequestCount.value += 1;
   return response;
 }
 

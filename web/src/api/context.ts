@@ -1,5 +1,8 @@
 /** What the API layer needs from features, which it must not import. main.ts passes it in. */
 
+type Send = (request: Request) => Promise<Response>;
+type Middleware = (request: Request, send: Send) => Promise<Response>;
+
 export interface ApiContext {
   /** The signed-in user's ID, or an empty string for a visitor. */
   userId: { readonly value: string };
@@ -10,10 +13,9 @@ export interface ApiContext {
   /** Returns a new access token, or an empty string if the server does not issue one. */
   refreshAccessToken: () => Promise<string>;
   /** Sends a request with `send`, for an organization if the page acts for one. */
-  sendForTeam: (
-    request: Request,
-    send: (request: Request) => Promise<Response>,
-  ) => Promise<Response>;
+  sendForTeam: Middleware;
+  /** Sends a request with `send`, and again after the user has confirmed their identity. */
+  sendWithStepUp: Middleware;
   /** Shows why an optimistic update was rolled back. */
   showSaveError: (error: unknown) => void;
 }

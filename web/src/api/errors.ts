@@ -57,6 +57,13 @@ export function toApiError(response: Response, body: unknown): ApiError {
   return new ApiError(response.status, message, field, errorBody.code, retryAfter);
 }
 
+/** Converts an error response to an `ApiError` without consuming its body. */
+export async function readApiError(response: Response): Promise<ApiError> {
+  const copy = response.clone();
+  const isJson = response.headers.get("Content-Type")?.includes("json");
+  return toApiError(response, await (isJson ? copy.json() : copy.text()).catch(() => undefined));
+}
+
 /** Extracts the field name from a message such as `title: expected 3 to 200 characters`. */
 function fieldOf(message: string): string {
   return /^([\w.[\]-]+): /.exec(message)?.[1] ?? "";

@@ -11,6 +11,7 @@ import { enqueue } from "@/api/queue";
 import { body, sendRequest } from "@/api/request";
 import type { components, paths } from "@/api/types/users";
 import { clearUserItems, setUserItem, getUserItem } from "@/kit/userStorage";
+import { openChallenge, setStepUpToken } from "@/users/stepUp";
 
 export type Session = components["schemas"]["SessionView"];
 export type Registration = components["schemas"]["BrowserRegistrationRequest"];
@@ -170,7 +171,7 @@ export function updateSession(changes: Partial<Pick<Session, "account" | "profil
   if (current.value) current.value = { ...current.value, ...changes };
 }
 
-function setSession(newSession: Session, isNew = false): string {
+function setSession({ stepUpToken, ...newSession }: Session, isNew = false): string {
   // A different user signed in from another tab. Reload to drop the previous user's data.
   if (current.value && current.value.id !== newSession.id) location.reload();
   if (getUserItem<Session>(LAST_SESSION_KEY)?.id !== newSession.id) clearUserItems();
@@ -179,6 +180,7 @@ function setSession(newSession: Session, isNew = false): string {
   setUserItem(LAST_SESSION_KEY, { ...newSession, accessToken: "", expiresIn: 0 } satisfies Session);
   localStorage.setItem(SIGNED_IN_KEY, "yes");
   if (isNew) {
+    setStepUpToken(stepUpToken ?? "");
     nextGeneration();
     localStorage.removeItem(PENDING_SIGN_OUT_KEY);
     tabs.postMessage("entered");
@@ -195,6 +197,8 @@ function clearSession(): void {
   nextGeneration();
   localStorage.removeItem(SIGNED_IN_KEY);
   clearUserItems();
+  setStepUpToken("");
+  openChallenge.value?.end(false);
   if (!current.value) return;
   current.value = null;
   for (const listener of signOutListeners) listener();

@@ -8,6 +8,7 @@ export function configureTestApi(changes: Partial<ApiContext> = {}): void {
     accessToken: async () => "",
     refreshAccessToken: async () => "",
     sendForTeam: (request, send) => send(request),
+    sendWithStepUp: (request, send) => send(request),
     showSaveError: () => undefined,
     ...changes,
   });

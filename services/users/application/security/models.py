@@ -1,8 +1,15 @@
 """Data classes of account security."""
 
 from datetime import datetime
+from typing import Final
 
 import msgspec
+
+# Keycloak's names for the types of credentials.
+AUTHENTICATOR: Final = "otp"
+PASSKEY: Final = "webauthn"
+RECOVERY_CODES: Final = "recovery-authn-codes"
+SECOND_FACTOR_TYPES: Final = (AUTHENTICATOR, PASSKEY, RECOVERY_CODES)
 
 
 class SecurityNotice(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -30,3 +37,19 @@ class SecurityNotice(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """Return whether a recipient can still object."""
         deadline = self.objection_deadline
         return deadline is not None and now < deadline and self.objected_at is None
+
+
+class SecondFactor(msgspec.Struct, frozen=True, kw_only=True):
+    """A Keycloak credential other than the password.
+
+    Args:
+        type: one of `SECOND_FACTOR_TYPES`.
+        label: the name that the user gave to the device.
+        remaining: the number of unused recovery codes, or ``None`` for other types.
+    """
+
+    id: str
+    type: str
+    label: str
+    created_at: datetime
+    remaining: int | None = None

@@ -115,7 +115,7 @@ class SecurityNotices:
         language = first_language(contact.language)
         text = await self._describe(notice, language)
         advice = TEXTS.translate(language, "advice.review")
-        link_path = "/settings#security"
+        link_path = "/settings/security"
         link_label = TEXTS.translate(language, "link.review")
         if notice.objection_deadline is not None:
             deadline = time_text(notice.objection_deadline)

@@ -1,42 +1,26 @@
 <script setup lang="ts">
 /** A reporter's receipt and the outcome. The token in the URL fragment grants access. */
 import { useQuery } from "@pinia/colada";
-import { computed, ref, watch } from "vue";
-import { useRoute, useRouter } from "vue-router";
+import { computed } from "vue";
+import { useRoute } from "vue-router";
 import { body, users } from "@/api/client";
-import { ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t, tOr } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
 import { moderationLabel } from "@/moderation/labels";
+import { useLinkToken } from "@/site/linkToken";
 import OperatorContact from "@/site/OperatorContact.vue";
 
 const route = useRoute();
-const router = useRouter();
-const id = String(route.params.id);
-const storageKey = `report:${id}`;
-const token = ref(sessionStorage.getItem(storageKey) ?? "");
+const { id, token, requireToken } = useLinkToken("report");
 const url = computed(() => `${location.origin}${route.path}#${token.value}`);
-
-// Move the token to storage. In the sign-in page's `next` parameter, it would reach server logs.
-watch(
-  () => route.hash,
-  (hash) => {
-    if (!hash || hash === "#content" || route.params.id !== id) return;
-    token.value = hash.slice(1);
-    sessionStorage.setItem(storageKey, token.value);
-    void router.replace({ hash: "" });
-  },
-  { immediate: true },
-);
 
 const report = useQuery({
   key: () => ["moderation", "report", id, token.value],
   query: () => {
-    if (!token.value) throw new ApiError(400, "token: missing");
-    const options = { params: { path: { report_id: id } }, body: { token: token.value } };
+    const options = { params: { path: { report_id: id } }, body: { token: requireToken() } };
     return body(users.POST("/moderation/reports/{report_id}/status", options));
   },
   staleTime: 0,

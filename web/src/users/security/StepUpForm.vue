@@ -1,0 +1,64 @@
+<script setup lang="ts">
+/** Exchanges the password, and the second factor if there is one, for a step-up token. */
+import { ref, useTemplateRef } from "vue";
+import { body, users } from "@/api/client";
+import type { ApiError } from "@/api/errors";
+import { t } from "@/kit/language";
+import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
+import OtpField from "@/users/OtpField.vue";
+import PasswordField from "@/users/PasswordField.vue";
+import { session } from "@/users/session";
+import { setStepUpToken } from "@/users/stepUp";
+import SubmitButton from "@/users/SubmitButton.vue";
+
+const emit = defineEmits<{ confirmed: [] }>();
+const password = ref("");
+const otp = ref("");
+const needsOtp = ref(false);
+
+const { errors, isSubmitting, submit } = useFormSubmit(
+  useTemplateRef<HTMLFormElement>("form"),
+  async () => {
+    const credentials = { password: password.value, otp: otp.value };
+    const { stepUpToken } = await body(users.POST("/step-up", { body: credentials }));
+    setStepUpToken(stepUpToken, true);
+    emit("confirmed");
+  },
+  mapError,
+);
+
+function mapError({ code, field }: ApiError): FormErrors | undefined {
+  if (code === "otp-required") {
+    needsOtp.value = true;
+    return { otp: t("users.codeRequired") };
+  }
+  if (field === "password")
+    return { password: t(needsOtp.value ? "users.invalidCode" : "users.wrongCurrentPassword") };
+}
+</script>
+
+<template>
+  <form ref="form" class="stack" novalidate @submit.prevent="submit">
+    <p>{{ t("security.confirmHint") }}</p>
+    <input
+      type="text"
+      name="username"
+      autocomplete="username"
+      :value="session?.account.username"
+      hidden
+    />
+    <PasswordField
+      v-model="password"
+      :label="t('users.password')"
+      name="password"
+      autocomplete="current-password"
+      :error="errors.password"
+    />
+    <OtpField v-if="needsOtp" v-model="otp" :error="errors.otp" />
+    <SubmitButton
+      :label="t('security.continue')"
+      :problem="errors['']"
+      :is-submitting="isSubmitting"
+    />
+  </form>
+</template>
