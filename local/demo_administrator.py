@@ -1,6 +1,6 @@
-"""Creates the local demo's administrator, whose password and TOTP secret are public.
+"""Creates the local demo's administrator and support agent, whose credentials are public.
 
-The product image does not contain this package, so the account cannot be created on a cluster.
+The product image does not contain this package, so the accounts cannot be created on a cluster.
 """
 
 import argparse
@@ -18,6 +18,7 @@ from local.configuration import StackConfig
 
 USERNAME = "marta.admin"
 EMAIL = f"{USERNAME}@example.com"
+SUPPORT_USERNAME = "paolo.support"
 PASSWORD = "notteBuona24!"  # noqa: S105 - the demo accounts' password is public
 TOTP_SECRET = "eventonight-demo-otp"  # noqa: S105 - also public
 DIGITS = 6
@@ -45,7 +46,7 @@ def print_code(_: argparse.Namespace) -> int:
 
 
 def set_up(config: StackConfig, source_ip: str, *, users_url: str = "") -> str:
-    """Create the account if necessary, let the reconciler grant its role, and sign in.
+    """Create the accounts if necessary, let the reconciler grant their roles, and sign in.
 
     Args:
         config: The stack's configuration.
@@ -53,7 +54,7 @@ def set_up(config: StackConfig, source_ip: str, *, users_url: str = "") -> str:
         users_url: The URL of the users service, for a stack without a gateway.
 
     Returns:
-        An access token, or an empty string if the manifest does not list the account.
+        The administrator's access token, or an empty string if the manifest does not list one.
 
     Raises:
         ValueError: A step failed.
@@ -65,12 +66,12 @@ def set_up(config: StackConfig, source_ip: str, *, users_url: str = "") -> str:
     transport = httpx.HTTPTransport(local_address=source_ip)
     try:
         with httpx.Client(transport=transport, timeout=TIMEOUT_SECONDS) as client:
-            response = client.post(
-                f"{url}/register", json={**login, "email": EMAIL, "role": "member"}
-            )
-            if response.status_code != httpx.codes.BAD_REQUEST:  # 400 means that it exists.
-                response.raise_for_status()
-            verify_and_enroll(config, USERNAME)
+            for username in (USERNAME, SUPPORT_USERNAME):
+                account = {"username": username, "email": f"{username}@example.com"}
+                response = client.post(f"{url}/register", json=login | account | {"role": "member"})
+                if response.status_code != httpx.codes.BAD_REQUEST:  # 400 means that it exists.
+                    response.raise_for_status()
+                verify_and_enroll(config, username)
             _grant_role(config)
             response = client.post(f"{url}/login", json={**login, "otp": one_time_code()})
             return str(response.raise_for_status().json()["accessToken"])
@@ -108,4 +109,4 @@ def _grant_role(config: StackConfig) -> None:
         reconcile(config.resource, paths.secrets, ["keycloak"], paths.inventory)
     )
     if not outcome.ready:
-        raise ValueError(f"cannot grant the admin role: {outcome.reason} {outcome.message}")
+        raise ValueError(f"cannot grant the staff roles: {outcome.reason} {outcome.message}")

@@ -4714,6 +4714,16 @@ spec:
                       pattern: ^[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*$
                     maxItems: 32
                     x-kubernetes-list-type: atomic
+                  supportAgents:
+                    description: Email addresses of the support staff, who look up users and orders and
+                      help locked-out users. The support role is granted like the admin role.
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 254
+                      pattern: ^[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*$
+                    maxItems: 32
+                    x-kubernetes-list-type: atomic
                 required:
                 - keycloak
                 - roles
@@ -4725,6 +4735,8 @@ spec:
                     !c.serviceAccountRoles.all(r, r in self.roles)).map(c, c.clientId)])'
                 - rule: '!has(self.administrators) || ''admin'' in self.roles'
                   message: administrators requires admin in roles
+                - rule: '!has(self.supportAgents) || ''support'' in self.roles'
+                  message: supportAgents requires support in roles
                 - rule: self.realm.name != 'master'
                   message: the master realm is reserved for Keycloak administration
                 - rule: '!self.realm.verifyEmail || has(self.realm.mail)'

@@ -550,7 +550,7 @@ spec:
         encryption: StartTLS
         secretRef: {name: smtp}
         sender: hello@eventonight.example
-    roles: [member, organization, service, platform, admin]
+    roles: [member, organization, service, platform, admin, support]
     clients:
     - clientId: users-service
       secretRef: {name: users-client}

@@ -539,8 +539,9 @@ spec:
         host: 127.0.0.1
         port: 1025
         sender: hello@eventonight.example
-    roles: [member, organization, service, platform, admin]
+    roles: [member, organization, service, platform, admin, support]
     administrators: [marta.admin@example.com]
+    supportAgents: [paolo.support@example.com]
     clients:
     - clientId: users-service
       secretRef: {name: users-client}

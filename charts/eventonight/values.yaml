@@ -71,6 +71,10 @@ services:
 # authenticator app before you list it. See docs/guides/administrators.md.
 administrators: []
 
+# Email addresses of the support staff, with the same conditions. They look up users and orders and
+# help locked-out users, but cannot moderate or move money.
+supportAgents: []
+
 # Legal texts by language (en, it, de, es, fr); see docs/install.md. A line that starts with "## " is
 # a heading, and a blank line separates paragraphs.
 legal:

@@ -7,5 +7,7 @@ ORGANIZATION: Final = "organization"
 SERVICE: Final = "service"
 # Moderates the platform. The EvenToNight resource grants this role.
 ADMIN: Final = "admin"
+# Looks up users and orders, and helps locked-out users. The resource also grants this role.
+SUPPORT: Final = "support"
 # May only read the sale health page. Grant it with `python -m services.users grant`.
 PLATFORM: Final = "platform"

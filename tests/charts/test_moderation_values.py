@@ -20,9 +20,15 @@ def test_only_demo_has_sample_texts_and_skips_approval(profile: str, *, is_demo:
 def test_configured_values_reach_resource_and_replace_sample_texts() -> None:
     text = '## Città: "{{ x }}"\n\n$(HOST)\n'
     legal = {"contactEmail": "legal@night.example", "terms": {"it": text}}
-    objects = helm.render("dev", administrators=["alba@night.example"], legal=legal)
+    objects = helm.render(
+        "dev",
+        administrators=["alba@night.example"],
+        supportAgents=["ugo@night.example"],
+        legal=legal,
+    )
     spec = valid_spec(objects)
     assert spec["identity"]["administrators"] == ["alba@night.example"]
+    assert spec["identity"]["supportAgents"] == ["ugo@night.example"]
     assert spec["legal"] == {"contactEmail": "legal@night.example", "configMapName": "legal"}
     assert helm.get(objects, "ConfigMap", "legal")["data"] == {"terms.it.md": text}
 

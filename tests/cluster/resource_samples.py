@@ -192,6 +192,7 @@ INVALID_EDITS: list[tuple[str, Any, str]] = [
     ("spec/messaging/bindings/0/exchange", "nowhere", "exchange that is not declared"),
     ("spec/messaging/exchanges/0/name", "eventonight.dlx", "dead letter exchange"),
     ("spec/identity/roles", ["member", "service"], "administrators requires admin in roles"),
+    ("spec/identity/roles", ["service", "admin"], "supportAgents requires support in roles"),
     ("spec/messaging/queues/0/name", "x.dlq", "reserved"),
     ("spec/messaging/queues/0/groupSize", 2, "groupSize"),
     ("spec/messaging/queues/0/owner", "nobody", "owner"),

@@ -535,6 +535,7 @@ identity:
   - service
   - platform
   - admin
+  - support
   clients:
   - clientId: users-service
     secretRef:

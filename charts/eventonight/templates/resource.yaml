@@ -109,6 +109,9 @@ spec:
     {{- with $v.administrators }}
     administrators: {{ toJson . }}
     {{- end }}
+    {{- with $v.supportAgents }}
+    supportAgents: {{ toJson . }}
+    {{- end }}
   mongodb:
     replicaSets:
     - name: {{ $v.mongodb.external.replicaSet | default "rs0" }}

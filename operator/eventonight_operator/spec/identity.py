@@ -20,6 +20,7 @@ from eventonight_operator.spec.value_types import (
 )
 
 ADMIN_ROLE = "admin"
+SUPPORT_ROLE = "support"
 MAX_ADMINISTRATORS = 32
 MAX_SESSION_SECONDS = 31_536_000
 # The login API rejects passwords over 255 characters, so Keycloak must not accept them either.
@@ -143,7 +144,7 @@ class Mail(Camel, frozen=True, kw_only=True, rename="camel"):
 
 
 class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
-    """Keycloak realm settings. The operator changes only the admin role of end users."""
+    """Keycloak realm settings. The operator changes only the staff roles of end users."""
 
     name: Annotated[Name, Meta(description="Name of the realm. Immutable.")] = "eventonight"
     registration_allowed: Annotated[
@@ -260,6 +261,17 @@ class Identity(Camel, frozen=True, kw_only=True, rename="camel"):
                 max_length=MAX_ADMINISTRATORS,
                 description="Email addresses of the platform's administrators. An account gets the "
                 "admin role once its address is verified and it has OTP. Removal revokes it.",
+            ),
+        ]
+        | None
+    ) = None
+    support_agents: (
+        Annotated[
+            list[EmailAddress],
+            Meta(
+                max_length=MAX_ADMINISTRATORS,
+                description="Email addresses of the support staff, who look up users and orders "
+                "and help locked-out users. The support role is granted like the admin role.",
             ),
         ]
         | None

@@ -285,6 +285,12 @@ RULES: tuple[Rule, ...] = (
     ),
     Rule(
         path="spec.identity",
+        cel="!has(self.supportAgents) || 'support' in self.roles",
+        message="supportAgents requires support in roles",
+        check=lambda node: node.get("supportAgents") is None or "support" in node["roles"],
+    ),
+    Rule(
+        path="spec.identity",
         cel="self.realm.name != 'master'",
         message="the master realm is reserved for Keycloak administration",
         check=lambda node: node.get("realm", {}).get("name") != "master",

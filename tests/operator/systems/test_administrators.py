@@ -1,4 +1,4 @@
-"""The admin role and the `amr` claim, on a real Keycloak."""
+"""The staff roles and the `amr` claim, on a real Keycloak."""
 
 import asyncio
 import json
@@ -22,6 +22,7 @@ from local.demo_administrator import (
     EMAIL,
     OTP_CREDENTIAL,
     PASSWORD,
+    SUPPORT_USERNAME,
     USERNAME,
     one_time_code,
     verify_and_enroll,
@@ -51,9 +52,12 @@ class Realm:
         )
         return name
 
-    async def reconcile(self, *administrators: str) -> set[str]:
+    async def reconcile(self, *administrators: str, support_agent: str = "") -> set[str]:
         emails = [EMAIL, *(f"{name}@Example.com" for name in administrators)]
-        identity = msgspec.structs.replace(self.setup.resource.spec.identity, administrators=emails)
+        agents = [f"{name}@example.com" for name in (SUPPORT_USERNAME, support_agent) if name]
+        identity = msgspec.structs.replace(
+            self.setup.resource.spec.identity, administrators=emails, support_agents=agents
+        )
         context = ReconcileContext(InMemoryInventory(), Ownership("default/local"))
         outcome = await attempt(Keycloak(identity, self.setup.paths.secrets), context)
         assert outcome.ready, outcome
@@ -119,6 +123,20 @@ async def test_admin_role_is_held_by_exactly_the_listed_verified_accounts(realm:
         assert (await realm.refresh(tokens))["error"] == "invalid_grant"
     tokens = await realm.sign_in(listed, otp=one_time_code())
     assert "admin" in claims(tokens)["realm_access"]["roles"]
+
+
+async def test_support_role_follows_its_own_list(realm: Realm) -> None:
+    name = await realm.create_user(verified=True)
+    await asyncio.to_thread(verify_and_enroll, realm.setup, name)
+    path = f"users/{realm.user_ids[name]}/role-mappings/realm"
+    await realm.reconcile(support_agent=name)
+    assert {role["name"] for role in await realm.admin.read(path)} & {"admin", "support"} == {
+        "support"
+    }
+    await realm.reconcile(name)
+    assert {role["name"] for role in await realm.admin.read(path)} & {"admin", "support"} == {
+        "admin"
+    }
 
 
 async def test_amr_has_otp_only_after_checked_code_and_survives_refresh(realm: Realm) -> None:

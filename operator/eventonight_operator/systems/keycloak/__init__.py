@@ -16,7 +16,6 @@ from eventonight_operator.engine.ownership import OwnerMarker
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.secretstore import SecretStore, credentials, tls_context
 from eventonight_operator.spec import Client, Identity, reserved
-from eventonight_operator.spec.identity import ADMIN_ROLE
 from eventonight_operator.systems.keycloak import (
     administrators,
     built_in,
@@ -180,8 +179,11 @@ class Keycloak:
                 if entry_id in self.declared_entries()
                 else entry(NAME, "realm", self._spec.realm.name)
             )
-        if action.kind in {administrators.KIND, administrators.INHERITANCE}:
-            return entry(NAME, "role", ADMIN_ROLE)
+        if action.kind in {
+            *administrators.KINDS.values(),
+            *administrators.INHERITANCE_KINDS.values(),
+        }:
+            return entry(NAME, "role", action.fields["role"])
         if action.kind.startswith("client"):
             return entry(NAME, "client", action.name.partition("/")[0])
         return entry(NAME, "realm", self._spec.realm.name)

@@ -42,6 +42,10 @@ class Changes:
 
     async def apply(self, action: Action) -> None:
         """Dispatch an action to the handler for its verb and object kind."""
+        if action.kind in administrators.KINDS.values():
+            change = administrators.revoke if action.verb == "delete" else administrators.grant
+            await change(self._admin, action)
+            return
         if action.verb == "delete":
             removals: dict[str, Callable[[Action], Awaitable[None]]] = {
                 "realm": self._remove_realm,
@@ -49,7 +53,6 @@ class Changes:
                 "client": self._remove_client,
                 "client-role": self._remove_client_role,
                 "client-scope": self._remove_client_scope,
-                administrators.KIND: partial(administrators.revoke, self._admin),
                 "owner": self._owner_marker,
             }
             await removals.get(action.kind, self._remove_by_path)(action)
@@ -58,7 +61,6 @@ class Changes:
             "realm": self._realm,
             "execution": partial(restore_requirement, self._admin),
             second_factor.KIND: partial(second_factor.put_reference, self._admin),
-            administrators.KIND: partial(administrators.grant, self._admin),
             "owner": self._owner_marker,
             "role": self._role,
             "scope": self._scope,

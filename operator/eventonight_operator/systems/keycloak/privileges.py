@@ -10,7 +10,6 @@ from typing import Any
 
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects
 from eventonight_operator.spec import Identity
-from eventonight_operator.spec.identity import ADMIN_ROLE
 from eventonight_operator.spec.reserved import is_keycloak_built_in
 from eventonight_operator.systems.keycloak import administrators, built_in, role_holders
 from eventonight_operator.systems.keycloak.api import Admin
@@ -78,9 +77,9 @@ class PrivilegeReader:
             and role["name"] not in DEFAULT_ROLES
         ]
         objects |= await role_holders.find_in_realm(self._admin, self._spec, self._clients, others)
-        admin_role = next((role for role in roles if role["name"] == ADMIN_ROLE), None)
-        if admin_role and ADMIN_ROLE in managed:
-            objects |= await administrators.observe(self._admin, self._spec, admin_role, others)
+        for role in roles:
+            if role["name"] in administrators.KINDS and role["name"] in managed:
+                objects |= await administrators.observe(self._admin, self._spec, role, others)
         return objects | await self._management() | await self._login_sources()
 
     async def _management(self) -> dict[Key, Fields]:
