@@ -18,7 +18,7 @@ from typing import Any, Generic, NamedTuple, TypeVar
 import msgspec
 
 from services.contracts.errors import InvalidError, UnavailableError
-from services.contracts.messages import Message, RestrictionUpdated, decode, encode
+from services.contracts.messages import ActionAudited, Message, RestrictionUpdated, decode, encode
 from services.contracts.moderation import ActiveRestrictions, Restriction, TargetType
 from services.kit.pictures import Picture
 from services.kit.storage.intents import RecoveryHandler
@@ -306,7 +306,13 @@ class Outbox:
 
     @property
     def sent(self) -> list[Sent]:
-        return list(self._rows.values())
+        """The messages, except for audit entries."""
+        return [row for row in self._rows.values() if not isinstance(row.message, ActionAudited)]
+
+    @property
+    def audited(self) -> list[ActionAudited]:
+        messages = [row.message for row in self._rows.values()]
+        return [message for message in messages if isinstance(message, ActionAudited)]
 
     @property
     def types(self) -> list[tuple[str, int]]:

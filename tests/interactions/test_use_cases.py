@@ -565,12 +565,11 @@ async def test_collaborator_cannot_reply_to_review_after_leaving(context: Contex
 
 async def test_team_member_changes_of_reply_are_audited(context: Context) -> None:
     await context.reviews.create(ANNA, "past", "anna", ReviewContent(5, "Notte", None))
-    member = Identity("s", "club", frozenset(), "web", 0.0, actor_id="bruno")
+    member = Identity("s", "club", frozenset({"organization"}), "web", 0.0, actor_id="bruno")
     await context.reviews.reply(CLUB, "past", "anna", "Grazie")
     await context.reviews.reply(member, "past", "anna", "Grazie mille")
     await context.reviews.delete_reply(member, "past", "anna")
-    messages = [sent.message for sent in context.outbox.sent]
-    assert [message for message in messages if isinstance(message, ActionAudited)] == [
+    assert context.outbox.audited == [
         ActionAudited(
             actor_id="bruno", organization_id="club", action=action, target_id="past:anna"
         )
