@@ -138,7 +138,11 @@ async def test_step_2_backup_during_sale_fails_no_request(
         target = datetime.now(UTC) + timedelta(seconds=1)
         await asyncio.sleep(2)
 
-        deletion = await public("DELETE", f"/api/users/{erased['id']}", headers=auth(erased))
+        step_up = await public(
+            "POST", "/api/users/step-up", json={"password": PASSWORD}, headers=auth(erased)
+        )
+        headers = {**auth(erased), "X-Step-Up-Token": step_up.json()["stepUpToken"]}
+        deletion = await public("DELETE", f"/api/users/{erased['id']}", headers=headers)
         assert deletion.status_code == 204, deletion.text
         state.update(
             target=f"{target:%FT%TZ}",

@@ -310,6 +310,11 @@ class Client:
         assert response.status_code == 200, response.text
         return person.auth | {STEP_UP_HEADER: response.json()["stepUpToken"]}
 
+    async def delete_account(self, person: Person) -> httpx.Response:
+        """Delete an account immediately. Without step-up, the deletion would wait for a week."""
+        headers = await self.stepped_up(person)
+        return (await self.users("DELETE", f"/{person.id}", headers=headers)).raise_for_status()
+
     async def create_event(
         self, organizer: Person, *, poster: bytes | None = None, **fields: Any
     ) -> str:

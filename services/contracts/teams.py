@@ -78,10 +78,12 @@ class Grant(msgspec.Struct, frozen=True, rename="camel"):
     Args:
         role: A `TeamRole` value. A role that only a newer release knows grants nothing.
         event_ids: The events that the member is limited to, or ``None`` for all events.
+        requires_second_factor: The member must have signed in with a second factor.
     """
 
     role: str
     event_ids: frozenset[str] | None = None
+    requires_second_factor: bool = False
 
     @property
     def permissions(self) -> frozenset[Permission]:

@@ -21,6 +21,7 @@ from services.users.application.throttle import Throttle
 from services.users.domain import sign_in_name
 from services.users.gateways.keycloak import Keycloak
 from services.users.storage.accounts import MongoCounters, MongoReceipts, MongoUsers
+from services.users.storage.email_changes import MongoEmailChanges
 from services.users.storage.security_notices import MongoSecurityNotices
 from services.users.storage.teams import MongoTeams
 
@@ -48,6 +49,7 @@ async def delete(settings: Settings, name: str) -> str | None:
             throttle=Throttle(MongoCounters(database)),
             teams=MongoTeams(database),
             security=MongoSecurityNotices(database),
+            email_changes=MongoEmailChanges(database),
             moderation=build_account_lifecycle(context, settings, keycloak, moderation_key),
             outbox=context.outbox,
             intents=context.intents,

@@ -3,7 +3,7 @@
 from services.kit.caching.response_cache import BY_ID
 from services.kit.database_context import DatabaseContext, PictureContext, PictureSettings
 from services.kit.http.client_address import ProxyCount, TrustedProxies
-from services.kit.restore_hooks import RestoreHooks
+from services.kit.restore_hooks import Report, Restore, RestoreHooks
 from services.kit.runtime.settings import Peers, parse_peers
 from services.kit.service import Service
 from services.kit.storage.shared_key import SharedKey
@@ -13,7 +13,7 @@ from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.invitations import InvitationUseCases
 from services.users.application.mail_recipients import Contacts
-from services.users.application.models import REGISTRATION, REMOVAL
+from services.users.application.models import EMAIL, REGISTRATION, REMOVAL
 from services.users.application.moderation.account_lifecycle import AccountLifecycle
 from services.users.application.moderation.administration import (
     AccountDirectory,
@@ -32,8 +32,12 @@ from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
 from services.users.application.restore import AccountRecovery
+from services.users.application.security.deletion_requests import DeletionRequests
+from services.users.application.security.email_changes import EmailChanges
+from services.users.application.security.email_updates import EmailUpdates
 from services.users.application.security.notices import SecurityNotices
 from services.users.application.security.step_up import StepUp
+from services.users.application.security.team_policy import TeamPolicy
 from services.users.application.sign_in import SignInUseCases
 from services.users.application.teams import TeamUseCases
 from services.users.application.throttle import Throttle
@@ -48,12 +52,14 @@ from services.users.storage.accounts import (
     COLLECTION,
     INDEXES,
     MongoCounters,
+    MongoDueDeletions,
     MongoReceipts,
     MongoResetRequests,
     MongoRestoredUsers,
     MongoUsers,
 )
 from services.users.storage.audit_log import AUDIT_INDEXES, MongoAuditEntries
+from services.users.storage.email_changes import EMAIL_CHANGE_INDEXES, MongoEmailChanges
 from services.users.storage.moderation import MODERATION_INDEXES, MongoCases, MongoReports
 from services.users.storage.security_notices import NOTICE_INDEXES, MongoSecurityNotices
 from services.users.storage.teams import TEAM_INDEXES, MongoTeams
@@ -89,23 +95,38 @@ def build(settings: Settings) -> Service:
         transaction=context.database.transaction,
     )
     use_cases = _build_use_cases(context, settings, keycloak, teams, lifecycle)
+    email_changes = _build_email_changes(context, keycloak, lifecycle, use_cases.email_updates)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, use_cases),
         export=use_cases.exports.export,
         dependencies=RouteDependencies(
-            **_build_moderation(context, settings, lifecycle, moderation_jobs, use_cases),
+            **_build_moderation(
+                context,
+                settings,
+                lifecycle,
+                moderation_jobs,
+                use_cases,
+                email_changes=email_changes,
+            ),
             step_up=use_cases.step_up,
             security_notices=use_cases.security_notices,
             audit_log=use_cases.audit_log,
             profiles=use_cases.profiles,
             sign_in=use_cases.sign_in,
             passwords=use_cases.passwords,
-            account_deletion=use_cases.account_deletion,
+            deletion_requests=use_cases.deletion_requests,
+            email_changes=email_changes,
             contacts=use_cases.contacts,
             exports=use_cases.exports,
             receipts=use_cases.receipts,
             teams=teams,
+            team_policy=TeamPolicy(
+                teams=teams.teams,
+                accounts=keycloak,
+                outbox=context.outbox,
+                transaction=context.database.transaction,
+            ),
             invitations=_build_invitations(context, use_cases.contacts),
             urls=use_cases.profiles.urls,
             operations=_build_operations(context, settings),
@@ -116,6 +137,7 @@ def build(settings: Settings) -> Service:
         prepare=[moderation_key.prepare],
         jobs={
             **use_cases.passwords.jobs,
+            "scheduled deletions": use_cases.deletion_requests.run,
             "measure expiry": moderation_jobs.run_expiry,
             "moderation backlog": moderation_jobs.run_monitor,
         },
@@ -125,6 +147,7 @@ def build(settings: Settings) -> Service:
             **MODERATION_INDEXES,
             **AUDIT_INDEXES,
             **NOTICE_INDEXES,
+            **EMAIL_CHANGE_INDEXES,
         },
         memberships=teams,
         recovery_handlers=use_cases.recovery_handlers(),
@@ -169,6 +192,8 @@ def _build_moderation(
     lifecycle: AccountLifecycle,
     jobs: ModerationJobs,
     use_cases: UseCases,
+    *,
+    email_changes: EmailChanges,
 ) -> ModerationDependencies:
     database = context.database
     users = MongoUsers(database)
@@ -206,6 +231,7 @@ def _build_moderation(
             reporting=reporting,
             appeals=lifecycle.appeals,
             security_notices=use_cases.security_notices,
+            email_changes=email_changes,
             contacts=lifecycle.appeals.contacts,
             contact_email=settings.contact_email,
         ),
@@ -222,6 +248,25 @@ def _build_moderation(
             digests=lifecycle.digests,
             transaction=database.transaction,
         ),
+    )
+
+
+def _build_email_changes(
+    context: PictureContext, keycloak: Keycloak, moderation: AccountLifecycle, updates: EmailUpdates
+) -> EmailChanges:
+    database = context.database
+    return EmailChanges(
+        store=MongoEmailChanges(database),
+        reservations=MongoEmailChanges(database),
+        users=MongoUsers(database),
+        accounts=keycloak,
+        updates=updates,
+        moderation=moderation,
+        throttle=Throttle(MongoCounters(database)),
+        digests=moderation.digests,
+        outbox=context.outbox,
+        intents=context.intents,
+        transaction=database.transaction,
     )
 
 
@@ -255,15 +300,22 @@ def _build_restore_hooks(
         restored=MongoRestoredUsers(context.database),
         accounts=keycloak,
         sign_in=use_cases.sign_in,
-        profile_deletion=use_cases.account_deletion.profile_deletion,
+        profile_deletion=use_cases.deletion_requests.profile_deletion,
         outbox=context.outbox,
         transaction=context.database.transaction,
     )
+
+    async def reapply_revocations(restore: Restore, report: Report) -> None:
+        await MongoTeams(context.database).reapply_revocations(restore, report)
+        for user_id in await MongoEmailChanges(context.database).confirmed_user_ids():
+            await use_cases.email_updates.reapply(user_id, report)
+        await use_cases.security_notices.reapply_objections(restore, report)
+
     return RestoreHooks(
-        intents=[REGISTRATION, REMOVAL],
+        intents=[REGISTRATION, REMOVAL, EMAIL],
         match_accounts=recovery.match_accounts,
         reapply_erasures=recovery.reapply_erasures,
-        reapply_revocations=MongoTeams(context.database).reapply_revocations,
+        reapply_revocations=reapply_revocations,
         check_invariants=recovery.check_erasures,
     )
 
@@ -285,6 +337,8 @@ def _build_use_cases(
         client=context.client,
     )
     throttle = Throttle(counters=MongoCounters(database))
+    email_changes = MongoEmailChanges(database)
+    reset_requests = MongoResetRequests(database)
     receipts = Receipts(store=MongoReceipts(database), expected=(context.name, *peers.names))
     profiles = ProfileUseCases(
         users=users,
@@ -299,6 +353,7 @@ def _build_use_cases(
         users=users,
         accounts=keycloak,
         verifier=context.verifier,
+        reservations=email_changes,
         moderation=moderation,
         outbox=context.outbox,
         intents=context.intents,
@@ -313,7 +368,7 @@ def _build_use_cases(
         accounts=keycloak,
         throttle=throttle,
         step_up=step_up,
-        reset_requests=MongoResetRequests(database),
+        reset_requests=reset_requests,
         verify_new_accounts=settings.send_verification,
     )
     profile_deletion = ProfileDeletion(
@@ -325,20 +380,20 @@ def _build_use_cases(
         throttle=throttle,
         teams=MongoTeams(database),
         security=MongoSecurityNotices(database),
+        email_changes=email_changes,
         moderation=moderation,
     )
     account_deletion = AccountDeletion(
-        users=users,
         accounts=keycloak,
         intents=context.intents,
         transaction=database.transaction,
         receipts=receipts,
-        profile_deletion=profile_deletion,
         moderation=moderation,
     )
     contacts = Contacts(users=users, accounts=keycloak)
     security_notices = SecurityNotices(
         store=MongoSecurityNotices(database),
+        email_changes=email_changes,
         users=users,
         teams=MongoTeams(database),
         accounts=keycloak,
@@ -347,6 +402,29 @@ def _build_use_cases(
         outbox=context.outbox,
         transaction=database.transaction,
         contact_email=settings.contact_email,
+    )
+    email_updates = EmailUpdates(
+        store=email_changes,
+        users=users,
+        accounts=keycloak,
+        sign_in=sign_in,
+        teams=teams,
+        moderation=moderation,
+        notices=security_notices,
+        reset_requests=reset_requests,
+        intents=context.intents,
+        transaction=database.transaction,
+    )
+    deletion_requests = DeletionRequests(
+        users=users,
+        due_deletions=MongoDueDeletions(database),
+        teams=MongoTeams(database),
+        email_changes=email_changes,
+        accounts=keycloak,
+        notices=security_notices,
+        profile_deletion=profile_deletion,
+        account_deletion=account_deletion,
+        transaction=database.transaction,
     )
     exports = Exports(
         users=users,
@@ -362,6 +440,8 @@ def _build_use_cases(
         sign_in=sign_in,
         passwords=passwords,
         account_deletion=account_deletion,
+        deletion_requests=deletion_requests,
+        email_updates=email_updates,
         contacts=contacts,
         exports=exports,
         audit_log=AuditLog(moderation.audit_entries),

@@ -57,6 +57,13 @@ class Profile(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     contacts: tuple[str, ...] | None = None
 
 
+class ScheduledDeletion(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A deletion that waits for an objection to the security notice ``notice_id``."""
+
+    notice_id: str
+    due_at: datetime
+
+
 class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """A registered user. ``version`` increases with every change.
 
@@ -69,6 +76,7 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     profile: Profile
     version: int = 1
     handle: str | None = None
+    deletion: ScheduledDeletion | None = None
 
     def changed(self, *, account: Account | None = None, profile: Profile | None = None) -> "User":
         """Return a copy of the user with the given changes and the next version number."""

@@ -8,6 +8,7 @@ from services.contracts.messages import (
     UserErased,
     UserUpdated,
 )
+from services.contracts.security import NoticeKind
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.runtime.clock import parse_instant
@@ -50,3 +51,7 @@ async def _notice_objected(
     use_cases: UseCases, message: SecurityNoticeObjected, _: Delivery
 ) -> None:
     await use_cases.security_notices.sign_out_actor(message)
+    if message.kind == NoticeKind.EMAIL_CHANGED and message.target_id:
+        await use_cases.email_updates.undo(message.account_id, message.target_id)
+    if message.kind == NoticeKind.DELETION_SCHEDULED:
+        await use_cases.deletion_requests.cancel_if_disputed(message.account_id)

@@ -85,7 +85,7 @@ async def test_free_tickets_are_released_by_return_and_account_deletion(club: Cl
         assert (await club.call(route, club.guest)).status_code == status
     await club.wait_for(f"ticketing GET /ticket-types/{type_id}", "availableQuantity", 1)
 
-    await club.json("users DELETE /{guest}", club.guest)
+    await club.backend.delete_account(club.guest)
     await club.wait_for(f"ticketing GET /ticket-types/{type_id}", "availableQuantity", 3)
 
 

@@ -132,7 +132,7 @@ async def test_deleting_buyer_changes_neither_settlement_nor_receipt(club: Club)
     (receipt,) = await club.backend.receipts(club.guest, order["id"])
     settlement = await club.json(SETTLEMENT, club.organizer)
 
-    await club.json("users DELETE /{guest}", club.guest)
+    await club.backend.delete_account(club.guest)
     orders = club.backend.databases["ticketing"]["orders"]
     anonymized = {"_id": order["id"], "userId": {"$ne": club.guest.id}}
     await eventually(lambda: orders.find_one(anonymized))

@@ -77,7 +77,7 @@ async def test_organizer_name_follows_rename_and_erasure(backend: Backend) -> No
     assert await search(backend, title=name) == []
 
     await update(backend, organizer, event_id, title="Indexed again")
-    await backend.users("DELETE", f"/{organizer.id}", headers=organizer.auth)
+    await backend.delete_account(organizer)
     await wait_for(backend, event_id, organizer=None)
     for collection in ("events", "search_words"):
         assert name not in repr(await backend.databases["events"][collection].find().to_list())

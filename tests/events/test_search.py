@@ -338,9 +338,7 @@ async def test_deleting_organization_cancels_events_and_removes_drafts(product: 
     organizer = await product.register("organization")
     published = await product.create_event(organizer)
     draft = await product.create_event(organizer, status="DRAFT")
-    assert (
-        await product.users("DELETE", f"/{organizer.id}", headers=organizer.auth)
-    ).status_code == 204
+    assert (await product.delete_account(organizer)).status_code == 204
 
     async def is_erased() -> bool:
         response = await product.events("GET", f"/{published}")

@@ -134,6 +134,13 @@ class Backend(Client):
         )
         return replace(person, access=token)
 
+    def with_second_factor(self, person: Person) -> Person:
+        """Return a user with the access token of a sign-in that included a one-time code."""
+        token = self._issuer.sign(
+            f"subject of {person.id}", [person.role], user_id=person.id, amr=["pwd", "otp"]
+        )
+        return replace(person, access=token)
+
     def unregistered_member(self) -> Person:
         """Return a member who has only an access token. This is much faster than `register`."""
         user_id = str(uuid.uuid4())

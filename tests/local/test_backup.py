@@ -168,7 +168,7 @@ async def test_destroyed_stack_is_restored_to_point_in_time(
     late = (await client.checkout(buyer, ticket_type_id)).json()
     await client.submit_payment(late["redirectUrl"], "pay")
     await client.order(buyer, late["orderId"], "COMPLETED")
-    (await client.users("DELETE", f"/{erased.id}", headers=erased.auth)).raise_for_status()
+    await client.delete_account(erased)
     await wait_for_archive(client)
     old_admin = command.config.paths.secret("keycloak-admin")
 

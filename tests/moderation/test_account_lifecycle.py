@@ -28,8 +28,7 @@ async def admin(backend: Backend) -> Administrator:
 
 async def delete(backend: Backend, person: Person) -> str:
     """Delete an account, and return the text of its receipt."""
-    response = await backend.users("DELETE", f"/{person.id}", headers=person.auth)
-    assert response.status_code == 204, response.text
+    response = await backend.delete_account(person)
     return (await backend.users("GET", httpx.URL(response.headers["Location"]).path)).text
 
 

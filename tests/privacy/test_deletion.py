@@ -32,7 +32,7 @@ REJECTED = {401, 403}
 
 async def delete_user(product: Client, person: Person) -> str:
     """Delete a user and return the URL path of the deletion receipt."""
-    response = await product.users("DELETE", f"/{person.id}", headers=person.auth)
+    response = await product.delete_account(person)
     assert (response.status_code, response.content) == (204, b"")
     return httpx.URL(response.headers["location"]).path
 
@@ -272,7 +272,8 @@ async def test_receipt_is_readable_through_gateway_without_authentication(
     product: Client,
 ) -> None:
     person = await product.register("organization")
-    response = await product.gateway("DELETE", f"/{person.id}", host="users", headers=person.auth)
+    headers = await product.stepped_up(person)
+    response = await product.gateway("DELETE", f"/{person.id}", host="users", headers=headers)
     assert response.status_code == 204
     assert "Location" in response.headers["access-control-expose-headers"]
     url = httpx.URL(response.headers["location"])

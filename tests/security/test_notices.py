@@ -100,7 +100,7 @@ async def test_account_deletion_erases_the_user_from_notices(backend: Backend) -
     actor = await add_member(backend, club, TeamRole.FINANCE)
     await request_notice(backend, club, actor_id=actor.id)
     await request_notice(backend, actor)
-    (await backend.users("DELETE", f"/{actor.id}", headers=actor.auth)).raise_for_status()
+    await backend.delete_account(actor)
     notices = await backend.databases["users"][COLLECTION].find().to_list()
     assert club.id in str(notices)
     assert actor.id not in str(notices)

@@ -41,6 +41,7 @@ NOT_ABOUT_ONE_EVENT = {
 ACCOUNT_ONLY = {
     "users DELETE /{user_id}",
     "users PUT /{user_id}/password",
+    "users POST /{user_id}/email-change",
     "users GET /{user_id}/export",
     "users GET /memberships",
     "users POST /invitations/acceptance",

@@ -253,11 +253,11 @@ async def test_team_data_is_exported_and_erased(backend: Backend, club: Person) 
         ]
         return json.dumps(rows, default=str)
 
-    assert (await backend.users("DELETE", f"/{owner.id}", headers=owner.auth)).status_code == 204
+    await backend.delete_account(owner)
     assert owner.id not in await stored()
     assert owner.email not in await stored()
     assert scanner.id in await stored()
-    assert (await backend.users("DELETE", f"/{club.id}", headers=club.auth)).status_code == 204
+    await backend.delete_account(club)
     assert club.id not in await stored()
 
 

@@ -29,9 +29,13 @@ from services.users.application.models import (
     Tokens,
 )
 from services.users.application.receipts import Receipt, Report
-from services.users.application.security.models import SecondFactor
+from services.users.application.security.models import EmailChange, SecondFactor
+from services.users.application.team_models import Member
 from services.users.application.throttle import Limit
 from services.users.domain import Registration, User, sign_in_name
+
+# Sign-in rejects control characters, so no input matches this value.
+NO_PASSWORD = "\0"
 
 
 class ResetRequests:
@@ -61,6 +65,9 @@ class NoTeams:
     async def erase(self, user_id: str, email: str) -> None:
         pass
 
+    async def members(self, _: str) -> Sequence[Member]:
+        return []
+
     async def export(self, *_: str | None) -> AsyncIterator[ExportLine]:
         lines: list[ExportLine] = []
         for line in lines:
@@ -77,10 +84,33 @@ class NoNotices:
         return NoTeams().export(user_id)
 
 
+class NoEmailChanges:
+    """Stands in for the changes of email address. tests/security covers them on MongoDB."""
+
+    async def of_user(self, _: str) -> Sequence[EmailChange]:
+        return []
+
+    async def is_reserved(self, names: Collection[str], *, except_for: str = "") -> bool:
+        del names, except_for
+        return False
+
+    async def erase(self, user_id: str) -> None:
+        pass
+
+
 class NoModeration:
     """Stands in for the moderation data. tests/moderation covers it on MongoDB."""
 
     async def link(self, user: User) -> None:
+        pass
+
+    async def prepare_address_change(
+        self, user: User, email: str, *, is_verified: bool
+    ) -> list[str]:
+        del user, email, is_verified
+        return []
+
+    async def unlink(self, user_id: str, case_ids: Collection[str]) -> None:
         pass
 
     async def erase(self, user: User) -> None:
@@ -232,6 +262,28 @@ class Accounts(Remote):
         self.accounts[account.record.subject] = account
         await self._wrote()
         return account.record.subject
+
+    async def recreate(self, user: User) -> None:
+        await self._called()
+        account = user.account
+        subject = f"subject of {user.id}"
+        record = AccountRecord(subject, user.id, account.username, account.email, user.role)
+        self.accounts[subject] = KeycloakAccount(record, NO_PASSWORD, 0, has_role=True)
+        await self._wrote()
+
+    async def set_email(self, subject: str, email: str) -> None:
+        await self._called()
+        account = self.accounts[subject]
+        others = (other for other in self.accounts.values() if other is not account)
+        if any(sign_in_name(email) in other.names for other in others):
+            raise AlreadyRegisteredError("the username or the e-mail address is taken")
+        account.record = msgspec.structs.replace(account.record, email=email, is_verified=True)
+        await self._wrote()
+
+    async def remove_password(self, subject: str) -> None:
+        await self._called()
+        self.accounts[subject].password = NO_PASSWORD
+        await self._wrote()
 
     async def grant_role(self, subject: str, role: str) -> None:
         await self._called()

@@ -18,6 +18,7 @@ json_request(
     newPassword=PASSWORD,
     confirmPassword=PASSWORD,
 )
+json_request("users POST /{user_id}/email-change/confirmation", token="x")
 json_request("users POST /step-up", password=PASSWORD)
 
 
@@ -108,6 +109,21 @@ async def _receipt(_: Scene, __: RouteCase) -> Call:
     return Call(f"/receipts/{'x' * 32}")
 
 
+@request("users POST /{user_id}/email-change")
+async def _change_email(scene: Scene, route_case: RouteCase) -> Call:
+    # Use a new account, because confirmation emails are rate-limited.
+    user = await scene.client.register("organization") if route_case.allowed else None
+    body = {"email": f"{uuid.uuid4().hex}@example.com"}
+    return Call(f"/{(user or scene.owner).id}/email-change", {"json": body}, caller=user)
+
+
+@request("users PUT /organizations/{organization_id}/second-factor-policy")
+async def _set_team_policy(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.format(organization_id=scene.owner.id)
+    return Call(path, {"json": {"required": False}})
+
+
+@request("users GET /organizations/{organization_id}/second-factor-policy")
 @request("users GET /organizations/{organization_id}/team")
 @request("users GET /organizations/{organization_id}/audit-log")
 @request("users DELETE /memberships/{organization_id}")

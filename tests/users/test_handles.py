@@ -49,7 +49,7 @@ async def test_handle_of_deleted_organization_is_not_reused(backend: Backend) ->
     original = await backend.register("organization")
     handle = await handle_of(backend, original)
     assert handle == original.username
-    deletion = await backend.users("DELETE", f"/{original.id}", headers=original.auth)
+    deletion = await backend.delete_account(original)
     assert deletion.status_code == 204
     await backend.register("organization", original.username)
     assert (await backend.users("GET", f"/@{handle}")).status_code == 404

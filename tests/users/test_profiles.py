@@ -183,8 +183,7 @@ async def test_deleting_user_removes_profile_sign_in_and_avatar(product: Client)
     person = await product.register()
     files = {"avatar": ("image.jpg", picture(), "image/jpeg")}
     await product.users("POST", f"/{person.id}/avatar", files=files, headers=person.auth)
-    gone = await product.users("DELETE", f"/{person.id}", headers=person.auth)
-    assert gone.status_code == 204
+    await product.delete_account(person)
     assert (await product.users("GET", f"/{person.id}")).status_code == 404
     login = {"username": person.username, "password": PASSWORD}
     assert (await product.users("POST", "/login", json=login)).status_code == 401

@@ -48,9 +48,12 @@ from services.users.application.mail_recipients import Contacts
 from services.users.application.models import AVATAR, AccountRecord, Device, Tokens
 from services.users.application.password_check_queue import MAX_CHECKS_PER_IP
 from services.users.application.passwords import MAX_WAITING, PasswordUseCases
+from services.users.application.ports import DueDeletions, EmailChangeStore, Teams
 from services.users.application.profiles import Change, ProfileUseCases, PublicUrls
 from services.users.application.receipts import MAX_KINDS, RECEIPT_RETENTION
 from services.users.application.receipts import Receipts as ReceiptUseCases
+from services.users.application.security.deletion_requests import DeletionRequests
+from services.users.application.security.email_updates import EmailUpdates
 from services.users.application.security.notices import SecurityNotices
 from services.users.application.security.step_up import StepUp
 from services.users.application.sign_in import SignInUseCases
@@ -67,6 +70,7 @@ from users.fakes import (
     Archive,
     Counters,
     KeycloakAccount,
+    NoEmailChanges,
     NoModeration,
     NoNotices,
     NoTeams,
@@ -124,6 +128,7 @@ class Context:
             users=self.users,
             accounts=self.keycloak,
             verifier=self.keycloak,
+            reservations=NoEmailChanges(),
             outbox=self.outbox,
             intents=self.intents,
             transaction=transaction,
@@ -150,15 +155,25 @@ class Context:
             throttle=throttle,
             teams=NoTeams(),
             security=NoNotices(),
+            email_changes=NoEmailChanges(),
         )
         self.deletion = AccountDeletion(
             moderation=NoModeration(),
-            users=self.users,
             accounts=self.keycloak,
             intents=self.intents,
             transaction=transaction,
             receipts=self.receipts,
+        )
+        self.deletion_requests = DeletionRequests(
+            users=self.users,
+            due_deletions=Mock(DueDeletions),
+            teams=Mock(Teams, members=NoTeams().members),
+            email_changes=Mock(EmailChangeStore, of_user=NoEmailChanges().of_user),
+            accounts=self.keycloak,
+            notices=Mock(SecurityNotices),
             profile_deletion=self.profile_deletion,
+            account_deletion=self.deletion,
+            transaction=transaction,
         )
         self.use_cases = UseCases(
             audit_log=AuditLog(Mock(AuditEntries)),
@@ -168,6 +183,8 @@ class Context:
             sign_in=self.sign_in,
             passwords=self.passwords,
             account_deletion=self.deletion,
+            deletion_requests=self.deletion_requests,
+            email_updates=Mock(EmailUpdates),
             contacts=Contacts(self.users, self.keycloak),
             exports=self.exports,
             receipts=self.receipts,
@@ -188,6 +205,13 @@ class Context:
     async def login(self, name: str = "anna", password: str = PASSWORD, otp: str = "") -> Identity:
         _, tokens = await self.sign_in.login(name, password, DEVICE, otp)
         return await self.keycloak.verify(tokens.access)
+
+    async def delete(self, caller: Identity, user_id: str) -> str:
+        """Delete an account after step-up, and return the ID of the receipt."""
+        stepped_up = msgspec.structs.replace(caller, has_stepped_up=True)
+        receipt_id = await self.deletion_requests.request(stepped_up, user_id)
+        assert receipt_id is not None
+        return receipt_id
 
     async def sweep(self) -> None:
         """Run crash recovery for all open intents."""
@@ -317,7 +341,7 @@ async def test_register_rejects_name_of_account_being_deleted(context: Context) 
     caller = await context.register()
     context.database.crash_after = 1
     with pytest.raises(CrashError):
-        await context.deletion.delete(caller, id_of(caller))
+        await context.delete(caller, id_of(caller))
     with pytest.raises(InvalidError, match="taken"):
         await context.register()
     await context.sweep()
@@ -498,7 +522,7 @@ OWNER_ACTIONS: dict[str, Action] = {
     "remove_avatar": lambda context, caller, user_id: context.profiles.remove_avatar(
         caller, user_id
     ),
-    "delete": lambda context, caller, user_id: context.deletion.delete(caller, user_id),
+    "delete": lambda context, caller, user_id: context.delete(caller, user_id),
     "export": lambda context, caller, user_id: context.exports.create_archive(caller, user_id),
     "change password": lambda context, caller, user_id: context.passwords.change(
         caller, user_id, [PASSWORD, "a new password", "a new password"], ADDRESS
@@ -524,7 +548,7 @@ async def test_account_actions_are_forbidden_for_other_callers(
 @pytest.mark.parametrize("action", OWNER_ACTIONS)
 async def test_account_actions_fail_after_account_deletion(context: Context, action: str) -> None:
     caller = await context.register()
-    await context.deletion.delete(caller, id_of(caller))
+    await context.delete(caller, id_of(caller))
     before = context.outbox.sent
     with pytest.raises(NotFoundError):
         await OWNER_ACTIONS[action](context, caller, id_of(caller))
@@ -668,7 +692,7 @@ async def test_avatar_upload_recovered_concurrently_is_not_applied_twice(
 
 async def test_avatar_upload_during_account_deletion_leaves_no_picture(context: Context) -> None:
     caller = await context.register()
-    context.pictures.after_next_write = lambda: context.deletion.delete(caller, id_of(caller))
+    context.pictures.after_next_write = lambda: context.delete(caller, id_of(caller))
     with pytest.raises(NotFoundError):
         await context.profiles.set_avatar(caller, id_of(caller), PICTURE)
     await context.sweep()
@@ -703,7 +727,7 @@ async def test_delete_publishes_user_deleted_and_creates_receipt(
     context: Context,
 ) -> None:
     caller = await context.register()
-    receipt = await context.receipts.get(await context.deletion.delete(caller, id_of(caller)))
+    receipt = await context.receipts.get(await context.delete(caller, id_of(caller)))
     assert context.outbox.types == [("user.created", 1), ("user.deleted", 2)]
     assert receipt.waiting_for == ["media"]
     assert (context.keycloak.accounts, context.intents.open_kinds) == ({}, [])
@@ -713,7 +737,7 @@ async def test_delete_during_keycloak_outage_deletes_nothing(context: Context) -
     caller = await context.register()
     context.keycloak.unavailable = True
     with pytest.raises(UnavailableError):
-        await context.deletion.delete(caller, id_of(caller))
+        await context.delete(caller, id_of(caller))
     assert (await context.profiles.get(id_of(caller))).id == caller.user_id
 
 
@@ -725,7 +749,7 @@ async def test_interrupted_deletion_blocks_login_and_is_completed_by_recovery(
 
     async def delete() -> None:
         caller = next(remaining)
-        await context.deletion.delete(caller, id_of(caller))
+        await context.delete(caller, id_of(caller))
 
     async for point in each_crash(context.database, delete):
         with pytest.raises(UnauthenticatedError):
@@ -751,7 +775,7 @@ async def test_admin_deletion_also_removes_keycloak_account(
 
 async def test_recover_deletion_twice_reports_once(context: Context) -> None:
     caller = await context.register()
-    receipt_id = await context.deletion.delete(caller, id_of(caller))
+    receipt_id = await context.delete(caller, id_of(caller))
     before = await context.receipts.get(receipt_id)
     context.clock.advance(minutes=1)
     for _ in range(2):
@@ -1006,7 +1030,7 @@ async def test_every_account_from_one_ip_gets_its_email_until_registration_is_re
 
 async def test_user_created_sends_no_email_if_account_was_deleted(context: Context) -> None:
     caller = await context.register()
-    await context.deletion.delete(caller, id_of(caller))
+    await context.delete(caller, id_of(caller))
     await handle(context, context.outbox.sent[0].message)
     assert context.keycloak.mails == []
 

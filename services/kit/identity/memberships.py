@@ -44,7 +44,8 @@ async def act_for(caller: Identity, organization_id: str, memberships: Membershi
     """Return the identity with which a team member acts for an organization.
 
     Raises:
-        ForbiddenError: The caller is not a member of the organization's team.
+        ForbiddenError: The caller is not a member of the organization's team, or lacks the second
+            factor that the organization requires.
         UnavailableError: The membership cannot be looked up.
     """
     user_id = caller.as_user()
@@ -52,6 +53,9 @@ async def act_for(caller: Identity, organization_id: str, memberships: Membershi
     if grant is None:
         message = f"{teams.HEADER}: you are not a member of this organization's team"
         raise ForbiddenError(message, code="not-a-member")
+    if grant.requires_second_factor and not caller.has_second_factor:
+        message = "this team requires a second factor: set one up, then sign in again with it"
+        raise ForbiddenError(message, code="second-factor-required")
     return msgspec.structs.replace(
         caller,
         user_id=organization_id,

@@ -1,17 +1,14 @@
 """Deletes an account: first the profile in MongoDB, then the Keycloak account."""
 
 from collections.abc import Mapping
-from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from services.contracts.errors import NotFoundError, UnavailableError
+from services.contracts.errors import NotFoundError
 from services.contracts.messages import UserDeleted, UserErased
-from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Intents, Outbox, Transaction
 from services.users.application.models import REMOVAL
 from services.users.application.ports import Accounts, ModerationData, SecurityData, TeamData, Users
-from services.users.application.profiles import check_session
 from services.users.application.receipts import Receipts
 from services.users.application.throttle import Throttle
 
@@ -30,6 +27,7 @@ class ProfileDeletion:
     throttle: Throttle
     teams: TeamData
     security: SecurityData
+    email_changes: SecurityData
     moderation: ModerationData
 
     async def delete_profile(self, user_id: str, subject: str = "") -> str:
@@ -52,6 +50,7 @@ class ProfileDeletion:
             await self.users.remove(user_id)
             await self.teams.erase(user_id, user.account.email)
             await self.security.erase(user_id)
+            await self.email_changes.erase(user_id)
             await self.moderation.erase(user)
             await self.throttle.delete_known_addresses(user_id)
             await self.intents.open(REMOVAL, user_id, account=subject)
@@ -63,35 +62,13 @@ class ProfileDeletion:
 
 @dataclass(frozen=True, kw_only=True)
 class AccountDeletion:
-    """Deletes a user's profile and Keycloak account at the user's request."""
+    """Completes a deletion in Keycloak, after `ProfileDeletion` has deleted the profile."""
 
-    users: Users
     accounts: Accounts
     intents: Intents
     transaction: Transaction
     receipts: Receipts
-    profile_deletion: ProfileDeletion
     moderation: ModerationData
-
-    async def delete(self, caller: Identity, user_id: str) -> str:
-        """Delete the caller's account and return the ID of the deletion receipt.
-
-        If deleting the Keycloak account fails, a background job retries later.
-
-        Raises:
-            ForbiddenError: the account is not the caller's.
-            NotFoundError: the user does not exist.
-            UnauthenticatedError: the caller's session is no longer active.
-            UnavailableError: Keycloak is unreachable, so the session cannot be checked.
-        """
-        caller.check_self(user_id)
-        if await self.users.get(user_id) is None:
-            raise NotFoundError("no such user")
-        await check_session(self.accounts, caller)
-        receipt_id = await self.profile_deletion.delete_profile(user_id, caller.subject)
-        with suppress(UnavailableError):
-            await self.recover(user_id, {"account": caller.subject})
-        return receipt_id
 
     async def recover(self, user_id: str, intent_data: Mapping[str, Any]) -> None:
         """Delete the Keycloak account and record the deletion on the receipt. Idempotent."""

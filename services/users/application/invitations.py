@@ -6,7 +6,9 @@ from dataclasses import dataclass
 
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
 from services.contracts.messages import TeamMemberInvited
+from services.contracts.security import NoticeKind
 from services.contracts.teams import InvitationEmail, TeamRole
+from services.kit import security_notices
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
@@ -46,8 +48,8 @@ class InvitationUseCases:
         """Store an invitation and request its email. It replaces any other to the same address.
 
         Raises:
-            ForbiddenError: the caller does not manage this team, or the organization's email
-                address is not verified.
+            ForbiddenError: the caller does not manage this team or has not stepped up, or the
+                organization's email address is not verified.
             InvalidError: the email address is malformed.
             ConflictError: the team is full, or the address belongs to a member.
             TooManyRequestsError: the organization has sent too many invitations.
@@ -58,6 +60,8 @@ class InvitationUseCases:
         if not organization.is_verified:
             message = "the organization must verify its email address before it invites members"
             raise ForbiddenError(message, code="email-not-verified")
+        # Every role needs step-up, because an invited accomplice outlasts a stolen token.
+        caller.check_step_up()
         now = self.clock()
         invitation = Invitation(
             id=str(uuid.uuid4()),
@@ -97,6 +101,13 @@ class InvitationUseCases:
         await self.teams.add_invitation(invitation)
         invited = TeamMemberInvited(invitation_id=invitation.id, organization_id=organization_id)
         await self.outbox.append(invited, key=invitation.id, version=1)
+        if invitation.access.role in team_models.PRIVILEGED_ROLES:
+            await security_notices.request(
+                self.outbox,
+                NoticeKind.TEAM_ROLE_OFFERED,
+                organization_id,
+                actor_id=invitation.invited_by,
+            )
         await audit_team_change(
             self.outbox, invitation.invited_by, organization_id, "invitation.create", invitation.id
         )

@@ -6,6 +6,7 @@ import msgspec
 REGISTRATION = "registration"
 REMOVAL = "removal"
 AVATAR = "avatar"
+EMAIL = "email"
 PASSWORD = "password"  # noqa: S105 - an intent kind, not a secret
 
 # Reset links are short-lived, because Keycloak does not revoke them when the password changes.
@@ -81,6 +82,7 @@ class AccountRecord(msgspec.Struct, frozen=True):
     role: str
     is_verified: bool = False
     created_at: float = 0.0  # In epoch seconds.
+    is_enabled: bool = True
 
 
 class AlreadyRegisteredError(Exception):

@@ -16,7 +16,12 @@ from services.kit.runtime.clock import utc_now
 from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Intents
 from services.users import domain
-from services.users.application.models import PASSWORD, PASSWORD_RESET_SECONDS, PasswordChange
+from services.users.application.models import (
+    EMAIL,
+    PASSWORD,
+    PASSWORD_RESET_SECONDS,
+    PasswordChange,
+)
 from services.users.application.ports import Accounts, ResetRequests, Users
 from services.users.application.security.step_up import StepUp
 from services.users.application.throttle import (
@@ -165,7 +170,9 @@ class PasswordUseCases:
         """Set the user's Keycloak locale, used for emails and pages, to the profile's language."""
         user = await self._users.get(user_id)
         if user is not None:
-            await self._accounts.set_locale(user_id, user.account.language)
+            # The update resends the email address, so it could revert a concurrent change.
+            async with self._intents.hold(EMAIL, user_id):
+                await self._accounts.set_locale(user_id, user.account.language)
 
     async def request_reset(self, email: str, ip_address: str) -> None:
         """Queue a password reset email, unless the recipient's hourly email quota is used up.

@@ -129,7 +129,7 @@ class ProfileUseCases:
 
     def is_hidden(self, user: User) -> bool:
         """Return whether only the account itself and its team may see a profile."""
-        return user.id in self.restrictions.active.hidden_users
+        return user.deletion is not None or user.id in self.restrictions.active.hidden_users
 
     async def search(self, prefix: str, role: str | None, window: Window) -> Page[User]:
         """Return users whose username or name starts with `prefix`, ignoring case and accents."""

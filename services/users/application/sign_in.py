@@ -22,15 +22,22 @@ from services.users.application.models import (
     REGISTRATION,
     REMOVAL,
     AlreadyRegisteredError,
-    Claims,
     Device,
     PasswordChange,
     Tokens,
 )
-from services.users.application.ports import Accounts, ModerationData, Users, Verifier
+from services.users.application.ports import (
+    Accounts,
+    ModerationData,
+    NameReservations,
+    Users,
+    Verifier,
+)
 from services.users.application.profiles import PublicUrls
 from services.users.application.throttle import Throttle
 from services.users.domain import Registration, User
+
+TAKEN = "the username or the e-mail address is taken"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -46,6 +53,7 @@ class SignInUseCases:
     urls: PublicUrls
     throttle: Throttle
     moderation: ModerationData
+    reservations: NameReservations
 
     async def register(self, registration: Registration, device: Device) -> tuple[User, Tokens]:
         """Create an account and sign the user in.
@@ -104,6 +112,8 @@ class SignInUseCases:
         be completed after a crash. Tokens are returned only if an interrupted registration was
         resumed.
         """
+        if await self._is_reserved(registration):
+            raise _already_registered(TAKEN)
         user_id = str(uuid.uuid4())
         data = {
             "username": registration.username,
@@ -121,11 +131,20 @@ class SignInUseCases:
         except InvalidError:
             await self.intents.close(REGISTRATION, user_id)
             raise
+        # A change of address may have released the name in Keycloak since the first check.
+        if await self._is_reserved(registration):
+            await self.accounts.remove(subject)
+            await self.intents.close(REGISTRATION, user_id)
+            raise _already_registered(TAKEN)
         await self.accounts.grant_role(subject, registration.role)
         user, is_new = await self._complete(registration.user(user_id))
         if not is_new:
-            raise _already_registered("the username or the e-mail address is taken")
+            raise _already_registered(TAKEN)
         return user, None
+
+    async def _is_reserved(self, registration: Registration) -> bool:
+        names = (registration.username, registration.email)
+        return await self.reservations.is_reserved([domain.sign_in_name(name) for name in names])
 
     async def _sign_in_new_account(self, registration: Registration, device: Device) -> Tokens:
         username = registration.username
@@ -190,7 +209,7 @@ class SignInUseCases:
         await self.throttle.record_success(identity.user_id, device.address)
         user = await self.users.get(identity.user_id)
         if user is not None and user.role in identity.roles:
-            return await self._sync_from_keycloak(user, tokens.claims), tokens
+            return await self._signed_in_user(user, tokens), tokens
         async with self._lock_names(tokens.claims.username, tokens.claims.email):
             user, tokens, _ = await self._repair(identity, tokens)
         return user, tokens
@@ -284,7 +303,7 @@ class SignInUseCases:
         if await self._is_outdated(tokens, identity.user_id or ""):
             await self.accounts.sign_out(tokens.refresh)
             raise InvalidError("refreshToken: the password was changed", field="refreshToken")
-        return user and await self._sync_from_keycloak(user, tokens.claims), tokens
+        return user and await self._signed_in_user(user, tokens), tokens
 
     async def _is_outdated(self, tokens: Tokens, user_id: str) -> bool:
         """Return whether another login session changed the password since the last refresh."""
@@ -294,9 +313,19 @@ class SignInUseCases:
         last_change = await self.users.password_change(user_id)
         return last_change != PasswordChange(session=tokens.claims.session, at=changed_at)
 
-    async def _sync_from_keycloak(self, user: User, claims: Claims) -> User:
+    async def _signed_in_user(self, user: User, tokens: Tokens) -> User:
+        """Return the user with the names in new tokens, unless the account awaits its deletion."""
+        if user.deletion is not None:
+            await self.accounts.sign_out(tokens.refresh)
+            message = "this account is being deleted; the link in our email cancels the deletion"
+            raise UnauthenticatedError(message, code="deletion-scheduled")
+        return await self.sync_names(
+            user, username=tokens.claims.username, email=tokens.claims.email
+        )
+
+    async def sync_names(self, user: User, *, username: str = "", email: str) -> User:
         """Update the profile if the username or email address has changed in Keycloak."""
-        account = domain.with_keycloak_identity(user.account, claims.username, claims.email)
+        account = domain.with_keycloak_identity(user.account, username, email)
         if account == user.account:
             return user
 
@@ -305,7 +334,7 @@ class SignInUseCases:
             if stored is None:
                 return user
             changed = stored.changed(
-                account=domain.with_keycloak_identity(stored.account, claims.username, claims.email)
+                account=domain.with_keycloak_identity(stored.account, username, email)
             )
             await self.users.replace(changed)
             await self.moderation.link(changed)

@@ -17,6 +17,9 @@ MAX_TEAMS_PER_USER: Final = 100
 MAX_EVENTS: Final = 100
 INVITATION_LIFETIME: Final = timedelta(days=7)
 
+# These roles can refund orders and export attendees.
+PRIVILEGED_ROLES: Final = frozenset({TeamRole.OWNER, TeamRole.MANAGER, TeamRole.FINANCE})
+
 _EVENT_ID = re.compile(r"[A-Za-z0-9-]{1,64}")
 
 
@@ -36,6 +39,7 @@ class Member(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """A user in an organization's team.
 
     ``grant_id`` changes whenever ``access`` does, so that the revocation log can name old access.
+    ``changed_at`` is the time of the last such change.
     """
 
     id: str
@@ -44,6 +48,7 @@ class Member(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     access: Access
     grant_id: str
     joined_at: datetime
+    changed_at: datetime | None = None
 
 
 class Invitation(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 
 import msgspec
 from prometheus_client import Counter
@@ -10,13 +11,14 @@ from services.contracts.errors import ForbiddenError, NotFoundError
 from services.contracts.messages import ActionAudited
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.contracts.roles import ORGANIZATION
-from services.contracts.teams import Grant, Permission
-from services.kit import audit
+from services.contracts.security import NoticeKind
+from services.contracts.teams import Grant, Permission, TeamRole
+from services.kit import audit, security_notices
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text
 from services.kit.storage.ports import Outbox, Transaction
 from services.users.application.ports import Teams, Users
-from services.users.application.team_models import Access, Invitation, Member
+from services.users.application.team_models import PRIVILEGED_ROLES, Access, Invitation, Member
 from services.users.domain import User
 
 TEAM_CHANGES = Counter(
@@ -62,7 +64,15 @@ class TeamUseCases:
     async def grant(self, organization_id: str, user_id: str) -> Grant | None:
         """Return what a user may do for an organization, or ``None`` if the user is no member."""
         member = await self.teams.member(organization_id, user_id)
-        return None if member is None else member.access.grant
+        if member is None:
+            return None
+        is_required = bool(await self.requiring_second_factor([member]))
+        return msgspec.structs.replace(member.access.grant, requires_second_factor=is_required)
+
+    async def requiring_second_factor(self, members: Sequence[Member]) -> set[str]:
+        """Return the IDs of the members' organizations that require a second factor."""
+        organization_ids = [member.organization_id for member in members]
+        return await self.teams.requiring_second_factor(organization_ids)
 
     async def get(self, caller: Identity, organization_id: str) -> Team:
         """Return an organization's team, in the order in which the members joined."""
@@ -90,7 +100,7 @@ class TeamUseCases:
         """Replace a member's role and event limit.
 
         Raises:
-            ForbiddenError: the caller does not manage this team.
+            ForbiddenError: the caller does not manage this team, or has not stepped up.
             NotFoundError: the user is not a member.
         """
         check_manages_team(caller, organization_id)
@@ -103,6 +113,11 @@ class TeamUseCases:
                 raise NotFoundError("no such team member")
             if member.access == access:
                 return member, user
+            caller.check_step_up()
+            if member.access.role == TeamRole.OWNER:
+                await self._notify(NoticeKind.OWNER_REMOVED, caller, member)
+            elif access.role in PRIVILEGED_ROLES:
+                await self._notify(NoticeKind.TEAM_ROLE_GRANTED, caller, member)
             if Permission.MANAGE_TEAM not in access.grant.permissions:
                 await self._revoke_invitations_by(member)
             await audit_team_change(
@@ -115,7 +130,7 @@ class TeamUseCases:
         return result
 
     async def remove(self, caller: Identity, organization_id: str, user_id: str) -> None:
-        """Remove a user from a team. Idempotent."""
+        """Remove a user from a team. Idempotent. Only the removal of an owner needs step-up."""
         check_manages_team(caller, organization_id)
         if await self.transaction(lambda: self._remove(caller, organization_id, user_id)):
             TEAM_CHANGES.labels("removed").inc()
@@ -130,6 +145,9 @@ class TeamUseCases:
         member = await self.teams.member(organization_id, user_id)
         if member is None:
             return False
+        if member.access.role == TeamRole.OWNER:
+            caller.check_step_up()
+            await self._notify(NoticeKind.OWNER_REMOVED, caller, member)
         await self.teams.lock(organization_id)
         await self._revoke_invitations_by(member)
         await self.teams.remove_member(member)
@@ -137,6 +155,32 @@ class TeamUseCases:
         action = "member.leave" if actor_id == user_id else "member.remove"
         await audit_team_change(self.outbox, actor_id, organization_id, action, user_id)
         return True
+
+    async def _notify(self, kind: NoticeKind, caller: Identity, member: Member) -> None:
+        await security_notices.request(
+            self.outbox,
+            kind,
+            member.organization_id,
+            actor_id=caller.acting_user(),
+            target_id=member.user_id,
+        )
+
+    async def revoke_recent_grants(self, user_id: str, since: datetime) -> None:
+        """Revoke the access that a stolen account may have granted, in the current transaction.
+
+        Door staff stay, so that a recovery during an event does not close the door.
+        """
+        for membership in await self.teams.memberships(user_id):
+            await self._revoke_invitations_by(membership)
+        for invitation in await self.teams.invitations(user_id):
+            await self.teams.remove_invitation(invitation)
+        for member in await self.teams.members(user_id):
+            granted_at = member.changed_at or member.joined_at
+            if member.access.role in PRIVILEGED_ROLES and granted_at >= since:
+                await self.teams.remove_member(member)
+                await audit_team_change(
+                    self.outbox, user_id, user_id, "member.remove", member.user_id
+                )
 
     async def _revoke_invitations_by(self, member: Member) -> None:
         """Revoke a former owner's invitations, which could otherwise let that owner back in."""

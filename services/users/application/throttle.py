@@ -19,6 +19,7 @@ from services.users.application.password_check_queue import PasswordCheckQueue
 
 VERIFICATION = "verification"
 RESET = "reset"
+EMAIL_CHANGE = "email-change"
 MAILS_PER_RECIPIENT = 3
 # The hourly limits per IP address allow for a venue's Wi-Fi, which hundreds of guests share.
 MAILS_PER_IP = 200

@@ -11,6 +11,8 @@ from services.users.application.mail_recipients import Contacts
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases
 from services.users.application.receipts import Receipts
+from services.users.application.security.deletion_requests import DeletionRequests
+from services.users.application.security.email_updates import EmailUpdates
 from services.users.application.security.notices import SecurityNotices
 from services.users.application.security.step_up import StepUp
 from services.users.application.sign_in import SignInUseCases
@@ -24,6 +26,8 @@ class UseCases:
     sign_in: SignInUseCases
     passwords: PasswordUseCases
     account_deletion: AccountDeletion
+    deletion_requests: DeletionRequests
+    email_updates: EmailUpdates
     contacts: Contacts
     exports: Exports
     receipts: Receipts
@@ -37,5 +41,6 @@ class UseCases:
             models.REGISTRATION: self.sign_in.recover_registration,
             models.REMOVAL: self.account_deletion.recover,
             models.PASSWORD: self.passwords.recover,
+            models.EMAIL: self.email_updates.recover,
             models.AVATAR: self.profiles.avatar.recover,
         }

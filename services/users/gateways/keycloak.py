@@ -196,6 +196,25 @@ class Keycloak:
                 }
                 await _call(self._admin.a_update_user(row["id"], body))
 
+    async def set_email(self, subject: str, email: str) -> None:
+        """Set an account's email address and mark it as verified. Raises like `create`.
+
+        Keycloak then rejects the reset and verification links that it sent to the old address.
+        """
+        row = await _call(self._admin.a_get_user(subject))
+        body = {
+            **{name: row[name] for name in (*PROFILE_FIELDS, "attributes") if name in row},
+            "email": email,
+            "emailVerified": True,
+        }
+        await _submit(self._admin.a_update_user(subject, body))
+
+    async def remove_password(self, subject: str) -> None:
+        """Delete an account's password, so that the user must reset it."""
+        for row in await _call(self._admin.a_get_credentials(subject)):
+            if row["type"] == "password":
+                await self.remove_credential(subject, row["id"])
+
     async def export(self, subject: str) -> dict[str, list[dict[str, Any]]]:
         """Return the personal data that Keycloak stores about an account, by export section."""
         admin = self._admin
@@ -548,6 +567,7 @@ def _account_record(row: dict[str, Any]) -> AccountRecord:
         role=first("registered_role"),
         is_verified=bool(row.get("emailVerified")),
         created_at=row.get("createdTimestamp", 0) / 1000,
+        is_enabled=row.get("enabled", True),
     )
 
 

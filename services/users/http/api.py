@@ -7,7 +7,6 @@ from services.kit.http.app import Api
 from services.kit.http.client_address import TrustedProxies
 from services.kit.http.error_responses import plain_text
 from services.kit.identity.signing_keys import SigningKeys
-from services.users.application.account_deletion import AccountDeletion
 from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.invitations import InvitationUseCases
@@ -24,8 +23,11 @@ from services.users.application.operations import Operations
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
+from services.users.application.security.deletion_requests import DeletionRequests
+from services.users.application.security.email_changes import EmailChanges
 from services.users.application.security.notices import SecurityNotices
 from services.users.application.security.step_up import StepUp
+from services.users.application.security.team_policy import TeamPolicy
 from services.users.application.sign_in import SignInUseCases
 from services.users.application.teams import TeamUseCases
 from services.users.domain import MAX_NAME, ROLES
@@ -42,8 +44,10 @@ from services.users.http.moderation.controllers import (
 from services.users.http.moderation.parameters import MODERATION_PARAMETERS
 from services.users.http.operations import OperationsController
 from services.users.http.personal_data import PrivacyController, get_contact
+from services.users.http.security.email_changes import EmailChangeController
 from services.users.http.security.notices import SecurityNoticeController
 from services.users.http.security.step_up import create_step_up_token
+from services.users.http.security.team_policy import TeamPolicyController
 from services.users.http.teams import (
     MembershipController,
     TeamController,
@@ -94,7 +98,9 @@ API = Api(
         create_step_up_token,
         SecurityNoticeController,
         UserController,
+        EmailChangeController,
         TeamController,
+        TeamPolicyController,
         MembershipController,
         OperationsController,
         ReportController,
@@ -129,7 +135,8 @@ class RouteDependencies(ModerationDependencies):
     profiles: ProfileUseCases
     sign_in: SignInUseCases
     passwords: PasswordUseCases
-    account_deletion: AccountDeletion
+    deletion_requests: DeletionRequests
+    email_changes: EmailChanges
     contacts: Contacts
     exports: Exports
     receipts: Receipts
@@ -137,6 +144,7 @@ class RouteDependencies(ModerationDependencies):
     step_up: StepUp
     security_notices: SecurityNotices
     teams: TeamUseCases
+    team_policy: TeamPolicy
     invitations: InvitationUseCases
     urls: PublicUrls
     operations: Operations

@@ -71,7 +71,11 @@ class SessionController(Controller):
         "/login",
         status_code=200,
         responses=documented(
-            400, 404, 429, 503, codes={401: ["otp-required"], 403: ["required-action"]}
+            400,
+            404,
+            429,
+            503,
+            codes={401: ["deletion-scheduled", "otp-required"], 403: ["required-action"]},
         ),
         operation_id="signIn",
         legacy=True,

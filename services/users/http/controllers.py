@@ -23,9 +23,9 @@ from services.kit.http.client_address import ClientAddress, provide_client_addre
 from services.kit.http.multipart import file_limit
 from services.kit.http.teams import team_permission
 from services.users import domain
-from services.users.application.account_deletion import AccountDeletion
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import Change, ProfileUseCases
+from services.users.application.security.deletion_requests import DeletionRequests
 from services.users.http.schemas import (
     AccountView,
     AvatarForm,
@@ -158,11 +158,17 @@ class UserController(Controller):
         user_id: FromPath[str],
         caller: Caller,
         profiles: NamedDependency[ProfileUseCases],
-        account_deletion: NamedDependency[AccountDeletion],
+        deletion_requests: NamedDependency[DeletionRequests],
     ) -> Response[None]:
-        """Delete the account and start erasing its data. `Location` links to a receipt."""
-        receipt = await account_deletion.delete(caller, user_id)
-        return Response(None, headers={"Location": profiles.urls.receipt(receipt)})
+        """Delete the account and start erasing its data.
+
+        With `X-Step-Up-Token`, the deletion is immediate and `Location` links to a receipt.
+        Without it, or soon after a change of email address, the account is closed immediately and
+        deleted after 7 days. A link in an email cancels that deletion.
+        """
+        receipt = await deletion_requests.request(caller, user_id)
+        headers = {"Location": profiles.urls.receipt(receipt)} if receipt else {}
+        return Response(None, headers=headers)
 
     @post(
         "/{user_id:str}/avatar",

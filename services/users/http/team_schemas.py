@@ -1,5 +1,6 @@
 """Request and response bodies of the team routes."""
 
+from collections.abc import Collection
 from typing import Annotated, Literal
 
 import msgspec
@@ -111,6 +112,9 @@ class MembershipView(View, frozen=True, kw_only=True):
     avatar: Avatar
     role: Role
     permissions: Annotated[list[str], about("The permissions of the role.")]
+    requires_second_factor: Annotated[
+        bool, about("Whether the caller must sign in with a second factor to act for the team.")
+    ]
     event_ids: EventIds
     joined_at: JoinedAt
 
@@ -158,14 +162,17 @@ def invitation_view(invitation: Invitation) -> TeamInvitationView:
     )
 
 
-def membership_view(member: Member, organization: User, urls: PublicUrls) -> MembershipView:
-    """Combine a membership with the organization's public profile."""
+def membership_view(
+    member: Member, organization: User, urls: PublicUrls, strict_ids: Collection[str]
+) -> MembershipView:
+    """Convert a membership. `strict_ids` are the organizations that require a second factor."""
     return MembershipView(
         organization_id=organization.id,
         name=organization.profile.name,
         avatar=urls.avatar(organization),
         role=member.access.role,
         permissions=sorted(map(str, member.access.grant.permissions)),
+        requires_second_factor=organization.id in strict_ids,
         event_ids=_event_ids(member.access),
         joined_at=instant_text(member.joined_at),
     )

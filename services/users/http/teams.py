@@ -96,7 +96,10 @@ class TeamController(Controller):
             400,
             404,
             429,
-            codes={403: ["email-not-verified"], 409: ["already-a-member", "team-full"]},
+            codes={
+                403: ["email-not-verified", "step-up-required"],
+                409: ["already-a-member", "team-full"],
+            },
         ),
         operation_id="inviteTeamMember",
         summary="Invite a team member",
@@ -134,7 +137,7 @@ class TeamController(Controller):
     @put(
         "/members/{user_id:str}",
         opt=MANAGES_TEAM,
-        responses=documented(400, 404),
+        responses=documented(400, 404, codes={403: ["step-up-required"]}),
         operation_id="updateTeamMember",
         summary="Update a team member",
     )
@@ -154,7 +157,7 @@ class TeamController(Controller):
     @delete(
         "/members/{user_id:str}",
         opt=MANAGES_TEAM,
-        responses=documented(400),
+        responses=documented(400, codes={403: ["step-up-required"]}),
         operation_id="removeTeamMember",
         summary="Remove a team member",
     )
@@ -182,12 +185,15 @@ class MembershipController(Controller):
     async def list_memberships(self, caller: Caller, teams: Teams, urls: Urls) -> MembershipList:
         """Return the organizations that the caller can act for, with the caller's permissions."""
         memberships = await teams.memberships(caller)
-        return MembershipList([team_schemas.membership_view(*pair, urls) for pair in memberships])
+        strict_ids = await teams.requiring_second_factor([member for member, _ in memberships])
+        return MembershipList(
+            [team_schemas.membership_view(*pair, urls, strict_ids) for pair in memberships]
+        )
 
     @delete(
         "/memberships/{organization_id:str}",
         security=BEARER,
-        responses=documented(400),
+        responses=documented(400, codes={403: ["step-up-required"]}),
         operation_id="leaveTeam",
         summary="Leave a team",
     )
@@ -228,7 +234,10 @@ class MembershipController(Controller):
         data: JSONBody[InvitationTokenInput],
         caller: Caller,
         invitations: Invitations,
+        teams: Teams,
         urls: Urls,
     ) -> MembershipView:
         """Join a team. The caller's verified email address must be the invited one."""
-        return team_schemas.membership_view(*await invitations.accept(caller, data.token), urls)
+        member, organization = await invitations.accept(caller, data.token)
+        strict_ids = await teams.requiring_second_factor([member])
+        return team_schemas.membership_view(member, organization, urls, strict_ids)

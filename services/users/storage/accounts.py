@@ -26,6 +26,7 @@ from services.users.application.throttle import Limit
 from services.users.domain import User, sign_in_name
 
 COLLECTION = "profiles"
+DELETION_DUE_AT = "deletion.dueAt"
 RESERVED_HANDLES = "reserved_handles"
 # The backup agent builds its erasure log from the receipts' `subject` and `requestedAt`.
 RECEIPTS = "receipts"
@@ -48,6 +49,7 @@ INDEXES: Indexes = {
         IndexModel([("folded", ASCENDING)], name="folded"),
         IndexModel([("signIn", ASCENDING)], name="signIn"),
         IndexModel("handle", name="handle"),
+        IndexModel(DELETION_DUE_AT, sparse=True),
     ],
     RECEIPTS: [
         IndexModel("subject", name="subject"),
@@ -166,7 +168,9 @@ class MongoUsers:
             window: offset and limit.
             excluded_ids: users to leave out.
         """
-        query: Document = {} if role is None else {"role": role}
+        query: Document = {"deletion": None}
+        if role is not None:
+            query["role"] = role
         if excluded_ids:
             query["_id"] = {"$nin": list(excluded_ids)}
         if prefix:
@@ -174,6 +178,21 @@ class MongoUsers:
         rows = self._rows.find(query).sort([("role", ASCENDING), ("createdOrder", ASCENDING)])
         documents = await rows.skip(window.offset).limit(window.limit + 1).to_list()
         return page_from_lookahead([from_document(row, User) for row in documents], window)
+
+
+class MongoDueDeletions:
+    """Finds the profiles whose scheduled deletion is due."""
+
+    def __init__(self, database: Mongo) -> None:
+        self._rows = database[COLLECTION]
+        self.poller = Poller(partial(mongo.next_due, self._rows, {}, DELETION_DUE_AT))
+
+    async def next_user_id(self, now: datetime) -> str | None:
+        """Return the ID of a user whose deletion is due, or ``None``."""
+        row = await self._rows.find_one(
+            {DELETION_DUE_AT: {"$lte": now}}, {"_id": 1}, session=mongo.session()
+        )
+        return None if row is None else str(row["_id"])
 
 
 class MongoResetRequests:

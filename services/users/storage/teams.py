@@ -1,7 +1,7 @@
 """The MongoDB repository of team members and invitations."""
 
 import uuid
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from msgspec.structs import replace
 from pymongo import IndexModel
@@ -51,6 +51,22 @@ class MongoTeams:
         )
         return result.matched_count == 1
 
+    async def requiring_second_factor(self, organization_ids: Collection[str]) -> set[str]:
+        """Return those of the organizations that require a second factor of their team."""
+        query = {"_id": {"$in": list(organization_ids)}, "teamRequiresSecondFactor": True}
+        rows = self._profiles.find(query, {"_id": 1}, session=mongo.session())
+        return {row["_id"] async for row in rows}
+
+    async def try_set_second_factor_policy(self, organization_id: str, *, required: bool) -> bool:
+        """Store whether a team needs a second factor. Return whether the policy has changed."""
+        query = {
+            "_id": organization_id,
+            "teamRequiresSecondFactor": {"$ne": True} if required else True,
+        }
+        change = {"$set": {"teamRequiresSecondFactor": required}}
+        result = await self._profiles.update_one(query, change, session=mongo.session())
+        return result.modified_count == 1
+
     async def member(self, organization_id: str, user_id: str) -> Member | None:
         """Return a user's membership in an organization's team, or ``None``."""
         query = {"_id": _member_id(organization_id, user_id)}
@@ -84,7 +100,9 @@ class MongoTeams:
 
     async def set_access(self, member: Member, access: Access) -> Member:
         """Revoke a member's current access, and return the member with the new access."""
-        changed = replace(member, access=access, grant_id=uuid.uuid4().hex)
+        changed = replace(
+            member, access=access, grant_id=uuid.uuid4().hex, changed_at=self._clock()
+        )
         change = merge_update(changed, to_document(changed))
         await self._members.update_one({"_id": member.id}, change, session=mongo.session())
         await self._revoked_grants.add(member.grant_id)

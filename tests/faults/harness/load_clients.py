@@ -15,6 +15,7 @@ from PIL import Image
 from client import PASSWORD, Person, StepUpAuth, local_date, random_ip_header
 from faults.harness.ledger import ExpectedEvent, Ledger
 from faults.harness.stack import FaultStack
+from services.contracts.security import STEP_UP_HEADER
 
 TIMEOUT_SECONDS = 150.0
 INITIAL_BACKOFF = 0.2
@@ -39,6 +40,7 @@ class LoadClients:
         self.http = httpx.AsyncClient(timeout=30, auth=step_up)
         self._request_numbers = itertools.count()
         self._numbers = itertools.count()
+        self._step_up_tokens: dict[str, str] = {}
         self._organizer: Person | None = None
 
     async def request(self, service: str, method: str, path: str, **options: Any) -> httpx.Response:
@@ -197,8 +199,16 @@ class LoadClients:
         await self._retry_until_status(lambda: self.drop_avatar(person), {204})
 
     async def send_deletion(self, person: Person) -> httpx.Response:
-        """Try once to delete a user's account."""
-        return await self.request("users", "DELETE", f"/{person.id}", headers=person.auth)
+        """Try once to delete a user's account immediately, which needs step-up."""
+        if person.id not in self._step_up_tokens:
+            headers = person.auth | random_ip_header()
+            body = {"password": PASSWORD}
+            response = await self.request("users", "POST", "/step-up", json=body, headers=headers)
+            if not response.is_success:
+                return response
+            self._step_up_tokens[person.id] = response.json()["stepUpToken"]
+        headers = person.auth | {STEP_UP_HEADER: self._step_up_tokens[person.id]}
+        return await self.request("users", "DELETE", f"/{person.id}", headers=headers)
 
     async def delete(self, person: Person) -> None:
         """Delete a user's account with retries. A 404 response counts as success."""

@@ -254,7 +254,7 @@ async def test_rename_or_new_address_removes_badge_until_next_review(backend: Ba
     assert (await shop.call(PUBLIC, shop.buyer)).status_code == 404
     await backend.restrict("profile", shop.club.id)
 
-    await backend.users("DELETE", f"/{shop.club.id}", headers=shop.club.auth)
+    await backend.delete_account(shop.club)
     await backend.drain()
     by_username = {"verification.approved.username": shop.club.username}
     assert await backend.databases["ticketing"]["sellers"].find_one(by_username) is None

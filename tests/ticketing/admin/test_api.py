@@ -65,7 +65,7 @@ async def test_deleting_suspended_account_keeps_its_event_hidden_and_held(backen
     await backend.restrict("event", shop.event_id, "hold-payouts")
     await backend.restrict("profile", shop.club.id, "suspend")
 
-    (await backend.users("DELETE", f"/{shop.club.id}", headers=shop.club.auth)).raise_for_status()
+    await backend.delete_account(shop.club)
     await backend.enforce_restrictions()
 
     assert (await shop.call("GET /events/{event}", shop.buyer)).status_code == 404

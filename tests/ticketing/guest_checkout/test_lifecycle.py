@@ -48,7 +48,7 @@ async def test_link_shows_tickets_and_refund_whatever_happens_to_the_organizer(
         assert (await Buyer(backend).checkout(sale.type_id)).status_code == 404
         await backend.restrict(*target)
 
-    await backend.users("DELETE", f"/{sale.club.id}", headers=sale.club.auth)
+    await backend.delete_account(sale.club)
     assert (await link.wait_for("refunded"))["refunded"]["amount"] == 30
 
 

@@ -48,7 +48,7 @@ async def test_use_is_returned_only_when_the_whole_order_ends(backend: Backend) 
     ] == "promo-code-buyer-limit"
     other_order, payment_page = await sale.buy(friend, code="half")
     await sale.dispute(other_order["id"], payment_page)
-    await backend.users("DELETE", f"/{friend.id}", headers=friend.auth)
+    await backend.delete_account(friend)
     await backend.drain()
     assert await uses(sale) == 2
 

@@ -59,7 +59,7 @@ async def test_reports_agree_after_each_change_of_a_ticket(backend: Backend) -> 
     assert (await sale.send("POST", f"/orders/{order['id']}/resend")).status_code == 409
     assert (await sale.send("POST", f"/tickets/{listed}/reissue", generation=0)).status_code == 409
 
-    await backend.users("DELETE", f"/{buyer.id}", headers=buyer.auth)
+    await backend.delete_account(buyer)
     await backend.drain()
     assert (await totals(sale), await attendees(sale)) == ((3, 45), [""])
 

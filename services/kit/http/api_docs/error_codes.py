@@ -23,11 +23,15 @@ MEANINGS: Final = {
     "email-not-verified": "The caller must verify their email address, then refresh the token.",
     "export-too-large": "The account's data exceeds the size limit of an export.",
     "account-suspended": "An administrator has suspended the account.",
-    "second-factor-required": "An administrator must sign in with a one-time code.",
+    "second-factor-required": "The caller must sign in with a second factor.",
     "otp-required": "The account requires a valid one-time code in `otp`.",
     "required-action": "The user must first complete an action on the account page.",
     # Account security
     "step-up-required": "The request needs a token from `POST /step-up` in `X-Step-Up-Token`.",
+    "deletion-scheduled": "The account awaits its deletion, which a link in an email cancels.",
+    "email-change-not-found": "The link is used, replaced, expired or for another account.",
+    "email-taken": "The new email address belongs to another account, or is not allowed.",
+    "too-many-email-changes": "The account's email address has changed too often recently.",
     "objection-closed": "The period in which a change could be cancelled has ended.",
     # Moderation
     "case-changed": "The case has a newer decision, appeal or resolution. Load it again.",

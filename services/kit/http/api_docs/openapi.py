@@ -36,7 +36,7 @@ BODY_ERRORS: Mapping[int, Sequence[str]] = {400: ["incomplete"], 408: [], 413: [
 # The errors of a request that a team member makes for an organization.
 TEAM_ERRORS: Mapping[int, Sequence[str]] = {
     401: [],
-    403: ["not-a-member", "permission-denied"],
+    403: ["not-a-member", "permission-denied", "second-factor-required"],
     503: [],
 }
 _RETRY_AFTER = {

@@ -1,6 +1,6 @@
 """Carries cases over to a new account with the same email address, and exports and erases data."""
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Collection
 from dataclasses import dataclass
 
 import msgspec
@@ -36,11 +36,38 @@ class AccountLifecycle:
 
     async def link(self, user: User) -> None:
         """Add an account to the active cases about its email address."""
-        for case in await self.cases.find_by_address(self.digests.address(user.account.email)):
-            if case.is_active and user.id not in case.account_ids:
-                linked = replace(case, successor_ids=(*case.successor_ids, user.id))
-                await self.writer.save(case, linked)
-                await self.writer.audit(case, "case.link-account", target_id=user.id)
+        for case in await self._unlinked_cases(user.id, user.account.email):
+            linked = replace(case, successor_ids=(*case.successor_ids, user.id))
+            await self.writer.save(case, linked)
+            await self.writer.audit(case, "case.link-account", target_id=user.id)
+
+    async def _unlinked_cases(self, user_id: str, email: str) -> list[Case]:
+        cases = await self.cases.find_by_address(self.digests.address(email))
+        return [case for case in cases if case.is_active and user_id not in case.account_ids]
+
+    async def prepare_address_change(
+        self, user: User, email: str, *, is_verified: bool
+    ) -> list[str]:
+        """Add the old address to the user's active cases, so that a change does not clear it.
+
+        An unverified address is not added, because it may be a stranger's.
+
+        Returns:
+            The IDs of the cases that `link` will apply after the change.
+        """
+        digest = self.digests.address(user.account.email)
+        for case in await self.cases.find_by_account(user.id):
+            if is_verified and case.is_active and case.owner_id == user.id:
+                await self.writer.save(case, case.with_address(digest))
+        return [case.id for case in await self._unlinked_cases(user.id, email)]
+
+    async def unlink(self, user_id: str, case_ids: Collection[str]) -> None:
+        """Remove an account from the cases that an undone change of address applied."""
+        for case in await self.cases.find_by_account(user_id):
+            if case.id in case_ids:
+                others = tuple(other for other in case.successor_ids if other != user_id)
+                await self.writer.save(case, replace(case, successor_ids=others))
+                await self.writer.audit(case, "case.unlink-account", target_id=user_id)
 
     async def erase(self, user: User) -> None:
         """Anonymize a user's reports and delete the closed cases. Active cases remain."""

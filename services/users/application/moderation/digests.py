@@ -33,6 +33,10 @@ class Digests:
         """Return the secret with which a recipient objects to a security notice."""
         return self._digest("objection", notice_id, user_id)
 
+    def email_change_token(self, change_id: str) -> str:
+        """Return the secret that proves access to the new address of an account."""
+        return self._digest("email-change", change_id)
+
     def _digest(self, *parts: object) -> str:
         digest = hmac.digest(self.key().encode(), msgspec.json.encode(parts), "sha256")
         return digest[:DIGEST_BYTES].hex()

@@ -16,6 +16,7 @@ from services.users.application.moderation.statements import (
     time_text,
 )
 from services.users.application.moderation.translations import TEXTS
+from services.users.application.security.email_changes import CONFIRMATION_PREFIX, EmailChanges
 from services.users.application.security.notices import EMAIL_PREFIX, SecurityNotices
 
 NO_NOTICE = "no such notice"
@@ -34,11 +35,12 @@ class NoticeEmails:
     reporting: Reporting
     appeals: Appeals
     security_notices: SecurityNotices
+    email_changes: EmailChanges
     contacts: Contacts
     contact_email: str
 
     async def compose(self, notice_id: str) -> NoticeEmail:
-        """Return the email for a notice that `CaseWriter` or `SecurityNotices` requested.
+        """Return the email for a notice that moderation or account security requested.
 
         Raises:
             NoticeNotFoundError: the subject or the recipient is gone, or access is denied.
@@ -51,8 +53,10 @@ class NoticeEmails:
 
     async def _compose(self, notice_id: str) -> NoticeEmail:
         match notice_id.split(":"):
-            case [prefix, security_notice_id, user_id] if prefix == EMAIL_PREFIX:
-                return await self.security_notices.compose(security_notice_id, user_id)
+            case [prefix, security_notice_id, user_id, *rest] if prefix == EMAIL_PREFIX:
+                return await self.security_notices.compose(security_notice_id, user_id, *rest[:1])
+            case [prefix, change_id] if prefix == CONFIRMATION_PREFIX:
+                return await self.email_changes.compose_confirmation(change_id)
         match notice_id.split("-", 2):
             case [kind, report_id] if kind in get_args(ReporterNotice):
                 return await self._to_reporter(kind, report_id)

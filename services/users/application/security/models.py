@@ -1,15 +1,20 @@
 """Data classes of account security."""
 
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Final
 
 import msgspec
+
+from services.contracts.security import NoticeKind
 
 # Keycloak's names for the types of credentials.
 AUTHENTICATOR: Final = "otp"
 PASSKEY: Final = "webauthn"
 RECOVERY_CODES: Final = "recovery-authn-codes"
 SECOND_FACTOR_TYPES: Final = (AUTHENTICATOR, PASSKEY, RECOVERY_CODES)
+
+# How long the link in an email can undo a change of address or cancel an account's deletion.
+UNDO_PERIOD: Final = timedelta(days=7)
 
 
 class SecurityNotice(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -33,6 +38,15 @@ class SecurityNotice(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     objection_deadline: datetime | None = None
     objected_at: datetime | None = None
 
+    def may_object(self, user_id: str) -> bool:
+        """Return whether a recipient gets a link to object.
+
+        Only the old address can undo a change of address. If an owner could, the account might
+        return to a mailbox that no longer exists.
+        """
+        is_entitled = self.kind != NoticeKind.EMAIL_CHANGED or user_id == self.account_id
+        return self.objection_deadline is not None and is_entitled
+
     def accepts_objection(self, now: datetime) -> bool:
         """Return whether a recipient can still object."""
         deadline = self.objection_deadline
@@ -53,3 +67,31 @@ class SecondFactor(msgspec.Struct, frozen=True, kw_only=True):
     label: str
     created_at: datetime
     remaining: int | None = None
+
+
+class EmailChange(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A requested, confirmed or undone change of an account's email address.
+
+    Args:
+        number: Orders the changes of one account.
+        old_email: The address at the time of the confirmation, if it was verified. An unverified
+            address may be a stranger's, so it cannot undo the change.
+        reserved_names: The sign-in names that no other account may take until `expires_at`.
+        case_ids: The moderation cases that apply to the account because of the new address.
+    """
+
+    id: str
+    user_id: str
+    number: int
+    new_email: str
+    expires_at: datetime
+    confirmed_at: datetime | None = None
+    old_email: str | None = None
+    reserved_names: tuple[str, ...] = ()
+    case_ids: tuple[str, ...] = ()
+    is_undone: bool = False
+
+    @property
+    def is_undoable(self) -> bool:
+        """Whether the old address can still recover the account."""
+        return self.old_email is not None and not self.is_undone

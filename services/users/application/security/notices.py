@@ -3,6 +3,7 @@
 import hmac
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -19,21 +20,26 @@ from services.contracts.messages import (
 from services.contracts.moderation import NoticeEmail
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.contracts.roles import ORGANIZATION
+from services.contracts.security import NoticeKind
 from services.contracts.teams import TeamRole
 from services.contracts.translations import Catalog
 from services.kit import audit
+from services.kit.restore_hooks import Finding, Report, Restore
 from services.kit.runtime.clock import Clock, instant_text, parse_instant, utc_now
 from services.kit.storage.ports import Outbox, Transaction
 from services.users.application.mail_recipients import Contacts
 from services.users.application.moderation.digests import Digests
 from services.users.application.moderation.statements import contact_paragraphs, time_text
-from services.users.application.ports import Accounts, NoticeStore, Teams, Users
+from services.users.application.ports import Accounts, EmailChangeStore, NoticeStore, Teams, Users
 from services.users.application.security.models import SecurityNotice
 
 TEXTS: Final = Catalog(Path(__file__).with_name("languages"))
-# The ID of an email is `security:<notice ID>:<recipient's user ID>`.
+# The ID of an email is `security:<notice ID>:<recipient's user ID>`. A copy to an earlier
+# address of the recipient also has `:<ID of the change of address>`.
 EMAIL_PREFIX: Final = "security"
 NO_NOTICE: Final = "no such notice"
+# The target of these notices is a team member, who is also a recipient.
+ABOUT_MEMBER: Final = (NoticeKind.TEAM_ROLE_GRANTED, NoticeKind.OWNER_REMOVED)
 
 NOTICES = Counter(
     "eventonight_security_notices_total",
@@ -57,6 +63,7 @@ class SecurityNotices:
     """Stores security notices, composes their emails and publishes objections."""
 
     store: NoticeStore
+    email_changes: EmailChangeStore
     users: Users
     teams: Teams
     accounts: Accounts
@@ -80,12 +87,17 @@ class SecurityNotices:
         members = await self.teams.members(request.account_id)
         owner_ids = [member.user_id for member in members if member.access.role == TeamRole.OWNER]
         actor_id = request.actor_id or request.account_id
+        recipient_ids = [request.account_id, *owner_ids, actor_id]
+        if request.kind in ABOUT_MEMBER and request.target_id:
+            if await self.users.get(request.target_id) is None:
+                return
+            recipient_ids.append(request.target_id)
         deadline = request.objection_deadline
         notice = SecurityNotice(
             id=notice_id,
             kind=request.kind,
             account_id=request.account_id,
-            recipient_ids=tuple(dict.fromkeys([request.account_id, *owner_ids, actor_id])),
+            recipient_ids=tuple(dict.fromkeys(recipient_ids)),
             created_at=self.clock(),
             actor_id=request.actor_id,
             target_id=request.target_id,
@@ -96,13 +108,24 @@ class SecurityNotices:
         if not await self.store.insert(notice):
             return
         for user_id in notice.recipient_ids:
-            email_id = f"{EMAIL_PREFIX}:{notice_id}:{user_id}"
-            created = NoticeCreated(notice_id=email_id, user_id=user_id)
-            await self.outbox.append(created, key=email_id, version=1)
+            for email_id in await self._email_ids(notice, user_id):
+                created = NoticeCreated(notice_id=email_id, user_id=user_id)
+                await self.outbox.append(created, key=email_id, version=1)
         NOTICES.labels("created").inc()
 
-    async def compose(self, notice_id: str, user_id: str) -> NoticeEmail:
-        """Return the email to one recipient of a notice.
+    async def _email_ids(self, notice: SecurityNotice, user_id: str) -> list[str]:
+        """Return the IDs of a recipient's email, and of a copy for each address that can undo.
+
+        An attacker therefore cannot hide notices by changing the address first.
+        """
+        email_id = f"{EMAIL_PREFIX}:{notice.id}:{user_id}"
+        if notice.email is not None and user_id == notice.account_id:
+            return [email_id]
+        changes = await self.email_changes.of_user(user_id)
+        return [email_id, *(f"{email_id}:{change.id}" for change in changes if change.is_undoable)]
+
+    async def compose(self, notice_id: str, user_id: str, change_id: str = "") -> NoticeEmail:
+        """Return the email to one recipient. With `change_id`, it goes to that earlier address.
 
         Raises:
             NotFoundError: the notice or the recipient no longer exists.
@@ -117,14 +140,19 @@ class SecurityNotices:
         advice = TEXTS.translate(language, "advice.review")
         link_path = "/settings/security"
         link_label = TEXTS.translate(language, "link.review")
-        if notice.objection_deadline is not None:
+        if notice.objection_deadline is not None and notice.may_object(user_id):
             deadline = time_text(notice.objection_deadline)
             advice = TEXTS.translate(language, "advice.object", deadline=deadline)
             link_path = f"/security-notices/{notice_id}#{self._token(notice_id, user_id)}"
             link_label = TEXTS.translate(language, "link.object")
-        is_to_account = user_id == notice.account_id
+        email = notice.email if user_id == notice.account_id else None
+        if change_id:
+            change = await self.email_changes.get(change_id)
+            if change is None or change.user_id != user_id or not change.is_undoable:
+                raise NotFoundError(NO_NOTICE)
+            email = change.old_email
         return NoticeEmail(
-            email=(notice.email if is_to_account else None) or contact.email,
+            email=email or contact.email,
             language=language,
             subject=text.subject,
             paragraphs=[text.body, advice, *contact_paragraphs(language, self.contact_email)],
@@ -160,14 +188,7 @@ class SecurityNotices:
             return False
         if not notice.accepts_objection(self.clock()):
             raise ConflictError("the period for objections has ended", code="objection-closed")
-        await self.store.set_objected(notice_id, self.clock())
-        objected = SecurityNoticeObjected(
-            kind=notice.kind,
-            account_id=notice.account_id,
-            actor_id=notice.actor_id,
-            target_id=notice.target_id,
-        )
-        await self.outbox.append(objected, key=notice.account_id, version=1)
+        await self._publish_objection(notice)
         account = await self.users.get(notice.account_id)
         entry = ActionAudited(
             actor_id=user_id,
@@ -178,6 +199,22 @@ class SecurityNotices:
         )
         await audit.record(self.outbox, entry)
         return True
+
+    async def _publish_objection(self, notice: SecurityNotice) -> None:
+        await self.store.set_objected(notice.id, self.clock())
+        objected = SecurityNoticeObjected(
+            kind=notice.kind,
+            account_id=notice.account_id,
+            actor_id=notice.actor_id,
+            target_id=notice.target_id,
+        )
+        await self.outbox.append(objected, key=notice.account_id, version=1)
+
+    async def reapply_objections(self, _: Restore, report: Report) -> None:
+        """Publish the objections that were made after the target of a restore."""
+        async for notice in self.store.lost_objections():
+            await report(Finding(kind="objection reapplied", subject=notice.account_id))
+            await self.transaction(partial(self._publish_objection, notice))
 
     async def sign_out_actor(self, objection: SecurityNoticeObjected) -> None:
         """End the sessions of the account that made a disputed change, which may be stolen."""
@@ -196,6 +233,9 @@ class SecurityNotices:
                     "createdAt": instant_text(notice.created_at),
                 }
             )
+        yield Section(name="email changes", about="Recent changes of your email address.")
+        for change in await self.email_changes.of_user(user_id):
+            yield Item({"oldEmail": change.old_email, "newEmail": change.new_email})
 
     async def _authorized(self, notice_id: str, token: str) -> tuple[SecurityNotice, str]:
         """Return a notice, and the ID of the recipient whose link has the token."""
@@ -212,13 +252,16 @@ class SecurityNotices:
 
     async def _describe(self, notice: SecurityNotice, language: str) -> NoticeText:
         actor_id = notice.actor_id or notice.account_id
-        users = await self.users.get_many([notice.account_id, actor_id])
+        users = await self.users.get_many(
+            [notice.account_id, actor_id, notice.target_id or actor_id]
+        )
         names = {user_id: user.profile.name for user_id, user in users.items()}
         deleted = TEXTS.translate(language, "deletedAccount")
         deadline = notice.objection_deadline
         values = {
             "account": names.get(notice.account_id, deleted),
             "actor": names.get(actor_id, deleted),
+            "member": names.get(notice.target_id or "", deleted),
             "target": notice.target_label or "",
             "time": time_text(notice.created_at),
             "deadline": time_text(deadline) if deadline else "",
