@@ -198,16 +198,22 @@ class LoadClients:
         """Delete a user's avatar, retrying until the request succeeds."""
         await self._retry_until_status(lambda: self.drop_avatar(person), {204})
 
-    async def send_deletion(self, person: Person) -> httpx.Response:
-        """Try once to delete a user's account immediately, which needs step-up."""
-        if person.id not in self._step_up_tokens:
+    async def stepped_up(self, person: Person) -> dict[str, str]:
+        """Return a user's headers with a step-up token, which is requested once, with retries."""
+
+        async def step() -> Any:
             headers = person.auth | random_ip_header()
             body = {"password": PASSWORD}
             response = await self.request("users", "POST", "/step-up", json=body, headers=headers)
-            if not response.is_success:
-                return response
-            self._step_up_tokens[person.id] = response.json()["stepUpToken"]
-        headers = person.auth | {STEP_UP_HEADER: self._step_up_tokens[person.id]}
+            return response.json()["stepUpToken"] if response.is_success else response
+
+        if person.id not in self._step_up_tokens:
+            self._step_up_tokens[person.id] = await self.retry(step)
+        return person.auth | {STEP_UP_HEADER: self._step_up_tokens[person.id]}
+
+    async def send_deletion(self, person: Person) -> httpx.Response:
+        """Try once to delete a user's account immediately."""
+        headers = await self.stepped_up(person)
         return await self.request("users", "DELETE", f"/{person.id}", headers=headers)
 
     async def delete(self, person: Person) -> None:

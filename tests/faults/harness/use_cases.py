@@ -214,6 +214,7 @@ def deleting_an_account(clients: LoadClients) -> SetUp:
         person = await clients.register("organization")
         await clients.set_avatar(person, OLD)
         event_id = await clients.publish(person)
+        await clients.stepped_up(person)
         del clients.ledger.users[person.id]
 
         async def findings() -> list[str]:
