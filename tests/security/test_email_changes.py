@@ -240,7 +240,7 @@ async def test_keycloak_applies_a_change_and_its_undo(product: Client) -> None:
     victim = await verified(product)
     email = new_address()
     await post_request(product, victim, email)
-    token = (await mailed_link(product, email, r"/email-change#(\w+)"))[1]
+    token = (await mailed_link(product, email, r"/email-change/\w+#(\w+)"))[1]
     (await confirm(product, victim, token)).raise_for_status()
     assert (await product.users("POST", "/refresh", json={"refreshToken": victim.refresh})).is_error
     assert (await sign_in(product, victim)).json()["account"]["email"] == email

@@ -253,6 +253,11 @@ export const pages: RouteRecordRaw[] = [
     component: () => import("@/moderation/reports/ReportPage.vue"),
   },
   {
+    path: "email-change/:id",
+    name: "emailChange",
+    component: () => import("@/users/security/EmailChangePage.vue"),
+  },
+  {
     path: "security-notices/:id",
     name: "securityNotice",
     component: () => import("@/users/security/NoticePage.vue"),

@@ -34,6 +34,7 @@ PAGES: Final = frozenset(
         *("organizer/team", "organizer/audit-log", "teams", "invitations/accept"),
         *("moderation", "moderation/decisions/:id", "reports/:id", "imprint"),
         "security-notices/:id",
+        "email-change/:id",
         *("admin", "admin/cases/:id", "admin/search", "admin/orders/:id", "admin/verifications"),
         *("admin/payouts", "admin/health", "admin/dead-letters/:id", "admin/audit-log"),
         "admin/second-factor",

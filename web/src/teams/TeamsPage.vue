@@ -13,9 +13,10 @@ import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { showSaveError } from "@/moderation/errors";
 import type { Membership } from "@/teams/acting";
-import { fetchMemberships, selectTeam } from "@/teams/memberships";
+import { fetchMemberships, lacksSecondFactor, selectTeam } from "@/teams/memberships";
 import { removedFrom } from "@/teams/navigation";
 import { describeAccess, roleHint } from "@/teams/roles";
+import SecondFactorPrompt from "@/users/security/SecondFactorPrompt.vue";
 import { isOrganization, session } from "@/users/session";
 import UserAvatar from "@/users/UserAvatar.vue";
 
@@ -74,8 +75,17 @@ function open(membership: Membership | null): void {
           </div>
         </div>
         <p>{{ roleHint(team.role) }}</p>
+        <div v-if="lacksSecondFactor(team)" class="notice stack small">
+          <p class="strong">{{ t("teams.secondFactor.needed", { name: team.name }) }}</p>
+          <SecondFactorPrompt :after-sign-in="() => open(team)" />
+        </div>
         <p class="row small">
-          <button type="button" class="button main" @click="open(team)">
+          <button
+            v-if="!lacksSecondFactor(team)"
+            type="button"
+            class="button main"
+            @click="open(team)"
+          >
             {{ t("teams.open") }} <span class="unseen">{{ team.name }}</span>
           </button>
           <button type="button" class="button plain" @click="teamToLeave = team">

@@ -3,7 +3,7 @@ import { shallowRef, watch } from "vue";
 import { body, users } from "@/api/client";
 import { getUserItem, removeUserItem, setUserItem } from "@/kit/userStorage";
 import type { Membership } from "@/teams/acting";
-import { userId } from "@/users/session";
+import { hasSecondFactor, userId } from "@/users/session";
 
 // The choice is stored, because a phone's camera app opens a new tab for each ticket.
 const STORAGE_KEY = "team";
@@ -15,6 +15,11 @@ watch(userId, (id) => (selectedTeam.value = id ? getUserItem<Membership>(STORAGE
   immediate: true,
   flush: "sync",
 });
+
+/** Returns whether a team requires a second factor, and this session has none. */
+export function lacksSecondFactor({ requiresSecondFactor }: Membership): boolean {
+  return requiresSecondFactor && !hasSecondFactor.value;
+}
 
 export function selectTeam(membership: Membership | null): void {
   selectedTeam.value = membership;

@@ -5,9 +5,12 @@ import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { mayOpen } from "@/teams/access";
 import { acting, hasLostAccess, type Membership } from "@/teams/acting";
-import { fetchMemberships, selectedTeam, selectTeam } from "@/teams/memberships";
+import { fetchMemberships, lacksSecondFactor, selectedTeam, selectTeam } from "@/teams/memberships";
 import { onTeamRejection } from "@/teams/requests";
 import { isOrganization } from "@/users/session";
+
+// These error codes can mean that the member's role or the team's policy has changed.
+const OUTDATED_ACCESS = ["permission-denied", "second-factor-required"];
 
 /** The name of the organization whose workspace was closed because the membership ended. */
 export const removedFrom = shallowRef("");
@@ -28,6 +31,8 @@ export async function checkOrganizerAccess(
   }
   if (!selectedTeam.value)
     return { name: "teams", params, query: previous ? {} : { next: to.fullPath } };
+  if (lacksSecondFactor(selectedTeam.value))
+    return { name: "teams", params, query: { next: to.fullPath } };
   if (isAllowed(to, selectedTeam.value)) return true;
   // Every link to the workspace leads to the dashboard, so this redirect is not an error.
   if (to.name !== "dashboard") showToast(t("teams.notAllowed"), "bad");
@@ -67,6 +72,7 @@ export function followTeamAccess(router: Router): void {
     if (acting.value?.organizationId !== membership.organizationId) return;
     if (!selectedTeam.value) return leaveWorkspace(membership);
     acting.value = selectedTeam.value;
+    if (lacksSecondFactor(acting.value)) return leavePage("teams");
     if (isAllowed(router.currentRoute.value, acting.value)) return;
     showToast(t("teams.notAllowed"), "bad");
     leavePage("organizerEvents");
@@ -76,6 +82,6 @@ export function followTeamAccess(router: Router): void {
     const membership = acting.value;
     if (membership?.organizationId !== organizationId || hasLostAccess.value) return;
     if (code === "not-a-member") leaveWorkspace(membership);
-    else if (code === "permission-denied" && !isRefreshing) void refreshPermissions(membership);
+    else if (OUTDATED_ACCESS.includes(code) && !isRefreshing) void refreshPermissions(membership);
   });
 }

@@ -22,6 +22,9 @@ async function retry(): Promise<void> {
         {{ t("users.sendVerification") }}
       </button>
       <button type="button" class="button" @click="retry">{{ t("users.verified") }}</button>
+      <RouterLink :to="{ name: 'settings', params: { id: 'security' } }">
+        {{ t("emailChange.title") }}
+      </RouterLink>
     </p>
   </div>
 </template>

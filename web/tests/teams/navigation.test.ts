@@ -15,6 +15,7 @@ vi.mock("@/api/client", () => ({ users: { GET }, body: (response: unknown) => re
 vi.mock("@/users/session", async () => ({
   userId: (await import("vue")).ref("ada"),
   isOrganization,
+  hasSecondFactor: { value: false },
 }));
 vi.mock("@/kit/language", () => ({ t: String }));
 vi.mock("@/kit/toasts", () => ({ showToast: vi.fn() }));
@@ -111,4 +112,14 @@ it("a member with a new role leaves a page that the role does not allow", async 
   await reject("permission-denied");
   await vi.waitFor(() => expect(page()).toBe("organizerEvents"));
   expect(acting.value).toEqual(SCANNER);
+});
+
+it("a member without the required second factor is led to the list of teams", async () => {
+  setMemberships(MANAGER);
+  await router.push("/en/organizer/events");
+  setMemberships({ ...MANAGER, requiresSecondFactor: true });
+  await reject("second-factor-required");
+  await vi.waitFor(() => expect(page()).toBe("teams"));
+  await router.push("/en/organizer/events");
+  expect(page()).toBe("teams");
 });

@@ -117,7 +117,7 @@ class EmailChanges:
             language=language,
             subject=TEXTS.translate(language, "emailChange.subject"),
             paragraphs=[TEXTS.translate(language, "emailChange.body")],
-            link_path=f"/email-change#{self.digests.email_change_token(change.id)}",
+            link_path=f"/email-change/{change.id}#{self.digests.email_change_token(change.id)}",
             link_label=TEXTS.translate(language, "emailChange.link"),
         )
 

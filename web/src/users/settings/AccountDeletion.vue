@@ -7,8 +7,10 @@ import { toApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
+import { showToast } from "@/kit/toasts";
 import { useFormSubmit } from "@/users/formSubmit";
 import { isOrganization, session, signOut, userId } from "@/users/session";
+import { confirmIdentity } from "@/users/stepUp";
 
 const router = useRouter();
 const isConfirming = ref(false);
@@ -20,7 +22,8 @@ const { errors, isSubmitting, submit } = useFormSubmit(
   async () => {
     const isSame = confirmation.value.trim() === session.value?.account.username;
     mismatch.value = isSame ? "" : t("users.usernameMismatch");
-    if (isSame) await remove(userId.value);
+    // Without step-up, the route would not fail but delay the deletion.
+    if (isSame && (await confirmIdentity())) await remove(userId.value);
   },
 );
 
@@ -31,7 +34,10 @@ async function remove(id: string): Promise<void> {
   if (!response.ok) throw toApiError(response, error);
   const receipt = response.headers.get("Location")?.split("/").at(-1);
   isConfirming.value = false;
-  await router.replace({ name: "user", params: { id }, query: { receipt } });
+  if (!receipt) showToast(t("users.deletionScheduled"));
+  await router.replace(
+    receipt ? { name: "user", params: { id }, query: { receipt } } : { name: "home" },
+  );
   await signOut();
 }
 </script>

@@ -14,6 +14,7 @@ import AppearanceSettings from "@/users/settings/AppearanceSettings.vue";
 import BlockedUsers from "@/users/settings/BlockedUsers.vue";
 import CalendarFeed from "@/users/settings/CalendarFeed.vue";
 import DataExport from "@/users/settings/DataExport.vue";
+import EmailForm from "@/users/settings/EmailForm.vue";
 import MutedSettings from "@/users/settings/MutedSettings.vue";
 import PasswordForm from "@/users/settings/PasswordForm.vue";
 import PrivacySettings from "@/users/settings/PrivacySettings.vue";
@@ -24,7 +25,7 @@ const SECTIONS = {
   preferences: [AppearanceSettings, CityChoice, MutedSettings, CalendarFeed],
   notifications: [NotificationPreferences],
   privacy: [PrivacySettings, BlockedUsers],
-  security: [PasswordForm, SecurityLinks],
+  security: [EmailForm, PasswordForm, SecurityLinks],
   data: [DataExport, AccountDeletion],
 } as const;
 

@@ -39,6 +39,7 @@ function mapError({ status, code }: ApiError): FormErrors | undefined {
     needsOtp.value = true;
     return { otp: t("users.codeRequired") };
   }
+  if (code === "deletion-scheduled") return { "": t("users.deletionScheduled") };
   if (status === 401)
     return { password: t(needsOtp.value ? "users.invalidCode" : "users.invalidCredentials") };
   if (status === 404) return { "": t("users.noProfile") };

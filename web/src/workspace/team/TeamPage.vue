@@ -22,6 +22,7 @@ import {
   type Invitation,
   type Member,
 } from "@/workspace/team/queries";
+import SecondFactorPolicy from "@/workspace/team/SecondFactorPolicy.vue";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const team = useTeam();
@@ -128,6 +129,7 @@ function onSaved(): void {
             </li>
           </ul>
         </section>
+        <SecondFactorPolicy :members="data.members" />
       </QueryResult>
       <section class="stack">
         <h2>{{ t("teams.roles") }}</h2>

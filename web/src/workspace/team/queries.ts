@@ -30,6 +30,18 @@ export function useTeam() {
   });
 }
 
+export function useSecondFactorPolicy() {
+  return useQuery({
+    key: () => ["team", organizerId.value, "second-factor policy"],
+    query: () => body(users.GET(`${ORGANIZATION}/second-factor-policy`, { params: withPath({}) })),
+  });
+}
+
+export function setSecondFactorPolicy(required: boolean) {
+  const options = { params: withPath({}), body: { required } };
+  return body(users.PUT(`${ORGANIZATION}/second-factor-policy`, options));
+}
+
 export function useTeamAuditLog() {
   return useInfiniteQuery({
     key: () => ["team", organizerId.value, "audit log"],
