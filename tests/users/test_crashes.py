@@ -6,6 +6,7 @@ from collections.abc import AsyncIterator
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
 from client import PASSWORD, Client
 from fault_injection import crash_at
@@ -15,8 +16,8 @@ from services.kit.storage.intents import Intents
 from services.kit.storage.mongo import Mongo
 from services.users import domain
 from services.users.app import Settings, build
-from services.users.application.account_deletion import AccountDeletion
 from services.users.application.models import REGISTRATION, REMOVAL, Device
+from services.users.application.security.deletion_requests import DeletionRequests
 from services.users.application.sign_in import SignInUseCases
 from services.users.storage.accounts import MongoUsers
 
@@ -41,9 +42,9 @@ def users(service: Service) -> SignInUseCases:
 
 
 @pytest.fixture
-def account_deletion(service: Service) -> AccountDeletion:
-    dependency: Any = service.app.dependencies["account_deletion"]
-    use_case: AccountDeletion = dependency.dependency()
+def deletion_requests(service: Service) -> DeletionRequests:
+    dependency: Any = service.app.dependencies["deletion_requests"]
+    use_case: DeletionRequests = dependency.dependency()
     return use_case
 
 
@@ -186,17 +187,17 @@ async def test_recovery_completes_abandoned_registration(
 async def test_interrupted_deletion_blocks_sign_in_and_is_completed_by_recovery(
     product: Client,
     users: SignInUseCases,
-    account_deletion: AccountDeletion,
+    deletion_requests: DeletionRequests,
 ) -> None:
     person = await product.register()
     tokens = await users.accounts.sign_in(person.username, PASSWORD)
     caller = await users.verifier.verify(tokens.access)
     with crash_at(users.accounts, "remove", before=True):
-        await account_deletion.delete(caller, person.id)
+        await deletion_requests.request(replace(caller, has_stepped_up=True), person.id)
     body = {"username": person.username, "password": PASSWORD}
     assert (await product.users("POST", "/login", json=body)).status_code == 401
     assert (await product.users("GET", f"/{person.id}")).status_code == 404
-    await account_deletion.recover(person.id, {"account": caller.subject})
+    await deletion_requests.account_deletion.recover(person.id, {"account": caller.subject})
     assert not await users.intents.exists(REMOVAL, person.id)
     assert await users.accounts.find_by_subject(caller.subject) is None
 
@@ -204,13 +205,13 @@ async def test_interrupted_deletion_blocks_sign_in_and_is_completed_by_recovery(
 async def test_sign_in_restores_deleted_profile_if_removal_intent_is_missing(
     product: Client,
     users: SignInUseCases,
-    account_deletion: AccountDeletion,
+    deletion_requests: DeletionRequests,
 ) -> None:
     person = await product.register()
     tokens = await users.accounts.sign_in(person.username, PASSWORD)
     caller = await users.verifier.verify(tokens.access)
     with crash_at(users.accounts, "remove", before=True):
-        await account_deletion.delete(caller, person.id)
+        await deletion_requests.request(replace(caller, has_stepped_up=True), person.id)
     await users.intents.close(REMOVAL, person.id)
     user, _ = await users.login(person.username, PASSWORD, DEVICE)
     assert user.id == person.id
