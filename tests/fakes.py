@@ -402,18 +402,19 @@ class SingleMemberGroups:
 class Restrictions:
     """Moderation measures that take effect immediately."""
 
-    def __init__(self) -> None:
-        self._stored: dict[tuple[str, str], tuple[int, Restriction]] = {}
+    def __init__(self, database: Database | None = None) -> None:
+        self._stored: dict[str, tuple[int, Restriction]] = Table(database) if database else {}
 
     @property
     def active(self) -> ActiveRestrictions:
         return ActiveRestrictions.of(restriction for _, restriction in self._stored.values())
 
     async def apply(self, message: RestrictionUpdated, version: int) -> None:
-        key = (message.target_type, message.target_id)
+        key = f"{message.target_type}:{message.target_id}"
+        restriction = Restriction(message.target_type, message.target_id, tuple(message.measures))
         if key not in self._stored or self._stored[key][0] <= version:
-            self._stored[key] = (version, Restriction(*key, tuple(message.measures)))
+            self._stored[key] = (version, restriction)
 
     async def measures(self, target_type: TargetType, target_id: str) -> frozenset[str]:
-        stored = self._stored.get((target_type, target_id))
+        stored = self._stored.get(f"{target_type}:{target_id}")
         return frozenset(stored[1].measures if stored else ())

@@ -115,7 +115,11 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
         interests=stores.interests, email_queue=stores.email_queue, clock=clock
     )
     moderation = ModerationUseCases(
-        restrictions=stores.restrictions, notifications=stores.notifications, notifier=notifier
+        restrictions=stores.restrictions,
+        notifications=stores.notifications,
+        events=stores.events,
+        announcements=announcements,
+        notifier=notifier,
     )
     user_data = UserData(
         notifications=stores.notifications,

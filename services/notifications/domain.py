@@ -91,6 +91,10 @@ TRANSACTIONAL: Final = frozenset(
 )
 # These kinds are always emailed to users who have tickets for the event.
 TRANSACTIONAL_FOR_BUYERS: Final = frozenset({"event-changed", "event-cancelled"})
+# The outcomes of an "event-changed" email about a moderation measure. They are not kinds, because
+# release 0.2.0 cannot read an unknown kind from the queues (ADR 61).
+HIDDEN: Final = "hidden"
+RESTORED: Final = "restored"
 PUSHED: Final[frozenset[PushedKind]] = frozenset({*get_args(ListedKind), "message"})
 # Emails are delayed so that notifications read or deleted in the meantime are left out.
 MAIL_DELAY = timedelta(minutes=5)

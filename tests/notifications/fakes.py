@@ -234,6 +234,13 @@ class Events(Replica[Event]):
     async def erase_creator(self, user_id: str) -> None:
         await self.detach_events(user_id)
 
+    async def published_by(self, creator_id: str) -> Mapping[str, Event]:
+        return {
+            key: event
+            for key, event in self.items()
+            if event.is_public and event.creator_id == creator_id
+        }
+
     async def starting_between(self, first: str, last: str) -> Mapping[str, Event]:
         return {
             key: event

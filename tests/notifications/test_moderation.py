@@ -229,3 +229,58 @@ async def test_administrator_pages_through_order_emails(backend: Backend) -> Non
 
     (entry,) = (await page(await eventually(next_cursor)))["items"]
     assert entry == {"at": entry["at"], "type": "email-skipped", "kind": "order-confirmed"}
+
+
+async def mailroom_with_holders() -> Mailroom:
+    """Anna and a guest bought tickets, Zelda received one, and Bruno only likes the event."""
+    mailroom = Mailroom()
+    await mailroom.schedule(10)
+    for message in (
+        messages.EventPublished(event_id="e", name="Notte", creator_id="club", creator_name="Club"),
+        like("bruno"),
+        ORDER,
+        messages.GuestOrderConfirmed(order_id="g", user_id="guest_g", event_id="e"),
+        messages.TicketHolderUpdated(
+            order_id="o",
+            ticket_id="t",
+            user_id="zelda",
+            event_id="e",
+            change="received",
+            has_order_tickets=True,
+            has_event_tickets=True,
+        ),
+    ):
+        await mailroom.consume(message)
+    await mailroom.flush()
+    return mailroom
+
+
+@pytest.mark.parametrize(
+    ("target", "measure"), [(("profile", "club"), "suspend"), (("event", "e"), "hide")]
+)
+async def test_ticket_holders_are_emailed_once_when_event_is_hidden_and_restored(
+    target: tuple[str, str], measure: str
+) -> None:
+    mailroom = await mailroom_with_holders()
+    steps = {
+        (measure,): "your tickets remain valid. If it is cancelled",
+        (measure, "hold-payouts"): None,
+        (): "Notte is available again",
+    }
+    for measures, expected in steps.items():
+        await mailroom.consume(restriction(*target, *measures))
+        texts = {address: text for address, text, _ in await mailroom.flush()}
+        assert texts.keys() == ({"anna", "buyer of g", "zelda"} if expected else set())
+        assert all(str(expected) in text for text in texts.values())
+    assert await mailroom.stores.notifications.page("bruno", "v2", ALL, unread_only=False) == []
+
+
+async def test_email_about_hidden_event_is_dropped_once_it_is_wrong() -> None:
+    mailroom = await mailroom_with_holders()
+    await mailroom.consume(restriction("profile", "club", "suspend"))
+    await mailroom.consume(restriction("profile", "club"))
+    assert not any("restricted" in text for _, text, _ in await mailroom.flush())
+
+    await mailroom.consume(restriction("profile", "club", "suspend"))
+    await mailroom.consume(messages.EventCancelled(event_id="e"))
+    assert not any("restricted" in text for _, text, _ in await mailroom.flush())

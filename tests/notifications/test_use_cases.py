@@ -90,7 +90,7 @@ class Context:
             profiles=Replica(self.database),
             email_queue=EmailQueue(self.database),
             subscriptions=Subscriptions(self.database),
-            restrictions=Restrictions(),
+            restrictions=Restrictions(self.database),
             transaction=self.database.transaction,
         )
         use_cases = build_use_cases(self.stores, self.sockets, self.clock)

@@ -134,10 +134,11 @@ class ConversationUseCases:
     ) -> Sequence[Summary]:
         """Suggest users to start a conversation with, excluding blocked and hidden users.
 
-        Members get organizations. An organization gets its followers and ticket buyers.
+        Members get organizations. An organization gets its followers and ticket buyers. A hidden
+        account gets none, because it cannot start a conversation.
         """
         search_name = texts.folded(name)
-        if name.strip() and not search_name:
+        if (name.strip() and not search_name) or user_id in self.restrictions.active.hidden_users:
             return ()
         user = (await self.access.load_parties(user_id))[0]
         blocks = await self.blocks.list_for_user(user_id)

@@ -404,6 +404,9 @@ class EventUseCases:
                 return "cancelled"
             if expected not in {None, status := event.status_at(self.clock())}:
                 raise ConflictError(f"ifStatus: the event is {status.value}", field="ifStatus")
+            if status is not Status.PUBLISHED:
+                # A suspended account may cancel, but may not remove what a case is about.
+                self.restrictions.active.check_not_suspended(caller.user_id)
             if status in ENDED and not is_known_unsold:
                 if not event.is_archived:
                     await self.events.save(event.next(is_archived=True, invited_ids=()))

@@ -27,7 +27,7 @@ from services.events.http.schemas import (
 )
 from services.kit.caching.response_cache import cacheable, invalidating
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, IdempotencyKey, Visitor
+from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, IdempotencyKey, Visitor
 from services.kit.http.multipart import file_limit, json_part
 from services.kit.http.schemas import Confirmation
 from services.kit.http.teams import team_permission
@@ -192,7 +192,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 409, 503),
         summary="Cancel, archive or delete an event",
-        opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND),
+        opt={**team_permission(Permission.EDIT_EVENTS, Permission.REFUND), **ALLOWS_SUSPENDED},
         operation_id="deleteEvent",
         legacy=True,
     )

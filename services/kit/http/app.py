@@ -66,6 +66,8 @@ SHOWS_PRIVATE_DATA = MappingProxyType({"shows_private_data": True})
 DEFERS_SESSION_CHECK = MappingProxyType({"defers_session_check": True})
 # Route option: a suspended account may call this route although it modifies data.
 ALLOWS_SUSPENDED = MappingProxyType({"allows_suspended": True})
+# Route option: a suspended account may not call this route although it only reads.
+DENIES_SUSPENDED = MappingProxyType({"denies_suspended": True})
 
 AnyRequest = Request[Any, Any, Any]
 AnyConnection = ASGIConnection[Any, Any, Any, Any]
@@ -98,15 +100,18 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
 
 
 def _check_suspension(connection: AnyConnection, handler: HTTPRouteHandler) -> None:
-    """Deny a suspended account's writes, and everything that it would do for a team."""
+    """Deny a suspended account's writes and exports, and everything that it would do for a team."""
     # The media service has no copy of the restrictions, and accepts writes only from services.
     restrictions: Restrictions | None = connection.app.state.get("restrictions")
     if restrictions is None:
         return
     caller: Identity = connection.scope["auth"]
     restrictions.active.check_not_suspended(caller.actor_id)
-    if not (handler.http_methods <= SAFE_METHODS or handler.opt.get("allows_suspended")):
+    is_read = handler.http_methods <= SAFE_METHODS and not handler.opt.get("denies_suspended")
+    if not (is_read or handler.opt.get("allows_suspended")):
         restrictions.active.check_not_suspended(caller.user_id)
+    if caller.user_id in restrictions.active.suspended_users:
+        connection.scope["auth"] = msgspec.structs.replace(caller, is_suspended=True)
 
 
 async def administrators_only(connection: AnyConnection, _: BaseRouteHandler) -> None:

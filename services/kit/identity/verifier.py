@@ -47,6 +47,7 @@ class Identity(msgspec.Struct, frozen=True):
         has_second_factor: The user signed in with a second factor (``amr``, RFC 8176).
         email: The token's ``email`` claim. It proves nothing unless `has_verified_email` is set.
         has_stepped_up: The request has a valid step-up token (docs/adr/0092-step-up.md).
+        is_suspended: The account `user_id` is suspended. Only secured routes set this.
     """
 
     subject: str
@@ -63,6 +64,7 @@ class Identity(msgspec.Struct, frozen=True):
     has_second_factor: bool = False
     email: str = ""
     has_stepped_up: bool = False
+    is_suspended: bool = False
 
     @property
     def verified_email(self) -> str | None:

@@ -24,7 +24,9 @@ from services.notifications.application.ports import (
     Notifications,
 )
 from services.notifications.domain import (
+    HIDDEN,
     REMINDER_LEAD_TIME,
+    RESTORED,
     TRANSACTIONAL_FOR_BUYERS,
     Announcement,
     Event,
@@ -134,6 +136,27 @@ class AnnouncementUseCases:
             await self.announcements.remove(event_id, kind)
             await self.notifications.delete_by_kind(kind, event_id)
 
+    async def visibility_changed(
+        self, events: Mapping[str, Event], outcome: str, measure_version: int
+    ) -> None:
+        """Queue emails to the ticket holders of events that moderation has hidden or restored."""
+        announcements = []
+        for event_id, event in events.items():
+            # A pod of release 0.2.0 announces a change of the event, and needs all its fields.
+            change: payloads.EventChangeMetadata = {
+                "eventId": event_id,
+                "eventName": event.name,
+                **_time_and_place(event),
+                "before": _time_and_place(event),
+                "version": 0,
+            }
+            metadata = {**change, "outcome": outcome}
+            key = f"{outcome}:{measure_version}"
+            announcements.append(
+                new_announcement("event-changed", event_id, metadata, [event_id], self.clock(), key)
+            )
+        await self.announcements.insert(*announcements)
+
     async def event_cancelled(self, event_id: str, version: int) -> None:
         """Mark an event as cancelled and announce the cancellation."""
         after = await self.events.put(event_id, Event(status="CANCELLED"), version)
@@ -205,7 +228,7 @@ class AnnouncementUseCases:
             await self._deliver_unless_blocked(notifications, announcement.subject_id)
         elif announcement.type == "organizer-message":
             await self._deliver_to_ticket_holders(notifications, announcement)
-        else:
+        elif announcement.metadata.get("outcome") not in {HIDDEN, RESTORED}:
             await self.notifier.deliver(notifications)
         is_last = len(user_ids) < BATCH
         if (

@@ -206,6 +206,10 @@ class Events(Replica[Event], Protocol):
         """Return the published events that start between two UTC times, keyed by event ID."""
         ...
 
+    async def published_by(self, creator_id: str) -> Mapping[str, Event]:
+        """Return a creator's published events, keyed by event ID."""
+        ...
+
     async def detach_events(self, creator_id: str) -> Sequence[str]:
         """Remove a creator from a small batch of events, and return the IDs of the events."""
         ...

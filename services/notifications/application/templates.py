@@ -27,6 +27,7 @@ from services.notifications.application.translations import (
 from services.notifications.domain import (
     COMPLIMENTARY,
     GROUPED,
+    HIDDEN,
     PAYOUT,
     RESALE,
     TRANSFER_EMAIL_KINDS,
@@ -336,7 +337,7 @@ def _page_path(item: Item) -> str:
         return "organizer/payouts"
     if item.kind == "waiting-list-offer":
         return f"events/{item.metadata['eventId']}/tickets"
-    if item.kind in TICKET_PAGE_KINDS:
+    if item.kind in TICKET_PAGE_KINDS or item.metadata.get("outcome") == HIDDEN:
         return "tickets"
     if order_id := item.metadata.get("orderId"):
         is_own_sale = item.kind == "payment-disputed" and item.metadata.get("isOrganizer")

@@ -9,11 +9,13 @@ from datetime import datetime, timedelta
 
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.guest_buyers import is_guest_buyer, order_id_of
+from services.contracts.moderation import TargetType
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Restrictions
 from services.notifications.application import templates
 from services.notifications.application.deliveries import DELIVERIES
+from services.notifications.application.moderation import is_hidden
 from services.notifications.application.ports import (
     Contacts,
     EmailQueue,
@@ -26,8 +28,10 @@ from services.notifications.application.ports import (
 from services.notifications.domain import (
     COMPLIMENTARY,
     GUEST_CODE,
+    HIDDEN,
     MODERATION_NOTICE,
     PAYOUT,
+    RESTORED,
     TEAM_INVITATION,
     Event,
     Notification,
@@ -74,7 +78,8 @@ class TransactionalEmails:
             if due_at is not None and due_at > self.clock():
                 await self.queue.postpone(notification.id, due_at)
                 return True
-            if due_at is None or self.mailer is None or self._is_hidden(notification):
+            is_void = self._is_hidden(notification) or await self._is_outdated(notification, event)
+            if due_at is None or self.mailer is None or is_void:
                 outcome = "skipped"
             else:
                 is_sent = await self._send(self.mailer, notification, event)
@@ -106,6 +111,20 @@ class TransactionalEmails:
             metadata = notification.metadata
             return active.hides_event(metadata["eventId"], metadata["creatorId"])
         return notification.type == TEAM_INVITATION and notification.user_id in active.hidden_users
+
+    async def _is_outdated(self, notification: Notification, event: Event | None) -> bool:
+        """Return whether an email says that an event is hidden or restored, and is now wrong."""
+        outcome = notification.metadata.get("outcome")
+        if outcome not in {HIDDEN, RESTORED}:
+            return False
+        if event is None or event.status == "CANCELLED":
+            return True
+        targets = {
+            TargetType.EVENT: notification.metadata["eventId"],
+            TargetType.PROFILE: event.creator_id,
+        }
+        hidden = [await is_hidden(self.restrictions, *target) for target in targets.items()]
+        return any(hidden) != (outcome == HIDDEN)
 
     async def _send(self, mailer: Mailer, notification: Notification, event: Event | None) -> bool:
         metadata = notification.metadata
@@ -184,7 +203,8 @@ def _due_at(notification: Notification, event: Event | None) -> datetime | None:
     """Return the earliest time to send an email, or None if a later email supersedes it."""
     if notification.type == PAYOUT and notification.metadata["outcome"] == "debt":
         return debt_email_due_at(notification.created_at)
-    if notification.type != "event-changed" or event is None or event.change_email is None:
+    is_change = notification.type == "event-changed" and "outcome" not in notification.metadata
+    if not is_change or event is None or event.change_email is None:
         return notification.created_at
     if event.status == "CANCELLED" or notification.metadata["version"] < event.change_email.version:
         return None

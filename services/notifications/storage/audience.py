@@ -25,6 +25,8 @@ ANNOUNCEMENTS = "announcements"
 MAX_SUBJECTS = 10_000
 # Query limit, well above the number of events that start within the reminder period.
 MAX_STARTING = 10_000
+# Query limit, well above the number of upcoming events of a real organizer.
+MAX_PUBLISHED = 1_000
 # Announcements are stored this long to detect duplicates.
 RETENTION = timedelta(days=30)
 INDEXES: mongo.Indexes = {
@@ -126,6 +128,12 @@ class MongoEvents(MongoReplica[Event]):
         """Return the published events that start between two UTC times, keyed by event ID."""
         query = {"status": "PUBLISHED", "date": {"$gt": first, "$lte": last}}
         rows = self._rows.find(query).limit(MAX_STARTING)
+        return {row["_id"]: msgspec.convert(row, Event) async for row in rows}
+
+    async def published_by(self, creator_id: str) -> Mapping[str, Event]:
+        """Return a creator's next `MAX_PUBLISHED` published events, keyed by event ID."""
+        query = {"creatorId": creator_id, "status": "PUBLISHED"}
+        rows = self._rows.find(query, session=mongo.session()).sort("date").limit(MAX_PUBLISHED)
         return {row["_id"]: msgspec.convert(row, Event) async for row in rows}
 
     async def detach_events(self, creator_id: str) -> Sequence[str]:

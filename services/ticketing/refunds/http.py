@@ -153,7 +153,10 @@ class RefundController(Controller):
         status_code=200,
         responses=documented(400, 401, 403, 404, 409, 422, 503),
         summary="Refund an order",
-        opt=team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
+        opt={
+            **team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
+            **ALLOWS_SUSPENDED,
+        },
         operation_id="refundOrder",
     )
     async def refund(

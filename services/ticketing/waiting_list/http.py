@@ -9,7 +9,13 @@ from msgspec import Meta
 
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import Parameters, described, documented
-from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, reject_unknown_parameters
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    DENIES_SUSPENDED,
+    Caller,
+    reject_unknown_parameters,
+)
 from services.kit.http.paging import cursor_window
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.kit.http.teams import team_permission
@@ -234,7 +240,7 @@ class WaitingListController(Controller):
         "/events/{event_id:str}/waiting-list",
         responses=documented(400, 401, 403, 404, 503),
         summary="Get an event's waiting list",
-        opt=team_permission(Permission.READ_ORDERS),
+        opt={**team_permission(Permission.READ_ORDERS), **DENIES_SUSPENDED},
         operation_id="getWaitingList",
     )
     async def overview(

@@ -117,6 +117,7 @@ class MembershipView(View, frozen=True, kw_only=True):
     ]
     event_ids: EventIds
     joined_at: JoinedAt
+    is_suspended: Annotated[bool | None, about("True while the organization is suspended.")] = None
 
 
 class MembershipList(View, frozen=True):
@@ -163,7 +164,11 @@ def invitation_view(invitation: Invitation) -> TeamInvitationView:
 
 
 def membership_view(
-    member: Member, organization: User, urls: PublicUrls, strict_ids: Collection[str]
+    member: Member,
+    organization: User,
+    urls: PublicUrls,
+    strict_ids: Collection[str],
+    suspended_ids: Collection[str] = (),
 ) -> MembershipView:
     """Convert a membership. `strict_ids` are the organizations that require a second factor."""
     return MembershipView(
@@ -175,6 +180,7 @@ def membership_view(
         requires_second_factor=organization.id in strict_ids,
         event_ids=_event_ids(member.access),
         joined_at=instant_text(member.joined_at),
+        is_suspended=organization.id in suspended_ids or None,
     )
 
 

@@ -1,6 +1,7 @@
 """HTTP routes for teams, invitations and memberships."""
 
 from litestar import Controller, delete, get, post, put
+from litestar.datastructures import State
 from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody
 
@@ -12,7 +13,13 @@ from services.contracts.teams import (
     Permission,
 )
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, AnyRequest, Caller, reject_unknown_parameters
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    AnyRequest,
+    Caller,
+    reject_unknown_parameters,
+)
 from services.kit.http.personal_data import check_service
 from services.kit.http.teams import team_permission
 from services.users.application.invitations import InvitationUseCases
@@ -119,7 +126,7 @@ class TeamController(Controller):
 
     @delete(
         "/invitations/{invitation_id:str}",
-        opt=MANAGES_TEAM,
+        opt={**MANAGES_TEAM, **ALLOWS_SUSPENDED},
         responses=documented(400),
         operation_id="revokeTeamInvitation",
         summary="Revoke a team invitation",
@@ -156,7 +163,7 @@ class TeamController(Controller):
 
     @delete(
         "/members/{user_id:str}",
-        opt=MANAGES_TEAM,
+        opt={**MANAGES_TEAM, **ALLOWS_SUSPENDED},
         responses=documented(400, codes={403: ["step-up-required"]}),
         operation_id="removeTeamMember",
         summary="Remove a team member",
@@ -182,18 +189,25 @@ class MembershipController(Controller):
         operation_id="listMemberships",
         summary="List team memberships",
     )
-    async def list_memberships(self, caller: Caller, teams: Teams, urls: Urls) -> MembershipList:
+    async def list_memberships(
+        self, caller: Caller, teams: Teams, urls: Urls, state: State
+    ) -> MembershipList:
         """Return the organizations that the caller can act for, with the caller's permissions."""
         memberships = await teams.memberships(caller)
         strict_ids = await teams.requiring_second_factor([member for member, _ in memberships])
+        suspended_ids = state.restrictions.active.suspended_users
         return MembershipList(
-            [team_schemas.membership_view(*pair, urls, strict_ids) for pair in memberships]
+            [
+                team_schemas.membership_view(*pair, urls, strict_ids, suspended_ids)
+                for pair in memberships
+            ]
         )
 
     @delete(
         "/memberships/{organization_id:str}",
         security=BEARER,
         responses=documented(400, codes={403: ["step-up-required"]}),
+        opt=ALLOWS_SUSPENDED,
         operation_id="leaveTeam",
         summary="Leave a team",
     )

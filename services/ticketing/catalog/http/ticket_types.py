@@ -16,7 +16,13 @@ from services.kit.caching.response_cache import (
     mark_public,
 )
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, Visitor, reject_unknown_parameters
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    Caller,
+    Visitor,
+    reject_unknown_parameters,
+)
 from services.kit.http.paging import page_from_total
 from services.kit.http.personal_data import check_service
 from services.kit.http.teams import team_permission
@@ -282,7 +288,7 @@ class EventController(Controller):
         security=BEARER,
         responses=documented(401, 403, 404, 409, 503),
         summary="Refund all tickets of an event",
-        opt=team_permission(Permission.REFUND),
+        opt={**team_permission(Permission.REFUND), **ALLOWS_SUSPENDED},
         operation_id="refundEvent",
     )
     async def refund(

@@ -6,6 +6,7 @@ from services.contracts.errors import ForbiddenError, NotFoundError
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Replica
 from services.ticketing.core.application.ports import Events, Orders
+from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import Event, User
 from services.ticketing.core.domain.orders import Order, OrderDetails
 
@@ -22,6 +23,13 @@ def check_buyer_or_seller(caller: Identity, order: Order, event: Event | None) -
     if not is_seller and not caller.is_account(order.user_id):
         raise ForbiddenError("orderId: belongs to another user")
     caller.check_event(order.event_id)
+
+
+def as_seen_by(caller: Identity, details: OrderDetails) -> OrderDetails:
+    """Remove the buyer and the attendees from an order if its organizer is suspended."""
+    if caller.is_suspended and not caller.is_account(details.order.user_id):
+        return OrderDetails(holders.without_names(details.order), User())
+    return details
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -43,4 +51,5 @@ class OrderUseCases:
         if order is None:
             raise NotFoundError("no such order")
         check_buyer_or_seller(caller, order, await self.events.get(order.event_id))
-        return OrderDetails(order, await self.users.get(order.user_id) or User())
+        buyer = await self.users.get(order.user_id) or User()
+        return as_seen_by(caller, OrderDetails(order, buyer))

@@ -52,6 +52,17 @@ def as_seen_by_payer(order: Order) -> Order:
     return replace(order, tickets=tickets)
 
 
+def without_names(order: Order) -> Order:
+    """Return what a suspended organizer sees of an order (ADR 96). Never store it.
+
+    Guest list entries and complimentary tickets are unchanged, since the organizer entered them.
+    """
+    if order.guest is not None:
+        return order
+    tickets = tuple(replace(ticket, attendee_name="") for ticket in order.tickets)
+    return replace(order, user_id=DELETED_USER_ID, tickets=tickets)
+
+
 def without_holder(order: Order, user_id: str) -> Order:
     """Return a copy in which the tickets that a deleted user received are anonymized."""
     tickets = tuple(

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 import msgspec
+from msgspec.structs import replace
 
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
@@ -56,11 +57,12 @@ class DoorReports:
         devices = await self.management.list_devices(caller, event_id)
         scans = await self.queries.page(event_id, window, only_conflicts=only_conflicts)
         earlier_ids = [scan.effect.conflicts_with for scan in scans if scan.effect.conflicts_with]
+        tickets = await self.queries.tickets({scan.ticket_id for scan in scans if scan.ticket_id})
+        if caller.is_suspended:
+            tickets = {key: replace(ticket, attendee_name="") for key, ticket in tickets.items()}
         return ScanList(
             page=page_from_lookahead(scans, window),
-            tickets=await self.queries.tickets(
-                {scan.ticket_id for scan in scans if scan.ticket_id}
-            ),
+            tickets=tickets,
             device_names={item.device.id: item.device.name for item in devices},
             earlier_scans=await self.log.get_many(earlier_ids),
         )

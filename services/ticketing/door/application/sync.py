@@ -49,6 +49,9 @@ class DeviceSync:
             device.id, session.now, unsent_scans=unsent_scans, clock_offset=clock_offset
         )
         scope = hashlib.sha256(f"{self.epoch()}:{device.id}".encode()).hexdigest()[:16]
+        if session.hides_names:
+            # Another scope causes a full sync, which removes the names and later restores them.
+            scope += "-nameless"
         position = _position(cursor or "", scope)
         if position is not None and position > await self.feed.head(device.event_id):
             position = None

@@ -195,7 +195,7 @@ def admission_view(admission: Admission, caller: Identity) -> AdmissionView:
     """Convert a check-in result to what the caller may see of it."""
     # The other event can belong to another organization, or be outside the member's event limit.
     is_hidden = caller.actor_id is not None and admission.rejection_reason == "other-event"
-    shows_name = caller.can(Permission.MANAGE_DOOR) and not is_hidden
+    shows_name = caller.can(Permission.MANAGE_DOOR) and not is_hidden and not caller.is_suspended
     return AdmissionView(
         ticket_id=admission.ticket.id,
         admitted=admission.rejection_reason is None,

@@ -266,7 +266,7 @@ class DoorTicketRow(View, frozen=True, kw_only=True):
     is_guest: Annotated[bool, about("For a lead, whether this is a guest list entry.")] = False
 
 
-def ticket_row(order: Order, ticket: Ticket, *, is_lead: bool) -> DoorTicketRow:
+def ticket_row(session: DeviceSession, order: Order, ticket: Ticket) -> DoorTicketRow:
     """Convert a ticket to what a device may know about it."""
     state = ticket_state(order, ticket)
     door = door_state(ticket)
@@ -280,12 +280,12 @@ def ticket_row(order: Order, ticket: Ticket, *, is_lead: bool) -> DoorTicketRow:
         scanned_at=to_millis(door.scanned_at) if door.scanned_at else None,
         gate_id=door.gate_id,
     )
-    if not is_lead:
+    if not session.device.is_lead:
         return row
     group = hashlib.sha256(f"{order.id}{ticket.holder_id or ''}".encode()).hexdigest()[:12]
     return msgspec.structs.replace(
         row,
-        name=ticket.attendee_name,
+        name=None if session.hides_names and not order.guest else ticket.attendee_name,
         group=group if _group_size(order, ticket) > 1 else None,
         is_guest=order.guest is not None and order.guest.kind == "guest-list",
     )
@@ -297,10 +297,7 @@ def _group_size(order: Order, ticket: Ticket) -> int:
 
 def ticket_rows(session: DeviceSession, *orders: Order) -> list[DoorTicketRow]:
     """Convert all tickets of the orders for a device."""
-    is_lead = session.device.is_lead
-    return [
-        ticket_row(order, ticket, is_lead=is_lead) for order in orders for ticket in order.tickets
-    ]
+    return [ticket_row(session, order, ticket) for order in orders for ticket in order.tickets]
 
 
 class DoorPairingView(View, frozen=True, kw_only=True):
@@ -341,7 +338,7 @@ def verdict_view(session: DeviceSession, result: ScanResult, server_time: int) -
     gate = assigned_gate(session.rules.gates, ticket.id, ticket.type_id)
     return DoorVerdictView(
         verdict=result.verdict,
-        ticket=ticket_row(order, ticket, is_lead=session.device.is_lead),
+        ticket=ticket_row(session, order, ticket),
         assigned_gate_id=gate.id if gate and session.rules.is_strict else None,
         order_size=_group_size(order, ticket),
         server_time=server_time,

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from services.kit.identity.verifier import Identity
 from services.ticketing.core.application.event_replica import get_event
+from services.ticketing.core.application.orders import as_seen_by
 from services.ticketing.core.application.ports import Events
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import OrderDetails
@@ -41,7 +42,8 @@ class OrganizerOrderUseCases:
             NotFoundError: no such event.
         """
         event_ids = await self._event_ids(caller, criteria)
-        return await self.queries.search(event_ids, criteria, after, limit)
+        items, position = await self.queries.search(event_ids, criteria, after, limit)
+        return OrderResults([as_seen_by(caller, details) for details in items], position)
 
     async def export(
         self, caller: Identity, criteria: OrderCriteria

@@ -11,7 +11,7 @@ from litestar.response import Stream
 
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.app import BEARER, DENIES_SUSPENDED, Caller, reject_unknown_parameters
 from services.kit.http.cursors import Cursors
 from services.kit.http.paging import page_size
 from services.kit.http.schemas import CursorPage, Date, NaiveTimestamp, View, about
@@ -157,7 +157,7 @@ class OrganizerOrderController(Controller):
         media_type=CSV,
         responses=documented(400, 401, 403, 404, 503),
         summary="Export orders as CSV",
-        opt=team_permission(Permission.READ_ORDERS, checks_event=True),
+        opt={**team_permission(Permission.READ_ORDERS, checks_event=True), **DENIES_SUSPENDED},
         operation_id="exportOrganizerOrders",
     )
     async def export(

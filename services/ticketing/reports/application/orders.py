@@ -7,6 +7,7 @@ from services.contracts.errors import NotFoundError
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Replica
+from services.ticketing.core.application.orders import as_seen_by
 from services.ticketing.core.application.ports import Events
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.orders import OrderDetails
@@ -40,7 +41,8 @@ class OrderLists:
             event.check_seller(caller.user_id)
         orders, total = await self.order_search.search(order_filter, window)
         buyers = await self.users.get_many([order.user_id for order in orders])
-        return [OrderDetails(order, buyers.get(order.user_id, User())) for order in orders], total
+        items = [OrderDetails(order, buyers.get(order.user_id, User())) for order in orders]
+        return [as_seen_by(caller, details) for details in items], total
 
     async def has_orders(self, event_id: str) -> bool:
         """Return whether tickets of an event are held or were ever sold."""

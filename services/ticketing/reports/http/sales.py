@@ -9,7 +9,7 @@ from litestar.response import Stream
 
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.app import BEARER, DENIES_SUSPENDED, Caller, reject_unknown_parameters
 from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
@@ -83,7 +83,7 @@ class SalesController(Controller):
         media_type=CSV,
         responses=documented(401, 403, 404, 503),
         summary="Export attendees as CSV",
-        opt=team_permission(Permission.MANAGE_DOOR),
+        opt={**team_permission(Permission.MANAGE_DOOR), **DENIES_SUSPENDED},
         operation_id="exportAttendees",
     )
     async def attendees_csv(
