@@ -48,6 +48,7 @@ def build_use_cases(stores: Stores, limits: Limits, clock: Clock = utc_now) -> U
     changes = MessageChanges(
         conversations=stores.conversations,
         messages=stores.messages,
+        retained=stores.retained,
         restrictions=stores.restrictions,
         outbox=stores.outbox,
         clock=clock,
@@ -60,6 +61,7 @@ def build_use_cases(stores: Stores, limits: Limits, clock: Clock = utc_now) -> U
         contacts=stores.contacts,
         conversations=stores.conversations,
         messages=stores.messages,
+        retained=stores.retained,
         restrictions=stores.restrictions,
         outbox=stores.outbox,
         transaction=stores.group_commit,
@@ -81,6 +83,8 @@ def build_use_cases(stores: Stores, limits: Limits, clock: Clock = utc_now) -> U
         contacts=stores.contacts,
         conversations=stores.conversations,
         messages=stores.messages,
+        retained=stores.retained,
+        clock=clock,
     )
     return UseCases(
         access=access,
@@ -128,6 +132,7 @@ def build(settings: Settings) -> Service:
             conversations=use_cases.conversations,
             pictures=pictures,
         ),
+        jobs={"picture expiry": pictures.run_expiry},
         indexes=INDEXES,
         recovery_handlers={PICTURE: pictures.owned.recover},
     )

@@ -1,7 +1,9 @@
 """Chat entities and the rules for participants, message content and editing."""
 
 import uuid
+from collections.abc import Sequence
 from datetime import datetime, timedelta
+from textwrap import indent
 from typing import Literal
 
 import msgspec
@@ -17,6 +19,8 @@ ORGANIZATION = "organization"
 MEMBER = "member"
 # How long after sending a message can be edited or deleted.
 EDIT_WINDOW = timedelta(minutes=15)
+# A report contains every version of a message, so their number is limited.
+MAX_EDITS = 10
 UNANSWERED_WINDOW = timedelta(days=1)
 _MESSAGE_IDS = uuid.UUID("6f0c1f0e-3c1b-5d52-9a53-0f3ab5d9c8a1")
 
@@ -133,7 +137,7 @@ class Message(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
     @property
     def picture_key(self) -> str | None:
         """The picture's key in the media service, or None if the message has no picture."""
-        return f"messages/{self.id}/{NAMES['messages']}.jpg" if self.has_picture else None
+        return _picture_key(self.id) if self.has_picture else None
 
     def edited(self, content: str, now: datetime) -> "Message":
         """Return a copy of the message with new content."""
@@ -151,6 +155,44 @@ class Message(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
         if now - self.created_at > EDIT_WINDOW:
             minutes = int(EDIT_WINDOW.total_seconds()) // 60
             raise ConflictError(f"a message can be changed for {minutes} minutes only")
+
+
+Removal = Literal["edit", "deletion", "erasure"]
+
+
+class RetainedMessage(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """What a sender has removed from a message, stored so that the recipient can report it.
+
+    Attributes:
+        texts: the removed versions of the text, oldest first.
+        removal: the last removal. "erasure" is the deletion of the sender's account.
+    """
+
+    id: str
+    conversation_id: str
+    sender_id: str
+    created_at: datetime
+    texts: tuple[str, ...]
+    removal: Removal
+    has_picture: bool = False
+
+    @property
+    def picture_key(self) -> str | None:
+        """The picture's key in the media service, or None if no picture is retained."""
+        return _picture_key(self.id) if self.has_picture else None
+
+
+def _picture_key(message_id: str) -> str:
+    return f"messages/{message_id}/{NAMES['messages']}.jpg"
+
+
+def report_text(versions: Sequence[str]) -> str:
+    """Join the versions of a message. They are quoted, so that a sender cannot forge a heading."""
+    if len(versions) == 1:
+        return versions[0]
+    return "\n\n".join(
+        f"Version {number}:\n{indent(text, '> ')}" for number, text in enumerate(versions, start=1)
+    )
 
 
 def ordered_party_ids(sender: Party, recipient: Party) -> tuple[str, str]:

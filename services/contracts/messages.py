@@ -788,10 +788,16 @@ class MessageUpdated(MessageChanged, frozen=True, kw_only=True, rename="camel"):
 
 
 class MessageDeleted(MessageChanged, frozen=True, kw_only=True, rename="camel"):
-    """A chat message was deleted."""
+    """A chat message was deleted.
+
+    If ``retainsPicture`` is set, the recipient can still report the message. The chat service then
+    deletes the picture when the reporting period ends.
+    """
 
     routing_key: ClassVar[str] = "chat.message.deleted"
     deleted_field: ClassVar[str] = "message_id"
+
+    retains_picture: bool = False
 
 
 class RetainedData(msgspec.Struct, frozen=True, kw_only=True):
@@ -843,6 +849,15 @@ class HiddenPicturesUpdated(Message, frozen=True, kw_only=True, rename="camel"):
     list_id: str
     user_ids: list[str]
     event_ids: list[str]
+
+
+class VerificationRequested(Message, frozen=True, kw_only=True, rename="camel"):
+    """An organization has entered the queue of sellers that wait for an administrator's review."""
+
+    routing_key: ClassVar[str] = "payments.verification.requested"
+    subject_fields: ClassVar[tuple[str, ...]] = ("organization_id",)
+
+    organization_id: str
 
 
 class NoticeCreated(Message, frozen=True, kw_only=True, rename="camel"):
@@ -967,6 +982,7 @@ MESSAGES: tuple[type[Message], ...] = (
     TeamMemberInvited,
     RestrictionUpdated,
     HiddenPicturesUpdated,
+    VerificationRequested,
     NoticeCreated,
     ActionAudited,
     WaitingListEntryUpdated,

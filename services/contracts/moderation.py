@@ -1,6 +1,7 @@
 """Moderation measures, and the internal endpoints that moderation uses (ADR 76)."""
 
 from collections.abc import Iterable
+from datetime import timedelta
 from enum import StrEnum
 from typing import Final
 
@@ -12,6 +13,8 @@ from services.contracts.errors import ForbiddenError
 SNAPSHOT_PATH: Final = "/internal/snapshots/{target_id}"
 # Served by the users service.
 NOTICE_EMAIL_PATH: Final = "/internal/moderation/notices/{notice_id}/email"
+# How long after sending a chat message can be reported, even if its sender removes it (ADR 96).
+REPORTING_PERIOD: Final = timedelta(days=14)
 
 
 class TargetType(StrEnum):

@@ -43,7 +43,8 @@ async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery
 
 @subscriptions.on(MessageDeleted)
 async def _message_deleted(use_cases: UseCases, message: MessageDeleted, _: Delivery) -> None:
-    await use_cases.erasure.erase("messages", message.message_id)
+    if not message.retains_picture:
+        await use_cases.erasure.erase("messages", message.message_id)
 
 
 @subscriptions.on(EventPublished)

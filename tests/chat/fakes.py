@@ -7,10 +7,19 @@ from operator import attrgetter
 
 from msgspec.structs import replace
 
-from fakes import Database, Replica, Table
-from services.chat.domain import Contact, Conversation, Message, Party, User
+from fakes import Clock, Database, Replica, Table
+from services.chat.domain import (
+    Contact,
+    Conversation,
+    Message,
+    Party,
+    Removal,
+    RetainedMessage,
+    User,
+)
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import DELETED_USER_ID
+from services.contracts.moderation import REPORTING_PERIOD
 from services.kit.http.paging import Window
 
 
@@ -121,6 +130,12 @@ class Messages:
         matches = [row for row in self.rows.values() if row.sender_id == user_id]
         return [row for row in matches if row.has_picture]
 
+    async def take_sent_since(self, user_id: str, since: datetime) -> Sequence[Message]:
+        recent = [row async for row in self.iter_sent_by(user_id) if row.created_at > since]
+        for row in recent:
+            del self.rows[row.id]
+        return recent
+
     async def erase_user(self, user_id: str) -> int:
         for row in list(self.rows.values()):
             if row.unread_by == user_id:
@@ -129,6 +144,49 @@ class Messages:
         for message_id in owned:
             del self.rows[message_id]
         return len(owned)
+
+
+class RetainedMessages:
+    def __init__(self, database: Database, clock: Clock) -> None:
+        self.rows: Table[RetainedMessage] = Table(database)
+        self._clock = clock
+
+    def _reportable(self) -> list[RetainedMessage]:
+        since = self._clock() - REPORTING_PERIOD
+        return [row for row in self.rows.values() if row.created_at > since]
+
+    async def add(self, messages: Sequence[Message], removal: Removal) -> None:
+        for message in messages:
+            earlier = self.rows.get(message.id)
+            self.rows[message.id] = RetainedMessage(
+                id=message.id,
+                conversation_id=message.conversation_id,
+                sender_id=message.sender_id,
+                created_at=message.created_at,
+                texts=(*(earlier.texts if earlier else ()), message.content),
+                removal=removal,
+                has_picture=message.has_picture and removal != "edit",
+            )
+
+    async def get(self, message_id: str) -> RetainedMessage | None:
+        return next((row for row in self._reportable() if row.id == message_id), None)
+
+    async def page_deleted(
+        self, conversation_id: str, recipient_id: str, window: Window, *, exclude: Collection[str]
+    ) -> Sequence[RetainedMessage]:
+        raise NotImplementedError("tested on a real database")
+
+    async def iter_sent_by(self, user_id: str) -> AsyncIterator[RetainedMessage]:
+        for row in self._reportable():
+            if row.sender_id == user_id:
+                yield row
+
+    async def find_expired_picture(self) -> str | None:
+        expired = [row for row in self.rows.values() if row not in self._reportable()]
+        return next((row.id for row in expired if row.has_picture), None)
+
+    async def remove(self, message_id: str) -> None:
+        del self.rows[message_id]
 
 
 class Conversations:
@@ -195,9 +253,13 @@ class Conversations:
         matches = {key: self._messages.of(key, exclude) for key in conversation_ids}
         return {key: messages[0] for key, messages in matches.items() if messages}
 
-    async def erase_user(self, user_id: str) -> tuple[int, int]:
+    async def erase_user(self, user_id: str, now: datetime) -> tuple[int, int]:
         owned = self._of_user(user_id)
-        retained = [row for row in owned if self._messages.of(row.id)]
+        retained = [
+            row
+            for row in owned
+            if self._messages.of(row.id) or now - row.updated_at < REPORTING_PERIOD
+        ]
         for row in owned:
             del self.rows[row.id]
         for row in retained:

@@ -41,6 +41,7 @@ async def _start(scene: Scene, route_case: RouteCase) -> Call:
 
 @request("chat GET /users/{user_id}/conversations/{conversation_id}")
 @request("chat GET /users/{user_id}/conversations/{conversation_id}/messages")
+@request("chat GET /users/{user_id}/conversations/{conversation_id}/deleted-messages")
 @request("chat PATCH /users/{user_id}/conversations/{conversation_id}/read")
 @request("chat POST /users/{user_id}/conversations/{conversation_id}/messages")
 async def _in_a_conversation(scene: Scene, route_case: RouteCase) -> Call:
@@ -71,8 +72,9 @@ async def _picture(scene: Scene, route_case: RouteCase) -> Call:
     sent = await _change(scene, route_case)
     path = f"{sent.path}/picture"
     files = {"picture": ("p.jpg", picture())}
-    attached = await scene.client.chat("PUT", path, headers=scene.owner.auth, files=files)
-    assert attached.status_code == 200, attached.text
+    if route_case.method == "GET":
+        attached = await scene.client.chat("PUT", path, headers=scene.owner.auth, files=files)
+        assert attached.status_code == 200, attached.text
     return Call(path, {"files": files})
 
 

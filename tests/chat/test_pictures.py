@@ -1,14 +1,15 @@
 """Access control and deletion of chat picture attachments."""
 
 import io
+from datetime import UTC, datetime
 
 from PIL import Image
 
-from client import eventually, picture
+from client import picture
 from in_process.backend import Backend
 
 
-async def test_picture_is_private_to_participants_and_deleted_with_message(
+async def test_picture_is_private_to_participants_and_deleted_after_reporting_period(
     backend: Backend,
 ) -> None:
     club = await backend.register("organization")
@@ -42,7 +43,18 @@ async def test_picture_is_private_to_participants_and_deleted_with_message(
         stored = await backend.media("GET", f"/internal/pictures/{key}", headers=service)
         return stored.status_code == 404
 
-    assert not await is_deleted()
     deleted = await backend.chat("DELETE", f"/users/{anna.id}/{message_path}", headers=anna.auth)
     assert deleted.status_code == 204, deleted.text
-    await eventually(is_deleted)
+    await backend.drain()
+    url = f"/users/{club.id}/{message_path}/picture"
+    assert (await backend.chat("GET", url, headers=club.auth)).status_code == 404
+    pictures = backend.dependency("chat", "pictures")
+    await pictures.expire_next()
+    assert not await is_deleted()
+
+    retained = backend.databases["chat"]["retained_messages"]
+    long_ago = datetime(2020, 1, 1, tzinfo=UTC)
+    await retained.update_one({"_id": sent["id"]}, {"$set": {"createdAt": long_ago}})
+    await pictures.expire_next()
+    assert await is_deleted()
+    assert await retained.find_one({"_id": sent["id"]}) is None

@@ -148,7 +148,7 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
     assert [message.content for message in thread.page.items] == ["Benvenuti", "Ciao"]
     assert await conversations.unread(ANNA, "anna") == 0
     await messages.delete_message(CLUB, "club", chat, reply.id)
-    assert len([line async for line in data.export("club")]) == 9
+    assert len([line async for line in data.export("club")]) == 11
     await database.transaction(lambda: data.erase("anna"))
     assert (await conversations.page(CLUB, "club", ALL)).items == []
     RECORDER.on = False

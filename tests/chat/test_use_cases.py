@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from chat.fakes import Contacts, Conversations, Messages, RateCounters, Users
+from chat.fakes import Contacts, Conversations, Messages, RateCounters, RetainedMessages, Users
 from fakes import (
     ANOTHER_PICTURE,
     PICTURE,
@@ -20,7 +20,7 @@ from fakes import (
 from services.chat import messaging
 from services.chat.app import build_use_cases
 from services.chat.application.pictures import PictureUseCases
-from services.chat.domain import MAX_CONTENT, Limits, Message
+from services.chat.domain import MAX_CONTENT, MAX_EDITS, Limits, Message
 from services.chat.storage.stores import Stores
 from services.contracts import messages as contracts
 from services.contracts.errors import (
@@ -82,6 +82,7 @@ class Context:
             contacts=Contacts(self.database),
             conversations=Conversations(self.database, self.stored),
             messages=self.stored,
+            retained=RetainedMessages(self.database, self.clock),
             rate_counters=RateCounters(),
             restrictions=Restrictions(),
             outbox=self.outbox,
@@ -246,12 +247,35 @@ async def test_picture_is_private_to_participants_and_deleted_with_account(
     for caller, user_id in ((CLUB, "club"), (BRUNO, "anna")):
         with pytest.raises(ForbiddenError):
             await context.pictures.attach(caller, user_id, *ids, ANOTHER_PICTURE)
+    with pytest.raises(ConflictError, match="already has a picture"):
+        await context.pictures.attach(ANNA, "anna", *ids, ANOTHER_PICTURE)
     await context.consume(BlockCreated(blocker_id="club", blocked_id="anna"))
     with pytest.raises(ForbiddenError):
         await context.pictures.attach(ANNA, "anna", *ids, ANOTHER_PICTURE)
     await context.consume(UserDeleted(id="anna"))
     deleted = [item.message_id for item in context.messages_out if isinstance(item, MessageDeleted)]
     assert deleted == [sent.id]
+    assert not await context.pictures.expire_next()
+    assert (await context.messages.snapshot(sent.id, "club")).picture_key
+
+    context.clock.advance(days=14)
+    with pytest.raises(NotFoundError):
+        await context.messages.snapshot(sent.id, "club")
+    assert await context.pictures.expire_next()
+    assert await context.pictures.pictures.content(sent.id) is None
+
+
+async def test_report_contains_every_version_of_an_edited_message(context: Context) -> None:
+    chat = await context.start(ANNA, "club")
+    sent = await context.send(ANNA, chat, "A threat")
+    for number in range(MAX_EDITS):
+        await context.messages.edit(ANNA, "anna", chat, sent.id, f"Ciao {number}")
+    with pytest.raises(ConflictError, match="10 times"):
+        await context.messages.edit(ANNA, "anna", chat, sent.id, "Ciao")
+
+    text = (await context.messages.snapshot(sent.id, "club")).text
+    assert text.startswith("Version 1:\n> A threat\n")
+    assert text.endswith("Version 11:\n> Ciao 9")
 
 
 async def test_message_event_id_is_validated_and_published(context: Context) -> None:
@@ -422,7 +446,7 @@ async def test_user_deletion_removes_only_that_users_messages(context: Context) 
         await context.consume(UserDeleted(id=user_id))
     report = context.messages_out[-2]
     assert isinstance(report, UserErased)
-    assert (report.removed["messages"], report.retained[0].count) == (1, 1)
+    assert {records.kind: records.count for records in report.retained}["recent messages"] == 1
     assert await context.unread(CLUB) == 0
     page = await context.conversations.page(CLUB, "club", ALL)
     assert [(item.id, item.member.id, item.member.user.name) for item in page.items] == [

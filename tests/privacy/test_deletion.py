@@ -68,7 +68,8 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     removed = {"drafts": 1, "collaborations": 1, "feed preferences": 4, "profile copies": 1}
     assert reports["events"]["removed"] == removed | {"calendar addresses": 1, "saved venues": 1}
     assert reports["interactions"]["removed"]["follows"] == 3
-    assert reports["chat"]["removed"]["messages"] == reports["chat"]["retained"][0]["count"] == 1
+    retained_chat = {entry["kind"]: entry["count"] for entry in reports["chat"]["retained"]}
+    assert retained_chat == {"conversations": 1, "recent messages": 1}
     assert reports["notifications"]["removed"]["notifications"] > 0
     for kind in ("seller details", "waiting list entries", "ticket transfers", "promoters"):
         assert reports["ticketing"]["removed"][kind] == 1
@@ -130,7 +131,7 @@ async def _remaining_traces(product: Client, populated: PopulatedAccount) -> lis
     """Return the remaining traces of a user, except those that are retained by design.
 
     The outbox retains the user ID for a week. The erasure intent retains it for a minute, until the
-    follow-up pass.
+    follow-up pass. Recent chat messages remain reportable.
     """
     person = populated.person
     traces = await Traces(product.servers, populated.texts).everywhere()
@@ -145,6 +146,7 @@ async def _remaining_traces(product: Client, populated: PopulatedAccount) -> lis
         )
         for collection in ("outbox", "intents")
     }
+    allowed |= {f"chat_db.retained_messages: {text}" for text in (person.id, populated.chat_text)}
     return [trace for trace in traces if trace not in allowed]
 
 

@@ -73,9 +73,14 @@ async def of_events(data: Any) -> Mapping[str, int]:
 
 
 async def of_chat(data: Any) -> Mapping[str, int]:
+    sent_at = NOW - timedelta(days=15)  # More recent messages would be retained for reports.
     for other_id in (*MANY, *SOME):
-        opened = await data.conversations.open((DELETED_ID, other_id), NOW)
-        fields: dict[str, Any] = {"conversation_id": opened.id, "content": "c", "created_at": NOW}
+        opened = await data.conversations.open((DELETED_ID, other_id), sent_at)
+        fields: dict[str, Any] = {
+            "conversation_id": opened.id,
+            "content": "c",
+            "created_at": sent_at,
+        }
         own = Message(
             id=other_id, number=1, sender_id=DELETED_ID, has_picture=other_id in SOME, **fields
         )

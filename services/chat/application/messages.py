@@ -9,9 +9,9 @@ import msgspec
 from services.chat import domain
 from services.chat.application.access import ConversationAccess
 from services.chat.application.message_changes import MessageChanges
-from services.chat.application.ports import Contacts, Conversations, Messages
+from services.chat.application.ports import Contacts, Conversations, Messages, RetainedMessages
 from services.chat.application.rate_limits import RateLimits
-from services.chat.domain import Message, Party
+from services.chat.domain import Message, Party, RetainedMessage
 from services.contracts.errors import ForbiddenError, InvalidError, KeyReusedError, NotFoundError
 from services.contracts.messages import MessageCreated
 from services.contracts.moderation import Snapshot
@@ -48,6 +48,7 @@ class MessageUseCases:
     contacts: Contacts
     conversations: Conversations
     messages: Messages
+    retained: RetainedMessages
     restrictions: Restrictions
     outbox: Outbox
     transaction: Transaction
@@ -187,7 +188,7 @@ class MessageUseCases:
             ForbiddenError: the caller is not the sender, or the recipient is deleted or blocked.
             InvalidError: the content or conversation ID is invalid.
             NotFoundError: the conversation or message does not exist.
-            ConflictError: the message is older than 15 minutes.
+            ConflictError: the message is older than 15 minutes, or was edited too often.
             TooManyRequestsError: the sender exceeded a rate limit.
         """
         caller.check_self(user_id)
@@ -198,6 +199,8 @@ class MessageUseCases:
 
         async def work() -> Message:
             message = await self.changes.get_editable(user_id, conversation_id, message_id)
+            if text != message.content:
+                await self.changes.retain_version(message)
             edited = message.edited(text, self.clock())
             await self.changes.store_change(edited)
             return edited
@@ -220,8 +223,7 @@ class MessageUseCases:
 
         async def work() -> None:
             message = await self.changes.get_editable(user_id, conversation_id, message_id)
-            await self.messages.remove(message)
-            await self.changes.publish_deletion(message)
+            await self.changes.delete(message, "deletion")
 
         await self.transaction(work)
 
@@ -254,20 +256,36 @@ class MessageUseCases:
         }
         return Thread(page, parties, user_id)
 
+    async def page_deleted(
+        self, caller: Identity, user_id: str, conversation_id: str, window: Window
+    ) -> Page[RetainedMessage]:
+        """Return the deleted messages that a user received and can report. Raises like `page`."""
+        caller.check_self(user_id)
+        conversation = await self.access.conversation(conversation_id)
+        conversation.partner(user_id)
+        hidden_ids = self.restrictions.active.hidden_messages
+        items = await self.retained.page_deleted(
+            conversation.id, user_id, window, exclude=hidden_ids
+        )
+        return page_from_lookahead(items, window)
+
     async def snapshot(self, message_id: str, reporter_id: str) -> Snapshot:
-        """Return a message for a moderation case, even if the message is hidden.
+        """Return all versions of a message for a moderation case, even if it is hidden or deleted.
 
         Raises:
             NotFoundError: the message does not exist, or the reporter is not a participant.
         """
-        message = await self.messages.get(message_id)
+        current = await self.messages.get(message_id)
+        retained = await self.retained.get(message_id)
+        message = current or retained
         conversation = await self.conversations.get(message.conversation_id) if message else None
         if message is None or conversation is None or not conversation.has_participant(reporter_id):
             raise NotFoundError("no such message")
+        versions = [*(retained.texts if retained else ()), *([current.content] if current else ())]
         return Snapshot(
             target_id=message.id,
             owner_id=message.sender_id,
-            text=message.content,
+            text=domain.report_text(versions),
             picture_key=message.picture_key,
         )
 

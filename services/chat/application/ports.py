@@ -4,7 +4,15 @@ from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Protocol
 
-from services.chat.domain import Contact, Conversation, Message, Party, User
+from services.chat.domain import (
+    Contact,
+    Conversation,
+    Message,
+    Party,
+    Removal,
+    RetainedMessage,
+    User,
+)
 from services.kit.http.paging import Window
 from services.kit.storage.ports import Replica
 
@@ -112,8 +120,10 @@ class Conversations(Protocol):
         """Return the newest message of each conversation, ignoring message IDs in `exclude`."""
         ...
 
-    async def erase_user(self, user_id: str) -> tuple[int, int]:
+    async def erase_user(self, user_id: str, now: datetime) -> tuple[int, int]:
         """Delete a user's empty conversations and anonymize the rest. Return both counts.
+
+        An empty conversation remains until none of its messages can be reported.
 
         One call handles only as many documents as the transaction's write budget allows.
         """
@@ -183,6 +193,10 @@ class Messages(Protocol):
         """
         ...
 
+    async def take_sent_since(self, user_id: str, since: datetime) -> Sequence[Message]:
+        """Delete and return a user's messages after a time, within the write budget."""
+        ...
+
     async def erase_user(self, user_id: str) -> int:
         """Delete the messages that a user sent, and mark the received ones as read.
 
@@ -190,3 +204,27 @@ class Messages(Protocol):
         transaction's write budget allows.
         """
         ...
+
+
+class RetainedMessages(Protocol):
+    """Repository of removed texts and pictures. Reads omit those whose reporting period is over."""
+
+    async def add(self, messages: Sequence[Message], removal: Removal) -> None:
+        """Retain the current text of each message, and its picture unless this is an edit."""
+        ...
+
+    async def get(self, message_id: str) -> RetainedMessage | None: ...
+
+    async def page_deleted(
+        self, conversation_id: str, recipient_id: str, window: Window, *, exclude: Collection[str]
+    ) -> Sequence[RetainedMessage]:
+        """Return up to `limit + 1` deleted messages that a user received, newest first."""
+        ...
+
+    def iter_sent_by(self, user_id: str) -> AsyncIterator[RetainedMessage]: ...
+
+    async def find_expired_picture(self) -> str | None:
+        """Return the ID of a message whose picture is due for deletion."""
+        ...
+
+    async def remove(self, message_id: str) -> None: ...

@@ -4,16 +4,26 @@ from collections.abc import AsyncIterator
 from dataclasses import dataclass
 
 from services.chat.application.message_changes import MessageChanges
-from services.chat.application.ports import Contacts, Conversations, Messages, Users
+from services.chat.application.ports import (
+    Contacts,
+    Conversations,
+    Messages,
+    RetainedMessages,
+    Users,
+)
 from services.contracts.messages import RetainedData
+from services.contracts.moderation import REPORTING_PERIOD
 from services.contracts.personal_data import ExportLine, File, Item, Section
 from services.kit.erasure import Erased
 from services.kit.http.paging import Window
-from services.kit.runtime.clock import instant_text
+from services.kit.runtime.clock import Clock, instant_text, utc_now
 from services.kit.storage.ports import Blocks
 
 PAGE = 500
-RETENTION_REASON = "they contain other users' messages, and no longer identify you"
+RETENTION_REASON = "they belong to other users too, and no longer identify you"
+REPORTING_REASON = (
+    f"their recipients can report them for {REPORTING_PERIOD.days} days after sending"
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -26,18 +36,30 @@ class UserData:
     contacts: Contacts
     conversations: Conversations
     messages: Messages
+    retained: RetainedMessages
+    clock: Clock = utc_now
 
     async def erase(self, user_id: str) -> Erased:
         """Delete a user's messages, and anonymize the user in the conversations that remain.
 
+        Recent messages move to `retained`, where their recipients can still report them.
         One call handles only as many documents as the transaction's write budget allows.
         """
         with_picture = await self.messages.list_with_pictures(user_id)
-        for message in with_picture:
-            await self.messages.remove(message)
-            await self.changes.publish_deletion(message)  # Makes media delete the picture.
-        messages = len(with_picture) + await self.messages.erase_user(user_id)
-        removed, retained = await self.conversations.erase_user(user_id)
+        is_retained = [await self.changes.delete(message, "erasure") for message in with_picture]
+        now = self.clock()
+        recent = await self.messages.take_sent_since(user_id, now - REPORTING_PERIOD)
+        await self.retained.add(recent, "erasure")
+        messages = is_retained.count(False) + await self.messages.erase_user(user_id)
+        removed, anonymized = await self.conversations.erase_user(user_id, now)
+        retained = (
+            RetainedData(kind="conversations", count=anonymized, reason=RETENTION_REASON),
+            RetainedData(
+                kind="recent messages",
+                count=sum(is_retained) + len(recent),
+                reason=REPORTING_REASON,
+            ),
+        )
         return Erased(
             removed={
                 "messages": messages,
@@ -46,9 +68,7 @@ class UserData:
                 "contacts": await self.contacts.erase_user(user_id),
                 "profile copies": await self.users.delete(user_id),
             },
-            retained=[RetainedData(kind="conversations", count=retained, reason=RETENTION_REASON)]
-            if retained
-            else [],
+            retained=[records for records in retained if records.count],
         )
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
@@ -66,14 +86,8 @@ class UserData:
                         **since,
                     }
                 )
-        yield Section(name="messages", about="Messages you sent, oldest first.")
-        async for message in self.messages.iter_sent_by(user_id):
-            sent_at = {"createdAt": instant_text(message.created_at)}
-            ids = {"messageId": message.id, "conversationId": message.conversation_id}
-            body = {"content": message.content, "eventId": message.event_id}
-            yield Item({**ids, **body, **sent_at})
-            if key := message.picture_key:
-                yield File(key=key, about="a photo you sent")
+        async for line in self._export_messages(user_id):
+            yield line
         yield Section(name="blocks", about="Accounts you blocked.")
         for block in await self.blocks.list_for_user(user_id):
             if block.blocker_id == user_id:
@@ -92,3 +106,18 @@ class UserData:
                     "avatar": user.avatar,
                 }
             )
+
+    async def _export_messages(self, user_id: str) -> AsyncIterator[ExportLine]:
+        yield Section(name="messages", about="Messages you sent, oldest first.")
+        async for message in self.messages.iter_sent_by(user_id):
+            sent_at = {"createdAt": instant_text(message.created_at)}
+            ids = {"messageId": message.id, "conversationId": message.conversation_id}
+            body = {"content": message.content, "eventId": message.event_id}
+            yield Item({**ids, **body, **sent_at})
+            if key := message.picture_key:
+                yield File(key=key, about="a photo you sent")
+        yield Section(name="retained messages", about="What you recently edited or deleted.")
+        async for retained in self.retained.iter_sent_by(user_id):
+            yield Item({"messageId": retained.id, "texts": list(retained.texts)})
+            if key := retained.picture_key:
+                yield File(key=key, about="a photo you deleted")

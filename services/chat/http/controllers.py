@@ -2,7 +2,7 @@
 
 from litestar import Controller, delete, get, patch, post, put
 from litestar.di import NamedDependency
-from litestar.params import FromPath, JSONBody
+from litestar.params import FromPath, FromQuery, JSONBody
 
 from services.chat.application.conversations import ConversationUseCases
 from services.chat.application.messages import MessageUseCases
@@ -20,6 +20,7 @@ from services.chat.http.schemas import (
     ConversationDetail,
     ConversationPage,
     ConversationView,
+    DeletedMessagePage,
     EditInput,
     FirstMessageInput,
     MessageInput,
@@ -37,6 +38,7 @@ from services.kit.http.app import (
     IdempotencyKey,
     reject_unknown_parameters,
 )
+from services.kit.http.paging import cursor_window
 
 Conversations = NamedDependency[ConversationUseCases]
 Messages = NamedDependency[MessageUseCases]
@@ -166,6 +168,26 @@ class UserController(Controller):
         thread = await messages.page(caller, user_id, conversation_id, window, parse_before(before))
         return schemas.messages(thread)
 
+    @get(
+        "/conversations/{conversation_id:str}/deleted-messages",
+        responses=documented(400, 401, 403, 404, 503),
+        operation_id="listDeletedMessages",
+        summary="List deleted messages",
+    )
+    async def deleted_messages(
+        self,
+        user_id: FromPath[str],
+        conversation_id: FromPath[str],
+        caller: Caller,
+        messages: Messages,
+        limit: Limit = None,
+        cursor: FromQuery[str | None] = None,
+    ) -> DeletedMessagePage:
+        """Return the other participant's deleted messages of the last 14 days, to report them."""
+        window = cursor_window(limit, cursor)
+        page = await messages.page_deleted(caller, user_id, conversation_id, window)
+        return DeletedMessagePage.of(page, schemas.deleted)
+
     @post(
         "/conversations/{conversation_id:str}/messages",
         responses=documented(
@@ -205,7 +227,7 @@ class UserController(Controller):
         caller: Caller,
         messages: Messages,
     ) -> SentMessage:
-        """Replace the text of the caller's message, within 15 minutes of sending."""
+        """Replace the text of the caller's message, up to 10 times within 15 minutes of sending."""
         return schemas.sent(
             await messages.edit(caller, user_id, conversation_id, message_id, data.content)
         )

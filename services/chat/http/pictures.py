@@ -33,7 +33,7 @@ class PictureController(Controller):
         "/",
         request_max_body_size=FORM_BYTES,
         opt=file_limit(MAX_PICTURE_BYTES),
-        responses=documented(400, 401, 403, 404, 409, 413, 503),
+        responses=documented(400, 401, 403, 404, 409, 413, 503, codes={409: ["picture-exists"]}),
         operation_id="attachMessagePicture",
         summary="Attach a picture to a message",
     )
@@ -46,7 +46,7 @@ class PictureController(Controller):
         pictures: Pictures,
         data: MultipartBody[PictureForm],
     ) -> SentMessage:
-        """Add or replace the picture of the caller's message, within 15 minutes of sending."""
+        """Add a picture to the caller's message, within 15 minutes of sending."""
         content = await data.picture.read()
         stored = await pictures.attach(caller, user_id, conversation_id, message_id, content)
         return schemas.sent(stored)

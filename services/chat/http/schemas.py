@@ -9,8 +9,8 @@ from msgspec import Meta
 
 from services.chat.application.conversations import Summary
 from services.chat.application.messages import Thread
-from services.chat.domain import MAX_CONTENT, Conversation, Message, Party
-from services.kit.http.schemas import Input, PageView, Timestamp, View, about
+from services.chat.domain import MAX_CONTENT, Conversation, Message, Party, RetainedMessage
+from services.kit.http.schemas import CursorPage, Input, PageView, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
@@ -131,6 +131,22 @@ class MessagePage(PageView[MessageView], frozen=True, kw_only=True):
     items: Annotated[list[MessageView], about("The messages on this page.")]
 
 
+class DeletedMessageView(View, frozen=True, kw_only=True):
+    """A deleted message that its recipient can still report."""
+
+    id: Annotated[str, about("ID of the message, which is the `targetId` of a report.")]
+    created_at: Annotated[Timestamp, about("Time at which the message was sent.")]
+    content: Annotated[
+        str | None, about("The text. Absent if the sender deleted the message, not the account.")
+    ] = None
+
+
+class DeletedMessagePage(CursorPage[DeletedMessageView], frozen=True, kw_only=True):
+    """A page of deleted messages, newest first."""
+
+    items: Annotated[list[DeletedMessageView], about("The messages on this page.")]
+
+
 class UnreadCount(View, frozen=True):
     """The number of a user's unread messages."""
 
@@ -197,6 +213,15 @@ def messages(thread: Thread) -> MessagePage:
         )
 
     return MessagePage.of(thread.page, view)
+
+
+def deleted(message: RetainedMessage) -> DeletedMessageView:
+    """Build the entry of a deleted message. Only moderators see what a sender has taken back."""
+    return DeletedMessageView(
+        id=message.id,
+        created_at=instant_text(message.created_at),
+        content=message.texts[-1] if message.removal == "erasure" else None,
+    )
 
 
 def _fields(message: Message) -> dict[str, Any]:

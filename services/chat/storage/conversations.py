@@ -10,6 +10,7 @@ from services.chat.domain import UNANSWERED_WINDOW, Conversation, Message
 from services.chat.storage import messages
 from services.contracts.errors import NotFoundError
 from services.contracts.messages import DELETED_USER_ID
+from services.contracts.moderation import REPORTING_PERIOD
 from services.kit.http.paging import Window
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document
@@ -23,6 +24,7 @@ INDEXES: mongo.Indexes = {
         # Sparse, because `pair` is unset when a participant's account is deleted.
         IndexModel("pair", unique=True, sparse=True),
         IndexModel([("parties", DESCENDING), *NEWEST]),
+        IndexModel("expiresAt", expireAfterSeconds=0, sparse=True),
     ]
 }
 
@@ -152,9 +154,10 @@ class MongoConversations:
             for message in row["newest"]
         }
 
-    async def erase_user(self, user_id: str) -> tuple[int, int]:
+    async def erase_user(self, user_id: str, now: datetime) -> tuple[int, int]:
         """Delete a user's empty conversations and anonymize the rest. Return both counts.
 
+        An empty conversation remains until none of its messages can be reported.
         One call handles only as many documents as the transaction's write budget allows.
         """
         session = mongo.session()
@@ -162,7 +165,11 @@ class MongoConversations:
         batch = await mongo.within_budget(self._rows, of_user)
         stages = [{"$match": batch}, _newest_message(), {"$match": {"newest": []}}]
         ids = [row["_id"] async for row in await self._rows.aggregate(stages, session=session)]
-        removed = await self._rows.delete_many({"_id": {"$in": ids}}, session=session)
+        empty = {"_id": {"$in": ids}}
+        is_old = {"updatedAt": {"$lte": now - REPORTING_PERIOD}}
+        removed = await self._rows.delete_many(empty | is_old, session=session)
+        expiry = {"$add": ["$updatedAt", int(REPORTING_PERIOD.total_seconds()) * 1_000]}
+        await self._rows.update_many(empty, [{"$set": {"expiresAt": expiry}}], session=session)
         change = {"$set": {"parties.$": DELETED_USER_ID}, "$unset": {"pair": "", "unanswered": ""}}
         anonymized = await self._rows.update_many(batch | of_user, change, session=session)
         return removed.deleted_count, anonymized.modified_count

@@ -8,7 +8,7 @@ deletes that document after a day.
 """
 
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from pymongo import ASCENDING, DESCENDING, IndexModel
 
@@ -147,6 +147,14 @@ class MongoMessages:
         batch = await mongo.within_budget(self._rows, query, write_budget.ROUND_TRIPS)
         rows = self._rows.find(batch, session=mongo.session())
         return [from_document(row, Message) async for row in rows]
+
+    async def take_sent_since(self, user_id: str, since: datetime) -> Sequence[Message]:
+        """Delete and return a user's messages after a time, within the write budget."""
+        query = {"senderId": user_id, "createdAt": {"$gt": since}}
+        batch = await mongo.within_budget(self._rows, query, write_budget.LARGE_ROW)
+        rows = await self._rows.find(batch, session=mongo.session()).to_list()
+        await self._rows.delete_many(batch, session=mongo.session())
+        return [from_document(row, Message) for row in rows]
 
     async def erase_user(self, user_id: str) -> int:
         """Delete the messages that a user sent, and mark the received ones as read.

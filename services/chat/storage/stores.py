@@ -4,7 +4,14 @@ from dataclasses import dataclass
 
 from services.chat.application import ports
 from services.chat.domain import User
-from services.chat.storage import contacts, conversations, messages, rate_counters, users
+from services.chat.storage import (
+    contacts,
+    conversations,
+    messages,
+    rate_counters,
+    retained_messages,
+    users,
+)
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Indexes, Mongo
 from services.kit.storage.ports import Blocks, GroupTransaction, Outbox, Restrictions
@@ -13,6 +20,7 @@ from services.kit.storage.replica import BLOCK_INDEXES, MongoBlocks
 INDEXES: Indexes = {
     **conversations.INDEXES,
     **messages.INDEXES,
+    **retained_messages.INDEXES,
     **users.INDEXES,
     **contacts.INDEXES,
     **rate_counters.INDEXES,
@@ -29,6 +37,7 @@ class Stores:
     contacts: ports.Contacts
     conversations: ports.Conversations
     messages: ports.Messages
+    retained: ports.RetainedMessages
     rate_counters: ports.RateCounters
     restrictions: Restrictions
     outbox: Outbox
@@ -45,6 +54,7 @@ def mongo_stores(
         contacts=contacts.MongoContacts(database),
         conversations=conversations.MongoConversations(database),
         messages=messages.MongoMessages(database),
+        retained=retained_messages.MongoRetainedMessages(database),
         rate_counters=rate_counters.MongoRateCounters(database),
         restrictions=restrictions,
         outbox=outbox,

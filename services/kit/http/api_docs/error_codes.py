@@ -96,6 +96,7 @@ MEANINGS: Final = {
     "payment-rejected": "The payment provider rejected the Checkout Session.",
     "payout-account-required": "Paid tickets need an active payout account.",
     "payouts-manual": "This installation pays organizers by bank transfer.",
+    "picture-exists": "The chat message already has a picture.",
     "policy-changed": "The refund policy differs from `expectedRefundPolicy`.",
     "promoter-limit": "The event has the maximum number of promoters.",
     "ref-taken": "Another promoter of the event has this `ref`.",
