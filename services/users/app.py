@@ -26,6 +26,7 @@ from services.users.application.moderation.digests import Digests
 from services.users.application.moderation.intake import Intake, Snapshots
 from services.users.application.moderation.jobs import OUTCOME_EMAILS, ModerationJobs
 from services.users.application.moderation.notice_emails import NoticeEmails
+from services.users.application.moderation.queue_emails import QueueEmails
 from services.users.application.moderation.reporting import Reporting
 from services.users.application.operations import Operations
 from services.users.application.passwords import PasswordUseCases
@@ -60,7 +61,13 @@ from services.users.storage.accounts import (
 )
 from services.users.storage.audit_log import AUDIT_INDEXES, MongoAuditEntries
 from services.users.storage.email_changes import EMAIL_CHANGE_INDEXES, MongoEmailChanges
-from services.users.storage.moderation import MODERATION_INDEXES, MongoCases, MongoReports
+from services.users.storage.moderation import (
+    MODERATION_INDEXES,
+    MongoCases,
+    MongoDeletedAccounts,
+    MongoQueueItems,
+    MongoReports,
+)
 from services.users.storage.security_notices import NOTICE_INDEXES, MongoSecurityNotices
 from services.users.storage.teams import TEAM_INDEXES, MongoTeams
 
@@ -140,6 +147,7 @@ def build(settings: Settings) -> Service:
             "scheduled deletions": use_cases.deletion_requests.run,
             "measure expiry": moderation_jobs.run_expiry,
             "moderation backlog": moderation_jobs.run_monitor,
+            "administrator emails": use_cases.queue_emails.run,
         },
         indexes={
             **INDEXES,
@@ -165,7 +173,11 @@ def build_account_lifecycle(
     cases = MongoCases(database)
     digests = Digests(key)
     writer = CaseWriter(
-        cases=cases, users=users, restrictions=context.restrictions, outbox=context.outbox
+        cases=cases,
+        queue_items=MongoQueueItems(database),
+        users=users,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
     )
     appeals = Appeals(
         users=users,
@@ -179,6 +191,7 @@ def build_account_lifecycle(
     return AccountLifecycle(
         cases=cases,
         reports=MongoReports(database),
+        deleted_accounts=MongoDeletedAccounts(database),
         audit_entries=MongoAuditEntries(database),
         appeals=appeals,
         writer=writer,
@@ -209,6 +222,7 @@ def _build_moderation(
     intake = Intake(
         cases=cases,
         reports=reports,
+        deleted_accounts=lifecycle.deleted_accounts,
         sources=sources,
         writer=lifecycle.writer,
         transaction=database.transaction,
@@ -232,6 +246,7 @@ def _build_moderation(
             appeals=lifecycle.appeals,
             security_notices=use_cases.security_notices,
             email_changes=email_changes,
+            queue_emails=use_cases.queue_emails,
             contacts=lifecycle.appeals.contacts,
             contact_email=settings.contact_email,
         ),
@@ -446,6 +461,16 @@ def _build_use_cases(
         exports=exports,
         audit_log=AuditLog(moderation.audit_entries),
         receipts=receipts,
+        queue_emails=QueueEmails(
+            items=moderation.writer.queue_items,
+            accounts=keycloak,
+            contacts=contacts,
+            teams=MongoTeams(database),
+            counters=MongoCounters(database),
+            restrictions=context.restrictions,
+            outbox=context.outbox,
+            transaction=database.transaction,
+        ),
         step_up=step_up,
         security_notices=security_notices,
     )

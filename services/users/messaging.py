@@ -7,6 +7,7 @@ from services.contracts.messages import (
     UserCreated,
     UserErased,
     UserUpdated,
+    VerificationRequested,
 )
 from services.contracts.security import NoticeKind
 from services.kit.messaging.consumer import Delivery
@@ -37,6 +38,13 @@ async def _user_erased(use_cases: UseCases, message: UserErased, _: Delivery) ->
 @subscriptions.on(ActionAudited, idempotent=True)
 async def _action_audited(use_cases: UseCases, message: ActionAudited, delivery: Delivery) -> None:
     await use_cases.audit_log.record(message, delivery.id, parse_instant(delivery.occurred_at))
+
+
+@subscriptions.on(VerificationRequested)
+async def _verification_requested(
+    use_cases: UseCases, message: VerificationRequested, _: Delivery
+) -> None:
+    await use_cases.queue_emails.add_seller(message.organization_id)
 
 
 @subscriptions.on(SecurityNoticeRequested, idempotent=True)

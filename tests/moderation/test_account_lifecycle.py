@@ -1,5 +1,8 @@
 """Cases and reports after an account is deleted, registered again or given a new address."""
 
+import json
+from datetime import UTC, datetime
+
 import httpx
 import msgspec
 import pytest
@@ -131,6 +134,63 @@ async def test_address_change_neither_evades_measure_nor_reveals_statement(
     assert await enforced(backend, other.id) == {"suspend"}
     response = await appeal(backend, other, case["decisions"][0]["id"])
     assert error_of(response) == (403, "email-not-verified")
+
+
+async def test_receipt_and_export_are_the_same_whether_or_not_the_user_was_reported(
+    backend: Backend, admin: Administrator
+) -> None:
+    unreported, pending, dismissed = [await backend.register() for _ in range(3)]
+    for user in (pending, dismissed):
+        body_of(await report(backend, "profile", user.id))
+    body_of(await admin.decide(await admin.case_of(dismissed.id)))
+    await backend.drain()
+
+    results = []
+    for user in (unreported, pending, dismissed):
+        path = f"/internal/people/{user.id}"
+        export = await backend.users("GET", path, headers=await backend.service())
+        reports = json.loads(await delete(backend, user))["services"]
+        (own,) = [entry for entry in reports if entry["service"] == "users"]
+        results.append((len(export.text.splitlines()), own["removed"], own["retained"]))
+    assert results[0] == results[1] == results[2]
+
+
+async def test_messages_of_deleted_account_stay_reportable_and_case_follows_its_address(
+    backend: Backend, admin: Administrator
+) -> None:
+    club = await backend.register("organization")
+    troll = await backend.register()
+    stranger = await backend.register()
+    path = f"/users/{troll.id}/conversations"
+    body = {"recipientId": club.id, "content": "A threat"}
+    threat = body_of(await backend.chat("POST", path, json=body, headers=troll.auth))
+    path += f"/{threat['conversationId']}/messages"
+    insult = body_of(
+        await backend.chat("POST", path, json={"content": "An insult"}, headers=troll.auth)
+    )
+    await backend.chat("DELETE", f"{path}/{insult['id']}", headers=troll.auth)
+    await delete(backend, troll)
+    successor = await register_with_address(backend, troll.email)
+    await backend.drain()
+
+    conversation = f"/users/{club.id}/conversations/{threat['conversationId']}"
+    messages, deleted = [
+        body_of(await backend.chat("GET", f"{conversation}/{name}", headers=club.auth))["items"]
+        for name in ("messages", "deleted-messages")
+    ]
+    assert messages == []
+    contents = {item["id"]: item.get("content") for item in deleted}
+    assert contents == {threat["id"]: "A threat", insult["id"]: None}
+    assert (await report(backend, "message", insult["id"], stranger.auth)).status_code == 404
+    body_of(await report(backend, "message", insult["id"], club.auth))
+    case = await admin.case_of(insult["id"])
+    assert "An insult" in str(await admin.items(f"/cases/{case['id']}/reports"))
+    body_of(await admin.decide(case, "suspend"))
+    assert await enforced(backend, successor.id) == {"suspend"}
+
+    expired = {"$set": {"createdAt": datetime(2020, 1, 1, tzinfo=UTC)}}
+    await backend.databases["chat"]["retained_messages"].update_one({"_id": threat["id"]}, expired)
+    assert (await report(backend, "message", threat["id"], club.auth)).status_code == 404
 
 
 async def test_deletion_anonymizes_reports_and_removes_closed_cases(

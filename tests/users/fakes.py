@@ -233,6 +233,7 @@ class Accounts(Remote):
         self._numbers = itertools.count(1)
         self._issued: dict[str, tuple[Identity, int]] = {}
         self.accounts: dict[str, KeycloakAccount] = {}
+        self.role_members: dict[str, list[str]] = {}
         self.mails: list[tuple[str, str]] = []
         self.devices: list[Device | None] = []
         self.locked = False
@@ -284,6 +285,10 @@ class Accounts(Remote):
         await self._called()
         self.accounts[subject].password = NO_PASSWORD
         await self._wrote()
+
+    async def user_ids_with_role(self, role: str) -> list[str]:
+        await self._called()
+        return self.role_members.get(role, [])
 
     async def grant_role(self, subject: str, role: str) -> None:
         await self._called()

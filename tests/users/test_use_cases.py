@@ -5,7 +5,7 @@ import time
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime
 from typing import Any
-from unittest.mock import Mock
+from unittest.mock import AsyncMock, Mock
 
 import msgspec
 import pytest
@@ -176,6 +176,7 @@ class Context:
             transaction=transaction,
         )
         self.use_cases = UseCases(
+            queue_emails=AsyncMock(),
             audit_log=AuditLog(Mock(AuditEntries)),
             step_up=self.step_up,
             security_notices=Mock(SecurityNotices),

@@ -55,8 +55,8 @@ class AuditEntries(Protocol):
         """Yield a user's actions, newest first."""
         ...
 
-    async def count_mentions(self, user_id: str) -> int:
-        """Count the entries that name an account as actor, organization or target."""
+    async def count_actions(self, user_id: str) -> int:
+        """Count the entries that name an account as actor or organization."""
         ...
 
 

@@ -8,6 +8,7 @@ from services.users.application.account_deletion import AccountDeletion
 from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.mail_recipients import Contacts
+from services.users.application.moderation.queue_emails import QueueEmails
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases
 from services.users.application.receipts import Receipts
@@ -32,6 +33,7 @@ class UseCases:
     exports: Exports
     receipts: Receipts
     audit_log: AuditLog
+    queue_emails: QueueEmails
     step_up: StepUp
     security_notices: SecurityNotices
 

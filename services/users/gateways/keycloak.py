@@ -147,6 +147,13 @@ class Keycloak:
             if not rows:
                 return
 
+    async def user_ids_with_role(self, role: str) -> list[str]:
+        """Return the user IDs of the enabled accounts that have a realm role."""
+        query = {"briefRepresentation": False}
+        rows = await _call(self._admin.a_get_realm_role_members(role, query))
+        records = [_account_record(row) for row in rows if row.get("enabled")]
+        return [record.user_id for record in records if record.user_id]
+
     async def grant_role(self, subject: str, role: str) -> None:
         """Assign a realm role to an account."""
         if role in self._roles:

@@ -56,7 +56,8 @@ class MongoAuditEntries:
         async for row in self._rows.find({"actorId": user_id}).sort(NEWEST_FIRST):
             yield from_document(row, AuditEntry)
 
-    async def count_mentions(self, user_id: str) -> int:
-        """Count the entries that name an account as actor, organization or target."""
-        fields = ("actorId", "organizationId", "targetId")
+    async def count_actions(self, user_id: str) -> int:
+        """Count the entries that name an account as actor or organization."""
+        # Entries with the account as their target would reveal reports and lookups.
+        fields = ("actorId", "organizationId")
         return await self._rows.count_documents({"$or": [{field: user_id} for field in fields]})

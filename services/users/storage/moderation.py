@@ -6,18 +6,24 @@ from functools import partial
 
 from pymongo import ASCENDING, DESCENDING, IndexModel, ReturnDocument
 
+from services.contracts.moderation import REPORTING_PERIOD
 from services.kit.http.paging import Page, Window
 from services.kit.pictures import Picture
 from services.kit.runtime import write_budget
+from services.kit.runtime.clock import utc_now
 from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
+from services.kit.storage.tombstones import pseudonym
 from services.users.application.moderation.models import (
     RETENTION,
     WAITING,
     Case,
     CaseFilter,
+    DeletedAccount,
+    QueueItem,
+    QueueKind,
     Report,
     Target,
 )
@@ -27,7 +33,11 @@ CASES = "moderation_cases"
 REPORTS = "moderation_reports"
 PICTURES = "moderation_pictures"
 VERSIONS = "moderation_versions"
+QUEUE_ITEMS = "moderation_queue_items"
+DELETED_ACCOUNTS = "moderation_deleted_accounts"
 MAX_CASES_PER_ACCOUNT = 500
+MAX_SUCCESSORS = 20
+QUEUE_POLL_SECONDS = 60.0
 LAST_CHANGED_FIRST = [("updatedAt", DESCENDING), ("_id", ASCENDING)]
 LONGEST_WAITING_FIRST = [("waitingSince", ASCENDING), ("_id", ASCENDING)]
 # Any visitor can open cases, so these must not displace the decided ones from a limited list.
@@ -49,6 +59,11 @@ MODERATION_INDEXES: Indexes = {
     REPORTS: [
         IndexModel(["caseId", "caseVersion"]),
         IndexModel(["reporter.userId", *NEWEST_FIRST]),
+        IndexModel("expiresAt", expireAfterSeconds=0),
+    ],
+    DELETED_ACCOUNTS: [
+        IndexModel("addressDigest"),
+        IndexModel("successorIds"),
         IndexModel("expiresAt", expireAfterSeconds=0),
     ],
     PICTURES: [IndexModel("caseId"), IndexModel("expiresAt", expireAfterSeconds=0)],
@@ -252,6 +267,64 @@ class MongoReports:
         """Delete a case's reports and pictures."""
         for rows in (self._rows, self._pictures):
             await rows.delete_many({"caseId": case_id}, session=mongo.session())
+
+
+class MongoQueueItems:
+    """Stores one document per kind and subject. Implements `QueueItems`."""
+
+    def __init__(self, database: Mongo) -> None:
+        self._rows = database[QUEUE_ITEMS]
+        self.poller = Poller(max_seconds=QUEUE_POLL_SECONDS)
+
+    async def add(self, kind: QueueKind, account_ids: Sequence[str], subject_id: str) -> None:
+        """Store an item about a case or seller. It has no user ID, so it needs no erasure."""
+        fields = {"kind": kind, "accountDigests": [pseudonym(user_id) for user_id in account_ids]}
+        key = {"_id": pseudonym(f"{kind}:{subject_id}")}
+        await self._rows.update_one(key, {"$set": fields}, upsert=True, session=mongo.session())
+        mongo.after_commit(self.poller.wake)
+
+    async def exist(self) -> bool:
+        """Return whether any item is stored."""
+        return await self._rows.find_one({}, {"_id": 1}) is not None
+
+    async def take(self) -> Sequence[QueueItem]:
+        """Delete and return as many items as one transaction can handle."""
+        session = mongo.session()
+        rows = await self._rows.find(limit=write_budget.ROWS_PER_PASS, session=session).to_list()
+        await self._rows.delete_many(
+            {"_id": {"$in": [row["_id"] for row in rows]}}, session=session
+        )
+        return [from_document(row, QueueItem) for row in rows]
+
+
+class MongoDeletedAccounts:
+    """Stores deleted accounts under their pseudonyms. Implements `DeletedAccounts`."""
+
+    def __init__(self, database: Mongo) -> None:
+        self._rows = database[DELETED_ACCOUNTS]
+
+    async def add(self, user_id: str, address_digest: str) -> None:
+        """Store a deleted account for the reporting period. It is no longer a successor."""
+        await self.remove_successor(user_id)
+        fields = {"addressDigest": address_digest, "expiresAt": utc_now() + REPORTING_PERIOD}
+        key = {"_id": pseudonym(user_id)}
+        await self._rows.update_one(key, {"$set": fields}, upsert=True, session=mongo.session())
+
+    async def remove_successor(self, user_id: str) -> None:
+        """Remove an account from the successors of all deleted accounts."""
+        successor = {"successorIds": user_id}
+        await self._rows.update_many(successor, {"$pull": successor}, session=mongo.session())
+
+    async def add_successor(self, address_digest: str, user_id: str) -> None:
+        """Record that an account uses the email address of recently deleted accounts."""
+        query = {"addressDigest": address_digest, "successorIds": {"$ne": user_id}}
+        change = {"$push": {"successorIds": {"$each": [user_id], "$slice": -MAX_SUCCESSORS}}}
+        await self._rows.update_many(query, change, session=mongo.session())
+
+    async def get(self, user_id: str) -> DeletedAccount | None:
+        """Return a recently deleted account, or ``None``."""
+        row = await self._rows.find_one({"_id": pseudonym(user_id)}, session=mongo.session())
+        return None if row is None else from_document(row, DeletedAccount)
 
 
 def _sent_by(user_id: str) -> Document:

@@ -7,20 +7,24 @@ import msgspec
 from msgspec.structs import replace
 
 from services.contracts.messages import RetainedData
-from services.contracts.moderation import MeasureType
+from services.contracts.moderation import REPORTING_PERIOD, MeasureType
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.runtime.clock import instant_text
 from services.users.application.audit_log import AuditEntries
 from services.users.application.moderation.appeals import Appeals
 from services.users.application.moderation.case_writer import CaseWriter
 from services.users.application.moderation.digests import Digests
-from services.users.application.moderation.models import Case, CaseFilter, Measure
-from services.users.application.moderation.ports import Cases, Reports
+from services.users.application.moderation.models import Case, Measure
+from services.users.application.moderation.ports import Cases, DeletedAccounts, Reports
 from services.users.domain import User
 
 # Deleted successors stay in a case, so that their payouts can be held. Unless a hold is in force,
 # this limit prevents a user from growing the case by registering and deleting accounts in a loop.
 MAX_RETAINED_SUCCESSORS = 20
+ADDRESS_REASON = (
+    f"Every deleted account can be reported for {REPORTING_PERIOD.days} more days. Any moderation "
+    "case is retained with a hash of the address, but this receipt does not list pending cases."
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -29,6 +33,7 @@ class AccountLifecycle:
 
     cases: Cases
     reports: Reports
+    deleted_accounts: DeletedAccounts
     audit_entries: AuditEntries
     appeals: Appeals
     writer: CaseWriter
@@ -36,6 +41,7 @@ class AccountLifecycle:
 
     async def link(self, user: User) -> None:
         """Add an account to the active cases about its email address."""
+        await self.deleted_accounts.add_successor(self.digests.address(user.account.email), user.id)
         for case in await self._unlinked_cases(user.id, user.account.email):
             linked = replace(case, successor_ids=(*case.successor_ids, user.id))
             await self.writer.save(case, linked)
@@ -63,6 +69,7 @@ class AccountLifecycle:
 
     async def unlink(self, user_id: str, case_ids: Collection[str]) -> None:
         """Remove an account from the cases that an undone change of address applied."""
+        await self.deleted_accounts.remove_successor(user_id)
         for case in await self.cases.find_by_account(user_id):
             if case.id in case_ids:
                 others = tuple(other for other in case.successor_ids if other != user_id)
@@ -72,6 +79,8 @@ class AccountLifecycle:
     async def erase(self, user: User) -> None:
         """Anonymize a user's reports and delete the closed cases. Active cases remain."""
         await self.reports.erase_reporter(user.id)
+        digest = self.digests.address(user.account.email)
+        await self.deleted_accounts.add(user.id, digest)
         for case in await self.cases.find_by_account(user.id):
             if case.owner_id != user.id:
                 # A successor's address is never added, because it would grant access to the case.
@@ -79,25 +88,29 @@ class AccountLifecycle:
                     others = tuple(other for other in case.successor_ids if other != user.id)
                     await self.writer.save(case, replace(case, successor_ids=others))
             elif case.is_active:
-                digest = self.digests.address(user.account.email)
                 await self.writer.save(case, case.with_address(digest))
             else:
                 await self.reports.remove_of_case(case.id)
                 await self.cases.remove(case.id)
 
     async def retained(self, user_id: str) -> list[RetainedData]:
-        """Return the records that outlive a deleted account, for its deletion receipt."""
+        """Return the records that outlive a deleted account, for its deletion receipt.
+
+        The result is the same whether or not the user was reported. It counts only the cases
+        with a measure in force, which the user has been notified of.
+        """
+        address = RetainedData(kind="email address hashes", count=1, reason=ADDRESS_REASON)
         cases = RetainedData(
             kind="moderation cases",
-            count=await self.cases.count(CaseFilter(account_id=user_id)),
-            reason="Pending cases and measures in force also apply to a new account.",
+            count=sum(bool(case.measures) for case in await self.cases.find_by_account(user_id)),
+            reason="Measures in force also apply to a new account.",
         )
         entries = RetainedData(
             kind="audit log entries",
-            count=await self.audit_entries.count_mentions(user_id),
+            count=await self.audit_entries.count_actions(user_id),
             reason="The audit log is append-only. Its entries hold IDs and expire after two years.",
         )
-        return [records for records in (cases, entries) if records.count]
+        return [records for records in (address, cases, entries) if records.count]
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Yield a user's reports, statements of reasons, appeals and audited actions."""

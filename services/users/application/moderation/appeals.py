@@ -81,6 +81,7 @@ class Appeals:
             case = before.appealed(decision_id, appeal)
             await self.writer.save(before, case)
             await self.writer.audit(case, "decision.appeal", actor_id=user_id)
+            await self.writer.notify_administrators("appeal", case)
             return case.decision(decision_id)
 
         appealed = await self.transaction(work)

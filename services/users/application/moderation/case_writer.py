@@ -6,8 +6,8 @@ from typing import Literal
 from services.contracts.messages import ActionAudited, NoticeCreated, RestrictionUpdated
 from services.kit import audit
 from services.kit.storage.ports import Outbox, Restrictions
-from services.users.application.moderation.models import Case, Report
-from services.users.application.moderation.ports import Cases
+from services.users.application.moderation.models import Case, QueueKind, Report
+from services.users.application.moderation.ports import Cases, QueueItems
 from services.users.application.ports import Users
 
 ReporterNotice = Literal["receipt", "outcome"]
@@ -19,6 +19,7 @@ class CaseWriter:
     """Writes in the caller's transaction."""
 
     cases: Cases
+    queue_items: QueueItems
     users: Users
     restrictions: Restrictions
     outbox: Outbox
@@ -55,6 +56,10 @@ class CaseWriter:
             case_id=case.id,
         )
         await audit.record(self.outbox, entry)
+
+    async def notify_administrators(self, kind: QueueKind, case: Case) -> None:
+        """Add a case to the next email to administrators. See `QueueEmails`."""
+        await self.queue_items.add(kind, case.account_ids, case.id)
 
     async def notify_reporter(self, kind: ReporterNotice, report: Report) -> None:
         """Request an email to a reporter."""

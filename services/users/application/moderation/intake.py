@@ -13,11 +13,17 @@ from services.kit.pictures import Picture
 from services.kit.storage.ports import Restrictions, Transaction
 from services.users.application.moderation.case_writer import CaseWriter
 from services.users.application.moderation.models import Case, Report, Target
-from services.users.application.moderation.ports import Cases, ContentSources, Reports
+from services.users.application.moderation.ports import (
+    Cases,
+    ContentSources,
+    DeletedAccounts,
+    Reports,
+)
 from services.users.application.ports import Users
 from services.users.application.profiles import find_by_id_or_handle
 
-MAX_SNAPSHOT_TEXT = 30_000
+# Fits all versions of an edited chat message, with their quotation marks.
+MAX_SNAPSHOT_TEXT = 250_000
 NO_TARGET = "targetId: no such content"
 # The ID becomes part of a URL that is requested with a service token, so it has no dot or slash.
 _TARGET_ID = re.compile(r"[\w@:-]{1,255}")
@@ -90,6 +96,7 @@ class Intake:
 
     cases: Cases
     reports: Reports
+    deleted_accounts: DeletedAccounts
     sources: ContentSources
     writer: CaseWriter
     transaction: Transaction
@@ -104,14 +111,21 @@ class Intake:
             report = replace(report, picture_id=f"{report.target.case_id}:{digest}")
         return await self.transaction(lambda: self._store(report, picture))
 
-    async def _store(self, report: Report, picture: Picture | None) -> Case:
-        before = await self.cases.get(report.target.case_id) or Case(
+    async def _new_case(self, report: Report) -> Case:
+        """Return an empty case. If its owner was just deleted, it follows the email address."""
+        deleted = await self.deleted_accounts.get(report.snapshot.owner_id)
+        return Case(
             id=report.target.case_id,
             target=report.target,
             owner_id=report.snapshot.owner_id,
             created_at=report.created_at,
             updated_at=report.created_at,
+            address_digests=(deleted.address_digest,) if deleted else (),
+            successor_ids=deleted.successor_ids if deleted else (),
         )
+
+    async def _store(self, report: Report, picture: Picture | None) -> Case:
+        before = await self.cases.get(report.target.case_id) or await self._new_case(report)
         if await self.reports.get(report.id):
             return before
         case = before.reported(report.snapshot.title, report.ground, report.created_at)
@@ -122,6 +136,7 @@ class Intake:
         else:
             # The entry omits the reporter, because the affected user may be an administrator.
             await self.writer.audit(case, "report.create", reason=report.ground)
+            await self.writer.notify_administrators("report", case)
         if report.needs_outcome_email:
             await self.writer.notify_reporter("receipt", report)
         return case

@@ -388,6 +388,27 @@ class Report(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     needs_outcome_email: bool = False
 
 
+QueueKind = Literal["report", "appeal", "seller"]
+
+
+class QueueItem(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """New work that administrators have not been emailed about.
+
+    ``account_digests`` are the pseudonyms of the accounts that the item concerns.
+    """
+
+    id: str
+    kind: QueueKind
+    account_digests: tuple[str, ...]
+
+
+class DeletedAccount(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """What a case needs to know of an account that was deleted before it was reported."""
+
+    address_digest: str
+    successor_ids: tuple[str, ...] = ()
+
+
 class CaseFilter(msgspec.Struct, frozen=True, kw_only=True):
     """The conditions of a case list. Empty values match all cases."""
 

@@ -9,6 +9,7 @@ from services.contracts.moderation import NoticeEmail
 from services.users.application.mail_recipients import Contacts
 from services.users.application.moderation.appeals import Appeals
 from services.users.application.moderation.case_writer import OwnerNotice, ReporterNotice
+from services.users.application.moderation.queue_emails import QUEUE_PREFIX, QueueEmails
 from services.users.application.moderation.reporting import Reporting
 from services.users.application.moderation.statements import (
     Statement,
@@ -36,6 +37,7 @@ class NoticeEmails:
     appeals: Appeals
     security_notices: SecurityNotices
     email_changes: EmailChanges
+    queue_emails: QueueEmails
     contacts: Contacts
     contact_email: str
 
@@ -57,6 +59,8 @@ class NoticeEmails:
                 return await self.security_notices.compose(security_notice_id, user_id, *rest[:1])
             case [prefix, change_id] if prefix == CONFIRMATION_PREFIX:
                 return await self.email_changes.compose_confirmation(change_id)
+            case [prefix, _, numbers, user_id] if prefix == QUEUE_PREFIX:
+                return await self.queue_emails.compose(numbers, user_id)
         match notice_id.split("-", 2):
             case [kind, report_id] if kind in get_args(ReporterNotice):
                 return await self._to_reporter(kind, report_id)

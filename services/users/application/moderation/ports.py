@@ -8,7 +8,15 @@ from services.contracts.moderation import Snapshot
 from services.kit.http.paging import Page, Window
 from services.kit.pictures import Picture
 from services.kit.runtime.poller import Poller
-from services.users.application.moderation.models import Case, CaseFilter, Report, Target
+from services.users.application.moderation.models import (
+    Case,
+    CaseFilter,
+    DeletedAccount,
+    QueueItem,
+    QueueKind,
+    Report,
+    Target,
+)
 
 
 class Cases(Protocol):
@@ -43,6 +51,25 @@ class Reports(Protocol):
     async def claim_outcome_emails(self, case_id: str, version: int) -> Sequence[Report]: ...
     async def erase_reporter(self, user_id: str) -> None: ...
     async def remove_of_case(self, case_id: str) -> None: ...
+
+
+class QueueItems(Protocol):
+    """Repository of the work that administrators have not been emailed about."""
+
+    poller: Poller
+
+    async def add(self, kind: QueueKind, account_ids: Sequence[str], subject_id: str) -> None: ...
+    async def exist(self) -> bool: ...
+    async def take(self) -> Sequence[QueueItem]: ...
+
+
+class DeletedAccounts(Protocol):
+    """Repository of the accounts that were deleted within the reporting period."""
+
+    async def add(self, user_id: str, address_digest: str) -> None: ...
+    async def add_successor(self, address_digest: str, user_id: str) -> None: ...
+    async def remove_successor(self, user_id: str) -> None: ...
+    async def get(self, user_id: str) -> DeletedAccount | None: ...
 
 
 class ContentSources(Protocol):
