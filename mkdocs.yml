@@ -94,6 +94,7 @@ nav:
               - alerts/slo.md
               - alerts/invariants.md
               - alerts/money.md
+              - alerts/moderation.md
               - alerts/liveness.md
               - alerts/infrastructure.md
               - alerts/updates.md

@@ -121,6 +121,9 @@ spec:
       routingKey: audit.action.recorded
     - exchange: eventonight
       queue: users_queue
+      routingKey: payments.verification.requested
+    - exchange: eventonight
+      queue: users_queue
       routingKey: security.notice.requested
     - exchange: eventonight
       queue: users_queue

@@ -24,6 +24,7 @@ from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Replica
 from services.ticketing.accounting.application.measures import MeasureUseCases
 from services.ticketing.accounting.application.verifications import VerificationUseCases
+from services.ticketing.accounting.domain.identities import mailbox_key
 from services.ticketing.catalog.application.events import EventUseCases
 from services.ticketing.core.domain import events
 from services.ticketing.core.domain.events import Event, User
@@ -44,7 +45,12 @@ subscriptions = Subscriptions[UseCases]("ticketing_queue", owner="ticketing")
 
 @subscriptions.on(UserCreated, UserUpdated, idempotent=True)
 async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Delivery) -> None:
-    user = User(language=message.language, name=message.name, username=message.username)
+    user = User(
+        language=message.language,
+        name=message.name,
+        username=message.username,
+        mailbox_key=mailbox_key(message.email),
+    )
     await use_cases.users.put(message.id, user, delivery.version)
     if isinstance(message, UserUpdated) and message.role == ORGANIZATION:
         await use_cases.verifications.apply_profile_change(message.id)

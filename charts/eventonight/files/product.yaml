@@ -120,6 +120,9 @@ messaging:
     routingKey: audit.action.recorded
   - exchange: eventonight
     queue: users_queue
+    routingKey: payments.verification.requested
+  - exchange: eventonight
+    queue: users_queue
     routingKey: security.notice.requested
   - exchange: eventonight
     queue: users_queue

@@ -18,6 +18,7 @@ from services.ticketing.accounting.application.personal_data import SellerData
 from services.ticketing.accounting.application.reconciliation import Reconciliation
 from services.ticketing.accounting.application.refund_gate import DebtLimitGate
 from services.ticketing.accounting.application.reports import MoneyReports
+from services.ticketing.accounting.application.seller_links import SellerLinks
 from services.ticketing.accounting.application.sellers import SellerUseCases
 from services.ticketing.accounting.application.settlement_writer import SettlementWriter
 from services.ticketing.accounting.application.verifications import VerificationUseCases
@@ -204,12 +205,21 @@ def build(
             transaction=core.transaction,
             clock=core.clock,
         )
+    links = SellerLinks(
+        sellers=sellers,
+        debts=books.debts,
+        users=core.users,
+        restrictions=core.restrictions,
+        provider=StripeRecovery(provider) if provider else None,
+        transaction=core.transaction,
+    )
     seller_use_cases = SellerUseCases(
         sellers=sellers,
         settlements=settlements,
         users=core.users,
         provider=connect if core.payment_settings.payout_mode == "connect" else None,
         bank_payouts=bank_payouts,
+        links=links,
         return_urls=return_urls,
         outbox=core.outbox,
         transaction=core.transaction,
@@ -229,6 +239,7 @@ def build(
     )
     verifications = VerificationUseCases(
         sellers=sellers,
+        links=links,
         users=core.users,
         restrictions=core.restrictions,
         outbox=core.outbox,
@@ -288,12 +299,19 @@ def build(
                 debt_cases=debt_cases,
             ),
             indexes=INDEXES,
-            prepare=[workers.payouts.identities.prepare] if workers else [],
+            prepare=[links.prepare, *([workers.payouts.identities.prepare] if workers else [])],
             jobs={
                 **(workers.jobs if workers else {}),
                 **({"bank payouts": bank_payouts.run} if bank_payouts else {}),
             },
-            personal_data=[SellerData(sellers=sellers, settlements=settlements, receipts=receipts)],
+            personal_data=[
+                SellerData(
+                    sellers=sellers,
+                    settlements=settlements,
+                    receipts=receipts,
+                    restrictions=core.restrictions,
+                )
+            ],
             reapply_revocations=[bank_refunds.reapply, payout_commands.reapply, debt_cases.reapply],
         ),
         sellers=sellers,
@@ -376,5 +394,5 @@ def _build_workers(
             snapshot=core.database.snapshot,
             clock=core.clock,
         ),
-        monitor=MoneyMonitor(queries=matches, debts=books.debts, clock=core.clock),
+        monitor=MoneyMonitor(queries=matches, debts=books.debts, sellers=sellers, clock=core.clock),
     )

@@ -44,8 +44,16 @@ class MeasureUseCases:
         else:
             event_ids = list(await self.events.published_ids([target_id]))
             await self._set_payout_hold(target_id, is_held=MeasureType.HOLD_PAYOUTS in measures)
+            if MeasureType.SUSPEND in measures:
+                await self._remember_mailbox(target_id)
         if measures & STOP_SALES:
             await self.orders.expire_holds(*event_ids)
+
+    async def _remember_mailbox(self, user_id: str) -> None:
+        """Make a suspended account recognizable in the review queue, even if it never sold."""
+        if user := await self.users.get(user_id):
+            seller = await self.sellers.get_or_create(user_id)
+            await self.sellers.save(seller.with_link_keys(user))
 
     async def _set_payout_hold(self, user_id: str, *, is_held: bool) -> None:
         """Copy an account's payout hold to its seller, which outlives the account."""

@@ -11,6 +11,7 @@ from services.ticketing.accounting.domain.reconciliation import ALERT_AFTER
 from services.ticketing.accounting.domain.settlements import State
 from services.ticketing.accounting.storage.debts import MongoDebts
 from services.ticketing.accounting.storage.reconciliation import MongoMatches
+from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.core.domain.money import major
 
 INTERVAL_SECONDS = 300.0
@@ -39,6 +40,10 @@ HELD_PAYOUTS = Gauge("eventonight_held_payouts", "Unpaid settlements that an adm
 PENDING_VERIFICATIONS = Gauge(
     "eventonight_pending_verifications", "Organizations that are waiting for verification."
 )
+OLDEST_VERIFICATION_AGE = Gauge(
+    "eventonight_oldest_verification_age_seconds",
+    "Age of the oldest pending verification request, or 0 if there is none.",
+)
 UNDECIDED_DEBTS = Gauge(
     "eventonight_undecided_debts",
     "Sellers whose refunds or payouts are held for a debt, and wait for an administrator.",
@@ -56,6 +61,7 @@ class MoneyMonitor:
 
     queries: MongoMatches
     debts: MongoDebts
+    sellers: MongoSellers
     clock: Clock = utc_now
 
     async def run(self) -> None:
@@ -71,6 +77,8 @@ class MoneyMonitor:
         PENDING_REFUNDS.set(await self.queries.count_stuck_refunds(now - SLOW_REFUND))
         HELD_PAYOUTS.set(await self.queries.count_held_settlements())
         PENDING_VERIFICATIONS.set(await self.queries.count_pending_verifications())
+        waiting_since = await self.sellers.oldest_pending_review() or now
+        OLDEST_VERIFICATION_AGE.set((now - waiting_since).total_seconds())
         UNDECIDED_DEBTS.set(await self.debts.count_undecided())
         for state in STUCK_STATES:
             STUCK_PAYOUTS.labels(state).set(await self.queries.count_settlements(state))

@@ -4,18 +4,21 @@ from collections.abc import AsyncIterator
 from dataclasses import dataclass
 
 import msgspec
+from msgspec.structs import replace
 
 from services.contracts.messages import RetainedData
+from services.contracts.moderation import MeasureType, TargetType
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased
 from services.kit.runtime.clock import instant_text
+from services.kit.storage.ports import Restrictions
 from services.ticketing.accounting.storage.receipts import MongoReceipts
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.accounting.storage.settlements import MongoSettlements
 from services.ticketing.core.domain.money import major
 
 RETENTION_REASON = "accounting law requires us to retain these receipts, which name the seller"
-IDENTITY_REASON = "refunds and disputes after a payout are collected from a seller's new account"
+IDENTITY_REASON = "a seller's debts and suspension must be recognized in a new account"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -25,17 +28,23 @@ class SellerData:
     sellers: MongoSellers
     settlements: MongoSettlements
     receipts: MongoReceipts
+    restrictions: Restrictions
 
     async def erase(self, user_id: str) -> Erased:
         """Delete a seller's details and user ID. Payouts and payout holds continue as usual."""
         seller = await self.sellers.find_by_user(user_id)
         if seller is None:
             return Erased({"seller details": 0})
-        await self.sellers.save(seller.erased())
         count = await self.receipts.count_by_seller(seller.id)
+        measures = await self.restrictions.measures(TargetType.PROFILE, user_id)
+        if not count and MeasureType.SUSPEND not in measures:
+            seller = replace(seller, link_keys=())
+        await self.sellers.save(seller.erased())
         retained = RetainedData(kind="receipts", count=count, reason=RETENTION_REASON)
         keys = RetainedData(
-            kind="seller identity hashes", count=len(seller.identity_keys), reason=IDENTITY_REASON
+            kind="seller identity hashes",
+            count=len({*seller.identity_keys, *seller.link_keys}),
+            reason=IDENTITY_REASON,
         )
         return Erased({"seller details": 1}, [item for item in (retained, keys) if item.count])
 
@@ -53,7 +62,7 @@ class SellerData:
                     "accountState": seller.account_state,
                     "failedBankPayouts": msgspec.to_builtins(seller.failed_bank_payouts),
                     "debts": {code: major(debt, code) for code, debt in seller.debts.items()},
-                    "identityHashes": list(seller.identity_keys),
+                    "identityHashes": sorted({*seller.identity_keys, *seller.link_keys}),
                 }
             )
         yield Section(name="settlements", about="Your revenue and payouts for each event.")

@@ -7,12 +7,14 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, ForbiddenError, UnavailableError
+from services.contracts.messages import VerificationRequested
 from services.contracts.roles import ORGANIZATION
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.ticketing.accounting.application.bank_payouts import BankPayoutMonitor
+from services.ticketing.accounting.application.seller_links import SellerLinks
 from services.ticketing.accounting.domain import vat_numbers
 from services.ticketing.accounting.domain.sellers import Seller, SellerDetails
 from services.ticketing.accounting.gateways.stripe_connect import StripeConnect
@@ -31,6 +33,7 @@ class SellerUseCases:
     users: Replica[User]
     provider: StripeConnect | None
     bank_payouts: BankPayoutMonitor | None
+    links: SellerLinks
     return_urls: ReturnUrls
     outbox: Outbox
     transaction: Transaction
@@ -65,10 +68,12 @@ class SellerUseCases:
         async def work() -> Seller:
             if await self.users.is_deleted(user_id):
                 raise ForbiddenError("the account has been deleted")
-            seller = replace(await self.sellers.get_or_create(user_id), details=valid_details)
+            stored = await self.sellers.get_or_create(user_id)
+            seller = replace(stored, details=valid_details)
             user = await self.users.get(user_id) or User()
-            seller = seller.with_changes_submitted(user, self.clock())
+            seller = seller.with_changes_submitted(user, self.clock()).with_link_keys(user)
             await self.sellers.save(seller)
+            await announce_review(self.outbox, stored, seller)
             await audit.record_team_action(self.outbox, caller, "seller.update", user_id)
             return seller
 
@@ -154,6 +159,7 @@ class SellerUseCases:
                 await self.settlements.wake_blocked(seller.id)
             return changed
 
+        await self.links.remember_bank_accounts(seller)
         return await self.transaction(work)
 
     async def may_charge(self, user_id: str) -> bool:
@@ -173,6 +179,13 @@ class SellerUseCases:
             if seller.account_state == "active":
                 return True
             raise
+
+
+async def announce_review(outbox: Outbox, before: Seller, after: Seller) -> None:
+    """Publish `VerificationRequested` if a change has added a seller to the review queue."""
+    if after.awaits_review and not before.awaits_review:
+        message = VerificationRequested(organization_id=after.user_id)
+        await outbox.append(message, key=after.user_id, version=1)
 
 
 def check_organization(caller: Identity, user_id: str) -> None:

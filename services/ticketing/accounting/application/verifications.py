@@ -12,7 +12,8 @@ from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
-from services.ticketing.accounting.application.sellers import check_organization
+from services.ticketing.accounting.application.seller_links import Link, SellerLinks
+from services.ticketing.accounting.application.sellers import announce_review, check_organization
 from services.ticketing.accounting.domain.sellers import Seller
 from services.ticketing.accounting.domain.verifications import (
     Decision,
@@ -30,6 +31,7 @@ class Review(NamedTuple):
     seller: Seller
     verification: Verification
     current: SellerIdentity
+    links: Sequence[Link] = ()
 
 
 class PublicSeller(NamedTuple):
@@ -44,6 +46,7 @@ class VerificationUseCases:
     """Manages verifications. Only administrators may call `list_reviews` and `decide`."""
 
     sellers: MongoSellers
+    links: SellerLinks
     users: Replica[User]
     restrictions: Restrictions
     outbox: Outbox
@@ -64,21 +67,27 @@ class VerificationUseCases:
             if seller is None or seller.details is None:
                 message = "enter the seller's details first"
                 raise ConflictError(message, code="seller-details-required")
-            seller = seller.with_review_requested(await self._user(user_id), self.clock())
-            await self.sellers.save(seller)
+            user = await self._user(user_id)
+            changed = seller.with_review_requested(user, self.clock()).with_link_keys(user)
+            await self.sellers.save(changed)
+            await announce_review(self.outbox, seller, changed)
             await audit.record_team_action(self.outbox, caller, "verification.request", user_id)
-            return seller
+            return changed
 
-        return await self.transaction(work)
+        requested = await self.transaction(work)
+        await self.links.remember_bank_accounts(requested)
+        return requested
 
     async def apply_profile_change(self, user_id: str) -> None:
         """Return a renamed organization to the review queue. This is idempotent."""
 
         async def work() -> None:
             seller = await self.sellers.find_by_user(user_id)
-            if seller is not None and seller.verification is not None:
+            if seller is not None:
                 user = await self._user(user_id)
-                await self.sellers.save(seller.with_changes_submitted(user, self.clock()))
+                changed = seller.with_changes_submitted(user, self.clock()).with_link_keys(user)
+                await self.sellers.save(changed)
+                await announce_review(self.outbox, seller, changed)
 
         await self.transaction(work)
 
@@ -109,7 +118,12 @@ class VerificationUseCases:
         sellers = await self.sellers.list_verifications(state, user_id, window)
         users = await self.users.get_many([seller.user_id for seller in sellers])
         return [
-            Review(seller, seller.verification, seller.identity(users.get(seller.user_id, User())))
+            Review(
+                seller,
+                seller.verification,
+                seller.identity(users.get(seller.user_id, User())),
+                await self.links.find(seller),
+            )
             for seller in sellers
             if seller.verification is not None
         ]

@@ -1,12 +1,15 @@
 """Hashes by which a seller is recognized in another account, even after its erasure (ADR 87)."""
 
 import hashlib
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import Final, Literal, get_args
 
 from services.contracts import texts
+from services.ticketing.core.domain.emails import mailbox
 
 IdentityKind = Literal["name", "vat-number", "bank-account"]
+# An administrator also sees common mailboxes. They hold no payout, since anyone can enter one.
+LinkKind = Literal["mailbox", IdentityKind]
 # A VAT number with this many digits is compared without its letters, such as the country prefix.
 MIN_VAT_DIGITS: Final = 6
 
@@ -28,6 +31,18 @@ def bank_keys(fingerprints: Iterable[str]) -> set[str]:
     return {_key("bank-account", fingerprint) for fingerprint in fingerprints}
 
 
+def mailbox_key(email: str) -> str:
+    """Return the key of an email address. Case, dots and a "+tag" do not matter."""
+    return _key("mailbox", mailbox(email.lower()))
+
+
+def shared_link_kinds(first: Collection[str], second: Collection[str]) -> list[LinkKind]:
+    """Return the kinds of the keys that two sellers have in common, including mailboxes."""
+    has_mailbox = any(key.startswith("mailbox:") and key in second for key in first)
+    kinds: list[LinkKind] = ["mailbox"] if has_mailbox else []
+    return [*kinds, *shared_kinds(first, second)]
+
+
 def shared_kinds(first: Iterable[str], second: Iterable[str]) -> list[IdentityKind]:
     """Return the kinds of the keys that two sellers have in common."""
     kinds = {key.partition(":")[0] for key in set(first).intersection(second)}
@@ -38,5 +53,5 @@ def _normalized(text: str) -> str:
     return "".join(filter(str.isalnum, texts.folded(text)))
 
 
-def _key(kind: IdentityKind, value: str) -> str:
+def _key(kind: LinkKind, value: str) -> str:
     return f"{kind}:{hashlib.sha256(value.encode()).hexdigest()}"

@@ -2,7 +2,7 @@
 
 import hashlib
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Final, Literal
 
@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import InvalidError
+from services.ticketing.accounting.domain import identities
 from services.ticketing.accounting.domain.bank_payouts import BankPayout
 from services.ticketing.accounting.domain.verifications import SellerIdentity, Verification
 from services.ticketing.core.domain.events import User
@@ -22,6 +23,7 @@ MAX_NAME: Final = 200
 MAX_ADDRESS: Final = 300
 MAX_EMAIL: Final = 254
 MAX_VAT_NUMBER: Final = 30
+MAX_OLD_KEYS: Final = 100
 
 
 class SellerDetails(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -71,6 +73,8 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         identity_keys: hashes of the names, VAT numbers and bank accounts that the seller had at
             its payouts. They outlive the account, so that a debt is recognized in a new one.
         unlinked_ids: sellers with a common key that an administrator found to be unrelated.
+        link_keys: hashes of the mailboxes, names, VAT numbers and bank accounts that the seller has
+            used. Unlike `identity_keys`, they only inform the administrator who reviews a seller.
     """
 
     id: str
@@ -85,11 +89,17 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     failed_bank_payouts: tuple[BankPayout, ...] = ()
     identity_keys: tuple[str, ...] = ()
     unlinked_ids: tuple[str, ...] = ()
+    link_keys: tuple[str, ...] = ()
 
     @property
     def is_denied(self) -> bool:
         """Whether the verification was rejected or revoked, and has not been approved since."""
         return self.verification is not None and self.verification.is_denied
+
+    @property
+    def awaits_review(self) -> bool:
+        """Whether the seller is in the administrators' review queue."""
+        return self.verification is not None and self.verification.state == "pending"
 
     def receipt_details(self, user: User) -> SellerDetails:
         """Return the details for a receipt. Approved values take precedence over later edits."""
@@ -123,6 +133,21 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         if verification is None or verification.state != "verified":
             return False
         return verification.approved == self.identity(user)
+
+    def with_link_keys(self, user: User, bank_keys: Iterable[str] = ()) -> "Seller":
+        """Return a copy that also has the keys of the current details and email addresses."""
+        keys = {user.mailbox_key, *bank_keys} - {""}
+        if details := self.details:
+            keys.add(identities.mailbox_key(details.email))
+            keys |= identities.legal_keys(
+                legal_name=details.legal_name,
+                country=details.country,
+                vat_number=details.vat_number,
+            )
+        # The oldest keys stay, so that a seller cannot displace them by editing its details.
+        added = sorted(keys.difference(self.link_keys))
+        current = [key for key in self.link_keys[MAX_OLD_KEYS:] if key in keys]
+        return replace(self, link_keys=(*self.link_keys[:MAX_OLD_KEYS], *current, *added))
 
     def with_changes_submitted(self, user: User, now: datetime) -> "Seller":
         """Return a copy that is in the review queue if its submitted values have changed."""

@@ -17,7 +17,9 @@ from services.kit.http.schemas import CursorPage, Input, View, about
 from services.kit.http.teams import team_permission
 from services.kit.identity.memberships import check_impartial
 from services.kit.runtime.clock import instant_text
+from services.ticketing.accounting.application.seller_links import Link
 from services.ticketing.accounting.application.verifications import Review, VerificationUseCases
+from services.ticketing.accounting.domain.identities import LinkKind
 from services.ticketing.accounting.domain.verifications import (
     Decision,
     DenialReason,
@@ -34,6 +36,7 @@ from services.ticketing.accounting.http.payout_schemas import (
     VerificationView,
     seller_view,
 )
+from services.ticketing.core.http.money_schemas import MoneyView, money
 from services.ticketing.core.http.parameters import Number, OrganizerId, choice
 
 VERIFICATION_STATES = get_args(VerificationState)
@@ -65,6 +68,16 @@ class SellerIdentityView(LegalDetailsView, frozen=True, kw_only=True):
     username: Annotated[str, about("Username of the organization.")]
 
 
+class LinkedAccountView(View, frozen=True, kw_only=True):
+    """A suspended or indebted account that has something in common with an organization."""
+
+    user_id: Annotated[str | None, about("User ID. Absent if the account was deleted.")] = None
+    name: Annotated[str | None, about("Display name. Absent if the account was deleted.")] = None
+    is_suspended: Annotated[bool, about("Whether the account is suspended.")]
+    debts: Annotated[list[MoneyView], about("What the account owes, in each currency.")]
+    matches: Annotated[list[LinkKind], about("What both accounts have used.")]
+
+
 class AdminVerificationView(VerificationView, frozen=True, kw_only=True):
     """A verification with the values to review."""
 
@@ -73,6 +86,9 @@ class AdminVerificationView(VerificationView, frozen=True, kw_only=True):
     fingerprint: Annotated[str, about("Identifies `current`. Send it with the decision.")]
     current: Annotated[SellerIdentityView, about("The organization's current values.")]
     approved: Annotated[SellerIdentityView | None, about("The last approved values.")] = None
+    linked_accounts: Annotated[
+        list[LinkedAccountView] | None, about("Up to 20 linked accounts. Only lists have them.")
+    ] = None
 
 
 class AdminVerificationPage(CursorPage[AdminVerificationView], frozen=True, kw_only=True):
@@ -190,8 +206,18 @@ def _identity_view(identity: SellerIdentity) -> SellerIdentityView:
     return SellerIdentityView(**asdict(identity) | {"vat_number": identity.vat_number or None})
 
 
+def _link_view(link: Link) -> LinkedAccountView:
+    return LinkedAccountView(
+        user_id=link.seller.user_id or None,
+        name=link.name or None,
+        is_suspended=link.is_suspended,
+        debts=[money(debt, currency) for currency, debt in link.seller.debts.items() if debt > 0],
+        matches=list(link.matches),
+    )
+
+
 def _review_view(review: Review) -> AdminVerificationView:
-    seller, verification, current = review
+    seller, verification, current, links = review
     return AdminVerificationView(
         organization_id=seller.user_id,
         state=verification.state,
@@ -201,4 +227,5 @@ def _review_view(review: Review) -> AdminVerificationView:
         fingerprint=current.fingerprint,
         current=_identity_view(current),
         approved=_identity_view(verification.approved) if verification.approved else None,
+        linked_accounts=[_link_view(link) for link in links] or None,
     )

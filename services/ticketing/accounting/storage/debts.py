@@ -12,7 +12,7 @@ from services.kit.storage import mongo
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.accounting.domain.debts import DebtCase, HeldRefund
-from services.ticketing.accounting.domain.sellers import Seller
+from services.ticketing.accounting.domain.sellers import Seller, user_digest
 from services.ticketing.accounting.domain.settlements import Settlement
 from services.ticketing.accounting.storage import sellers, settlements
 from services.ticketing.core.domain.orders import RefundHold
@@ -21,6 +21,7 @@ from services.ticketing.core.storage.orders import IMMEDIATELY
 
 # The most records of each kind in a case. One decision must fit in a transaction.
 MAX_CASE_ITEMS = 1_000
+MAX_LINKS = 20
 HELD_STATES: Document = {"$in": ["waiting", "declined"]}
 # An order without `dueAt` has nothing left to refund, for example after a chargeback.
 HELD_REFUND: Document = {"refundHold.state": HELD_STATES, "dueAt": {"$exists": True}}
@@ -59,6 +60,24 @@ class MongoDebts:
         }
         rows = self._sellers.find(query, session=mongo.session()).sort("_id")
         return [from_document(row, Seller) async for row in rows.limit(MAX_CASE_ITEMS)]
+
+    async def linked_sellers(
+        self, seller: Seller, suspended_ids: Collection[str]
+    ) -> Sequence[Seller]:
+        """Return the suspended or indebted sellers that share any key with a seller."""
+        keys = {"$in": [*seller.link_keys, *seller.identity_keys]}
+        digests = [user_digest(user_id) for user_id in suspended_ids]
+        is_suspended = [
+            {"userId": {"$in": list(suspended_ids)}},
+            {"deletedUserDigest": {"$in": digests}},
+        ]
+        conditions = [
+            {"_id": {"$ne": seller.id}},
+            {"$or": [{"linkKeys": keys}, {"identityKeys": keys}]},
+            {"$or": [HAS_DEBT, *is_suspended]},
+        ]
+        rows = self._sellers.find({"$and": conditions}).limit(MAX_LINKS)
+        return [from_document(row, Seller) async for row in rows]
 
     async def case(self, seller: Seller) -> DebtCase:
         """Return a seller's case. Of many refunds, it has the undecided ones first."""

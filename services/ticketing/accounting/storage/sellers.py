@@ -22,6 +22,7 @@ INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("userId", unique=True, sparse=True),
         IndexModel("deletedUserDigest", sparse=True),
+        IndexModel("linkKeys", sparse=True),
         IndexModel("hasPayoutHold", sparse=True),
         IndexModel("bankCheckAt", partialFilterExpression=HAS_ACCOUNT),
         IndexModel(
@@ -66,6 +67,11 @@ class MongoSellers:
         rows = self._rows.find(query).sort(OLDEST_CHANGE).skip(window.offset)
         return [from_document(row, Seller) async for row in rows.limit(window.limit + 1)]
 
+    async def oldest_pending_review(self) -> datetime | None:
+        """Return since when the first seller in the review queue has been waiting."""
+        sellers = await self.list_verifications("pending", None, Window(0, 0))
+        return sellers[0].verification.changed_at if sellers and sellers[0].verification else None
+
     async def get_or_create(self, user_id: str) -> Seller:
         """Return a user's seller, creating it if necessary, in the caller's transaction."""
         row = await self._rows.find_one_and_update(
@@ -83,6 +89,12 @@ class MongoSellers:
             seller = from_document(row, Seller)
             if any(seller.debts.values()):
                 yield seller
+
+    async def iter_without_link_keys(self) -> AsyncIterator[Seller]:
+        """Return the sellers whose details were stored by release 0.2.0."""
+        query = {"details": {"$type": "object"}, "linkKeys": {"$exists": False}}
+        async for row in self._rows.find(query):
+            yield from_document(row, Seller)
 
     async def claim_bank_check(self, now: datetime, *, until: datetime) -> Seller | None:
         """Claim a seller whose bank payouts are to be checked. The next check is due at `until`."""

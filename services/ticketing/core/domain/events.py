@@ -192,11 +192,12 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
 
 class User(msgspec.Struct, frozen=True, kw_only=True):
-    """The local copy of a user's profile."""
+    """The local copy of a user's profile. `mailbox_key` is a hash of the email address."""
 
     language: str = "en"
     name: str = ""
     username: str = ""
+    mailbox_key: str = ""
 
 
 def is_visible(
