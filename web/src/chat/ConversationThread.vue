@@ -74,7 +74,7 @@ watch(received, (current) => {
 
 <template>
   <section class="thread" :aria-label="partner.name || t('chat.deletedAccount')">
-    <ThreadHeader :partner="partner" />
+    <ThreadHeader :partner="partner" :conversation-id="conversationId" />
     <MessageLog
       v-if="!conversationId || messages.data.value || outbox.outgoing.value.length"
       ref="log"

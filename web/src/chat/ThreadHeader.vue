@@ -1,14 +1,17 @@
 <script setup lang="ts">
 /** The chat partner's name and online status, with a back button on phones. */
-import { onMounted, useTemplateRef } from "vue";
+import { onMounted, ref, useTemplateRef } from "vue";
+import DeletedMessages from "@/chat/DeletedMessages.vue";
 import { hasKeyboard } from "@/chat/device";
 import { useOnline } from "@/chat/presence";
 import type { Party } from "@/chat/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
+import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import UserAvatar from "@/users/UserAvatar.vue";
 
-const { partner } = defineProps<{ partner: Party }>();
+const { partner, conversationId } = defineProps<{ partner: Party; conversationId: string }>();
+const showsDeleted = ref(false);
 const { data: isOnline } = useOnline(partner.id);
 const heading = useTemplateRef("heading");
 
@@ -41,6 +44,22 @@ onMounted(() => hasKeyboard || heading.value?.focus({ preventScroll: true }));
         <span v-else-if="isOnline === false">{{ t("chat.offline") }}</span>
       </p>
     </div>
+    <template v-if="conversationId">
+      <button
+        type="button"
+        class="button plain deleted"
+        :aria-label="t('chat.deleted.title')"
+        :title="t('chat.deleted.title')"
+        @click="showsDeleted = true"
+      >
+        <AppIcon name="flag" />{{ partner.name ? "" : t("chat.deleted.title") }}
+      </button>
+      <Teleport to="body">
+        <ModalDialog v-model="showsDeleted" :title="t('chat.deleted.title')">
+          <DeletedMessages :conversation-id="conversationId" />
+        </ModalDialog>
+      </Teleport>
+    </template>
   </header>
 </template>
 
@@ -82,6 +101,11 @@ p {
   margin-inline-end: 0.35rem;
   border-radius: 50%;
   background: var(--good);
+}
+
+.deleted {
+  margin-inline-start: auto;
+  color: var(--quiet);
 }
 
 .back {

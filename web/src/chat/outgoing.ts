@@ -80,6 +80,8 @@ async function deliver(message: OutgoingMessage): Promise<void> {
         bodySerializer: () => form,
       }),
     ).catch((error: unknown) => {
+      // An earlier attempt stored the picture, but its response was lost.
+      if (error instanceof ApiError && error.code === "picture-exists") return;
       if (!(error instanceof ApiError && PERMANENT_ERROR_STATUSES.includes(error.status)))
         throw error;
       // The text was delivered. Marking the message as failed would make the user send it twice.

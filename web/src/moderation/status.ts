@@ -1,6 +1,8 @@
 /** The measures and decisions in force against the signed-in user. */
 import { useQuery } from "@pinia/colada";
+import { computed } from "vue";
 import { body, users } from "@/api/client";
+import { acting } from "@/teams/acting";
 import { userId } from "@/users/session";
 
 export function useModerationStatus() {
@@ -9,6 +11,14 @@ export function useModerationStatus() {
     query: () => body(users.GET("/moderation/status")),
     enabled: () => userId.value !== "",
   });
+}
+
+/** Whether the organization that organizer pages show is suspended. */
+export function useIsOrganizerSuspended() {
+  const { data: status } = useModerationStatus();
+  return computed(() =>
+    Boolean(acting.value ? acting.value.isSuspended : status.value?.measures.includes("suspend")),
+  );
 }
 
 /** Returns which banner to show, if any. Only decisions about content can be dismissed. */

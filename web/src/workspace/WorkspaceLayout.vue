@@ -2,6 +2,7 @@
 /** The frame of a workspace page. */
 import { computed } from "vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { mayOpen } from "@/teams/access";
 import { acting } from "@/teams/acting";
 import { session } from "@/users/session";
@@ -11,6 +12,7 @@ import { SECTIONS } from "@/workspace/sections";
 
 const { title } = defineProps<{ title: string }>();
 
+const isSuspended = useIsOrganizerSuspended();
 const { data: settings } = usePaymentSettings();
 // Most installations take payments, so assume so while loading. The tabs then do not shift.
 const sections = computed(() =>
@@ -29,6 +31,7 @@ const sections = computed(() =>
     :sections="sections"
   >
     <template v-if="$slots.actions" #actions><slot name="actions" /></template>
+    <p v-if="isSuspended" class="notice bad">{{ t("moderation.notice.organizerSuspended") }}</p>
     <slot />
   </SectionLayout>
 </template>

@@ -6,6 +6,7 @@ import FactList from "@/admin/components/FactList.vue";
 import type { Verification } from "@/admin/verifications/queries";
 import VerificationDialog from "@/admin/verifications/VerificationDialog.vue";
 import { t } from "@/kit/language";
+import { formatPrice } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
 import { moderationLabel } from "@/moderation/labels";
 import { NO_VALUE } from "@/workspace/reports/numbers";
@@ -46,6 +47,21 @@ const changedFields = computed(() => {
         ])
       "
     />
+  </div>
+  <div v-if="verification.linkedAccounts" class="notice bad stack">
+    <p class="strong">{{ t("admin.verifications.linked") }}</p>
+    <div v-for="(account, index) in verification.linkedAccounts" :key="index" class="stack small">
+      <p class="strong">
+        {{ account.name ?? t("admin.deletedAccount") }}
+        <template v-if="account.isSuspended"> · {{ t("admin.verifications.suspended") }}</template>
+        <template v-for="debt in account.debts" :key="debt.currency">
+          · {{ t("admin.verifications.debt", { money: formatPrice(debt) }) }}</template
+        >
+      </p>
+      <p>{{ account.matches.map((kind) => t(`admin.debts.match.${kind}`)).join(", ") }}</p>
+      <AccountLinks v-if="account.userId" :id="account.userId" />
+    </div>
+    <p class="small">{{ t("admin.verifications.linkedHint") }}</p>
   </div>
   <div class="row apart">
     <AccountLinks :id="verification.organizationId" />

@@ -16,6 +16,7 @@ const { event } = defineProps<{ event: Event }>();
     <p class="notice">
       {{ t(event.status === "CANCELLED" ? "event.cancelledNotice" : "moderation.notice.hidden") }}
     </p>
+    <p v-if="event.status === 'PUBLISHED'">{{ t("ticketing.ticketsStayValid") }}</p>
     <p>
       <RouterLink :to="{ name: 'tickets' }" class="button main">{{
         t("ticketing.yourTickets")

@@ -23,6 +23,9 @@ const { event, large = false } = defineProps<{ event: Event; large?: boolean }>(
       <p class="date">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
       <p class="quiet small">{{ formatVenue(event) }}</p>
       <p v-if="event.isHidden" class="quiet small">{{ t("ticketing.eventUnavailable") }}</p>
+      <p v-if="event.isHidden && event.status === 'PUBLISHED'" class="notice small">
+        {{ t("ticketing.ticketsStayValid") }}
+      </p>
     </div>
   </div>
 </template>

@@ -9,6 +9,7 @@ import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { useFocusFallback } from "@/kit/focus";
 import { searchKey, t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { downloadDocument } from "@/ticketing/files";
 import { useAttendees, useSalesUpdates, type Attendee } from "@/ticketing/sales/sales";
 import AttendeeRefund from "@/workspace/attendees/AttendeeRefund.vue";
@@ -19,6 +20,7 @@ const { eventId, isSeller } = defineProps<{ eventId: string; isSeller: boolean }
 
 useSalesUpdates(eventId);
 
+const isSuspended = useIsOrganizerSuspended();
 const attendees = useAttendees(eventId);
 const searchText = ref("");
 const attendeeToRefund = ref<Attendee>();
@@ -68,7 +70,9 @@ function download(): Promise<void> {
             {{ t("ticketing.attendeeCount", { found: matches.length, total }) }}
           </p>
           <div class="row small">
-            <button type="button" class="button" @click="download">{{ t("ticketing.csv") }}</button>
+            <button v-if="!isSuspended" type="button" class="button" @click="download">
+              {{ t("ticketing.csv") }}
+            </button>
             <RouterLink
               :to="{ name: 'verify', params: { id: 'next' }, query: { event: eventId } }"
               class="button main"

@@ -5,6 +5,7 @@ import { computed, ref } from "vue";
 import { t } from "@/kit/language";
 import { formatTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
 import { useCheckIn, useUndoCheckIn } from "@/ticketing/check-in/admission";
 import { typeName } from "@/ticketing/offers";
@@ -24,8 +25,17 @@ const cache = useQueryCache();
 const admission = useCheckIn();
 const { mutate: undoCheckIn } = useUndoCheckIn();
 const isChecking = ref(false);
+const isSuspended = useIsOrganizerSuspended();
 const name = computed(
-  () => attendee.attendeeName || t(attendee.guestKind ? "guests.erased" : "orders.deletedBuyer"),
+  () =>
+    attendee.attendeeName ||
+    t(
+      attendee.guestKind
+        ? "guests.erased"
+        : isSuspended.value
+          ? "orders.hiddenBuyer"
+          : "orders.deletedBuyer",
+    ),
 );
 const isValid = computed(() => ["ACTIVE", "USED"].includes(attendee.status.value));
 

@@ -3,10 +3,12 @@
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import type { Order } from "@/ticketing/types";
 import OrderStatus from "@/workspace/orders/OrderStatus.vue";
 
 const { order, ticketId = undefined } = defineProps<{ order: Order; ticketId?: string }>();
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -20,7 +22,16 @@ const { order, ticketId = undefined } = defineProps<{ order: Order; ticketId?: s
         {{ order.tickets[0]?.attendeeName || t("guests.erased") }}
       </p>
       <p v-else class="strong">
-        {{ order.buyerName ?? t(order.isGuestBuyer ? "guests.erased" : "orders.deletedBuyer") }}
+        {{
+          order.buyerName ??
+          t(
+            isSuspended
+              ? "orders.hiddenBuyer"
+              : order.isGuestBuyer
+                ? "guests.erased"
+                : "orders.deletedBuyer",
+          )
+        }}
       </p>
       <p class="quiet small number">
         {{ order.orderNumber }}

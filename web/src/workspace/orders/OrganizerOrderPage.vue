@@ -6,6 +6,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
 import { typeName } from "@/ticketing/offers";
 import { usePollForDocuments } from "@/ticketing/orders/documents";
@@ -37,6 +38,7 @@ const { mutate: resend } = useResendTickets();
 const { mutate: release } = useReleaseHold();
 const { mutate: retryRefund } = useRetryRefund();
 const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, currency);
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -71,7 +73,8 @@ const format = ({ amount, currency }: Order["total"]) => formatMoney(amount, cur
       <dl class="facts panel">
         <div>
           <dt>{{ t("orders.buyer") }}</dt>
-          <dd v-if="data.isGuestBuyer">
+          <dd v-if="isSuspended && !data.guestKind">{{ t("orders.hiddenBuyer") }}</dd>
+          <dd v-else-if="data.isGuestBuyer">
             {{ data.buyerName ?? t("guests.erased") }}
             <p class="quiet small">{{ t("orders.withoutAccount") }}</p>
           </dd>

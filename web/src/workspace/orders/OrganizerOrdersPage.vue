@@ -8,6 +8,7 @@ import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { readImage } from "@/ticketing/check-in/camera";
 import { parseTicketCode } from "@/ticketing/check-in/ticketCode";
 import { useSalesUpdates } from "@/ticketing/sales/sales";
@@ -49,6 +50,7 @@ async function searchPhoto(): Promise<void> {
   if (code) searchText.value = code.ticketId;
   else showToast(t("orders.noCodeInPhoto"));
 }
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -64,7 +66,7 @@ async function searchPhoto(): Promise<void> {
       <button
         type="button"
         class="button"
-        :disabled="!orders.length"
+        :disabled="!orders.length || isSuspended"
         @click="exportOrders(filters)"
       >
         {{ t("ticketing.csv") }}

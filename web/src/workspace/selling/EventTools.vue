@@ -3,6 +3,7 @@
 import { computed } from "vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
 import { useSaleTerms, useTicketTypes } from "@/ticketing/queries";
 import { useSalesUpdates } from "@/ticketing/sales/sales";
@@ -22,6 +23,7 @@ const tab = computed(() => tabs.value.find((name) => name === requestedTab.value
 const types = useTicketTypes(() => event.eventId);
 const terms = useSaleTerms(() => event.eventId);
 useSalesUpdates(event.eventId);
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -41,6 +43,9 @@ useSalesUpdates(event.eventId);
     <CodeList :event-id="event.eventId" :time-zone="event.timeZone ?? 'UTC'" :types="data" />
   </QueryResult>
   <PromoterList v-else-if="tab === 'promoters'" :event-id="event.eventId" />
+  <p v-else-if="tab === 'waiting-list' && isSuspended" class="quiet">
+    {{ t("moderation.error.account-suspended") }}
+  </p>
   <WaitingList v-else-if="tab === 'waiting-list'" :event-id="event.eventId" />
   <QueryResult v-else-if="tab === 'settings'" v-slot="{ data }" :query="terms">
     <SaleSettings

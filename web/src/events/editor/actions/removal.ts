@@ -13,7 +13,9 @@ export function useRemoveEvent() {
         await body(events.DELETE("/{event_id}", { params: { path: { event_id: id }, query } }));
       } catch (error) {
         // Only the creator sees this action, so a 403 means that the draft is already deleted.
-        if (isPublished || !(error instanceof ApiError && error.status === 403)) throw error;
+        const isGone =
+          error instanceof ApiError && error.status === 403 && error.code !== "account-suspended";
+        if (isPublished || !isGone) throw error;
       }
     },
     onSettled: () => cache.invalidateQueries({ key: ["events"] }, false),
