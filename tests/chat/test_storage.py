@@ -16,6 +16,7 @@ from services.chat.application.messages import MessageUseCases
 from services.chat.domain import Contact, Limits, Message, User
 from services.chat.storage.stores import INDEXES, Stores, mongo_stores
 from services.contracts.errors import ConflictError, InvalidError, TooManyRequestsError
+from services.contracts.moderation import REPORTING_PERIOD
 from services.kit import database_context
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
@@ -150,7 +151,11 @@ async def test_queries_use_no_collection_scan(replicas: list[Stores], database: 
     await messages.delete_message(CLUB, "club", chat, reply.id)
     assert len([line async for line in data.export("club")]) == 11
     await database.transaction(lambda: data.erase("anna"))
-    assert (await conversations.page(CLUB, "club", ALL)).items == []
+    (deleted,) = (await messages.page_deleted(CLUB, "club", chat, ALL)).items
+    assert deleted.texts == ("Ciao",)
+    stored = await database["conversations"].find_one({"_id": chat})
+    assert stored is not None
+    assert stored["expiresAt"] - stored["updatedAt"] == REPORTING_PERIOD
     RECORDER.on = False
     plans = [plan for command in RECORDER.commands for plan in await explained(database, command)]
     assert len(plans) > 30

@@ -440,13 +440,14 @@ async def test_user_deletion_removes_only_that_users_messages(context: Context) 
     answered = await context.start(ANNA, "club")
     unanswered = await context.start(BRUNO, "club")
     await context.send(CLUB, answered, "Benvenuta")
+    context.clock.advance(days=14)  # Recent messages would remain reportable.
     exported = [line.value async for line in context.data.export("anna") if isinstance(line, Item)]
     assert {"conversationId": answered, "content": "Ciao"}.items() <= exported[1].items()
     for user_id in ("anna", "bruno"):
         await context.consume(UserDeleted(id=user_id))
     report = context.messages_out[-2]
     assert isinstance(report, UserErased)
-    assert {records.kind: records.count for records in report.retained}["recent messages"] == 1
+    assert (report.removed["messages"], report.retained[0].count) == (1, 1)
     assert await context.unread(CLUB) == 0
     page = await context.conversations.page(CLUB, "club", ALL)
     assert [(item.id, item.member.id, item.member.user.name) for item in page.items] == [

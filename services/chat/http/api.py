@@ -11,6 +11,7 @@ from services.chat.http.pictures import PictureController
 from services.chat.http.schemas import EXAMPLE_ID
 from services.chat.http.snapshots import snapshot
 from services.kit.http.api_docs.openapi import (
+    _CURSOR_PARAMETERS,
     Parameters,
     described,
     idempotency_key,
@@ -18,7 +19,6 @@ from services.kit.http.api_docs.openapi import (
 )
 from services.kit.http.app import Api
 from services.kit.http.error_responses import status_object
-from services.kit.http.paging import encode_cursor
 
 PARAMETERS: Parameters = {
     "user_id": described("The user's ID.", EXAMPLE_ID, format="id"),
@@ -32,7 +32,7 @@ PARAMETERS: Parameters = {
     )
     | integer_parameter(1, MAX_LIMIT),
     "offset": described("Number of items to skip.", 0) | integer_parameter(0),
-    "cursor": described("The `nextCursor` of the previous page.", encode_cursor(20)),
+    "cursor": _CURSOR_PARAMETERS["cursor"],
     "before": described(
         "Pagination cursor: return only messages with a lower `number`. Unlike `offset`, it is "
         "not affected by new messages.",
