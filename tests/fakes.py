@@ -418,3 +418,10 @@ class Restrictions:
     async def measures(self, target_type: TargetType, target_id: str) -> frozenset[str]:
         stored = self._stored.get(f"{target_type}:{target_id}")
         return frozenset(stored[1].measures if stored else ())
+
+
+class NoMemberships:
+    """The memberships of an installation without teams."""
+
+    async def grant(self, *_: str, **__: str) -> None:
+        return None

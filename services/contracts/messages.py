@@ -102,6 +102,13 @@ class Site(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
     country_code: str | None = None
 
 
+class Inviter(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The user who invited a collaborator: a member of the creator's team, or the creator."""
+
+    collaborator_id: str
+    user_id: str
+
+
 class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
     """The fields of an event that other services replicate.
 
@@ -110,7 +117,8 @@ class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
     creation time in epoch milliseconds. ``poster`` is the URL of the uploaded flyer, if any.
     If ``unlisted`` is true, the event's ID is a secret and must not appear in public lists.
     ``lastEntry`` is "HH:MM" in the venue's time zone. ``restrictedAt`` is when an entry rule of the
-    published event last became stricter, which lets earlier buyers withdraw.
+    published event last became stricter, which lets earlier buyers withdraw. A collaborator has
+    rights only while its entry in ``inviters``, if it has one, names a user who may edit the event.
     """
 
     event_id: str
@@ -131,6 +139,7 @@ class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
     minimum_age: int | None = None
     last_entry: str | None = None
     restricted_at: str | None = None
+    inviters: list[Inviter] | None = None
 
 
 class EventCreated(EventDetails, frozen=True, kw_only=True, rename="camel"):
@@ -909,6 +918,7 @@ class ActionAudited(Message, frozen=True, kw_only=True, rename="camel"):
     acted for. ``ownerId`` is the organization that owns the target, if that is another one.
     ``actorId`` is absent for an automatic action and for a visitor without an account.
     ``targetLabel`` is what orders show for the target, such as a promo code, never a person's name.
+    ``eventId`` is the event of a co-host, a door device or an override.
     """
 
     routing_key: ClassVar[str] = "audit.action.recorded"
@@ -919,6 +929,7 @@ class ActionAudited(Message, frozen=True, kw_only=True, rename="camel"):
     action: str
     target_id: str
     target_label: str | None = None
+    event_id: str | None = None
     reason: str | None = None
     case_id: str | None = None
 

@@ -26,3 +26,5 @@ class NoticeKind(StrEnum):
     EMAIL_CHANGE_UNDONE = "email-change-undone"
     DELETION_SCHEDULED = "deletion-scheduled"
     ORGANIZATION_DELETED = "organization-deleted"
+    CO_HOST_INVITED = "co-host-invited"
+    MEMBER_LEFT = "member-left"

@@ -13,6 +13,10 @@ import msgspec
 HEADER: Final = "X-Organization-Id"
 MEMBERSHIP_PATH: Final = "/internal/organizations/{organization_id}/members/{user_id}"
 INVITATION_EMAIL_PATH: Final = "/internal/invitations/{invitation_id}/email"
+PAUSED_CO_HOST: Final = (
+    "the team member who invited you no longer manages this event: "
+    "ask its organizer to confirm you as a co-host"
+)
 
 
 class TeamRole(StrEnum):

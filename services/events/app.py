@@ -7,6 +7,7 @@ from services.events.application.administration import Administration
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.calendars import CalendarUseCases
 from services.events.application.cancellation import EventCanceller
+from services.events.application.co_hosts import CoHostReview, CoHosts
 from services.events.application.collaborations import CollaborationUseCases
 from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
@@ -42,13 +43,15 @@ from services.events.storage.user_relations import RELATION_INDEXES, MongoUserRe
 from services.events.storage.venues import MongoSavedVenues
 from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.http.cursors import Cursors
-from services.kit.restore_hooks import RestoreHooks
+from services.kit.identity.memberships import Delegations
+from services.kit.restore_hooks import RestoreHooks, in_order
 from services.kit.runtime import http_client
 from services.kit.runtime.settings import Url
 from services.kit.service import Service
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
+from services.kit.storage.revocations import Revocations
 from services.kit.storage.shared_key import SharedKey
 
 CURSOR_KEY = "cursors"
@@ -98,12 +101,33 @@ def build(settings: Settings) -> Service:
     cursor_key = SharedKey(database, CURSOR_KEY)
     cursors = Cursors(cursor_key)
 
+    memberships = context.memberships(settings.users_url)
+    delegations = Delegations(memberships=memberships, restrictions=context.restrictions)
+    removed_co_hosts = Revocations(database, "co-host")
+    co_hosts = CoHosts(
+        events=events,
+        profiles=profiles,
+        delegations=delegations,
+        revocations=removed_co_hosts,
+        outbox=context.outbox,
+    )
+    co_host_review = CoHostReview(
+        events=events,
+        user_events=user_events,
+        profiles=profiles,
+        co_hosts=co_hosts,
+        delegations=delegations,
+        revocations=removed_co_hosts,
+        outbox=context.outbox,
+        transaction=database.transaction,
+    )
     canceller = EventCanceller(events=events, outbox=context.outbox)
     event_use_cases = EventUseCases(
         events=events,
         profiles=profiles,
         relations=relations,
         canceller=canceller,
+        co_hosts=co_hosts,
         orders=HttpOrders(settings.ticketing_url, context.tokens, context.client),
         posters=context.pictures,
         poster_access=HttpPosterAccess(settings.media_url, context.tokens, context.client),
@@ -115,6 +139,7 @@ def build(settings: Settings) -> Service:
     )
     collaborations = CollaborationUseCases(
         events=events,
+        co_hosts=co_hosts,
         user_events=user_events,
         relations=relations,
         restrictions=context.restrictions,
@@ -185,11 +210,12 @@ def build(settings: Settings) -> Service:
         API,
         context.consumers(messaging.subscriptions, message_use_cases),
         export=user_data.export,
-        memberships=context.memberships(settings.users_url),
+        memberships=memberships,
         dependencies=RouteDependencies(
             events=event_use_cases,
             administration=administration,
             collaborations=collaborations,
+            co_host_review=co_host_review,
             search=search,
             feed=feed,
             calendars=calendars,
@@ -212,6 +238,9 @@ def build(settings: Settings) -> Service:
         recovery_handlers={POSTER_INTENT: event_use_cases.poster.recover},
         cached={COLLECTION: EVENT_INVALIDATION},
         restore_hooks=RestoreHooks(
-            replaced_keys=[CURSOR_KEY], reapply_revocations=calendar_secrets.reapply_revocations
+            replaced_keys=[CURSOR_KEY],
+            reapply_revocations=in_order(
+                [calendar_secrets.reapply_revocations, co_host_review.reapply_revocations]
+            ),
         ),
     )

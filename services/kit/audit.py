@@ -1,11 +1,18 @@
 """Writes audit log entries to the outbox, in the transaction of the change (ADR 76)."""
 
 import uuid
+from collections import OrderedDict
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
 
 from services.contracts.messages import ActionAudited
 from services.contracts.roles import ORGANIZATION
 from services.kit.identity.verifier import Identity
-from services.kit.storage.ports import Outbox
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Outbox, Transaction
+
+VIEW_INTERVAL = timedelta(hours=1)
+MAX_RECENT_VIEWS = 10_000
 
 
 async def record_team_action(
@@ -16,6 +23,7 @@ async def record_team_action(
     label: str | None = None,
     *,
     owner_id: str | None = None,
+    event_id: str | None = None,
 ) -> None:
     """Record a change or export by an organization's own account or by a member of its team.
 
@@ -30,6 +38,7 @@ async def record_team_action(
             the account, so it must not be a person's name.
         owner_id: The event's creator. Pass it wherever a co-host can act, so that the entry is in
             the logs of both organizations.
+        event_id: The target's event, if the log should link to it.
     """
     if ORGANIZATION in caller.roles:
         entry = ActionAudited(
@@ -39,6 +48,7 @@ async def record_team_action(
             action=action,
             target_id=target_id,
             target_label=label,
+            event_id=event_id,
         )
         await record(outbox, entry)
 
@@ -72,3 +82,40 @@ async def record_admin_action(
 async def record(outbox: Outbox, entry: ActionAudited) -> None:
     """Append an entry in the current transaction. Its key is random, as order is irrelevant."""
     await outbox.append(entry, key=uuid.uuid4().hex, version=1)
+
+
+@dataclass(frozen=True, kw_only=True)
+class ReadAudit:
+    """Records an organization's reads of personal data. Call it before any data is returned."""
+
+    outbox: Outbox
+    transaction: Transaction
+    clock: Clock = utc_now
+    _recent_views: OrderedDict[tuple[str | None, ...], datetime] = field(
+        default_factory=OrderedDict
+    )
+
+    async def record_export(
+        self, caller: Identity, action: str, target_id: str, *, owner_id: str | None = None
+    ) -> None:
+        """Record a download. See `record_team_action` for the arguments."""
+        await self.transaction(
+            lambda: record_team_action(self.outbox, caller, action, target_id, owner_id=owner_id)
+        )
+
+    async def record_view(
+        self, caller: Identity, action: str, target_id: str, *, owner_id: str | None = None
+    ) -> None:
+        """Record that a list was read, once per `VIEW_INTERVAL` for each reader and process.
+
+        Screens poll and page through lists, so an entry per request would bury the other entries.
+        """
+        key = (caller.user_id, caller.actor_id, action, target_id)
+        now = self.clock()
+        recorded_at = self._recent_views.get(key)
+        if recorded_at is not None and now - recorded_at < VIEW_INTERVAL:
+            return
+        await self.record_export(caller, action, target_id, owner_id=owner_id)
+        self._recent_views[key] = now
+        if len(self._recent_views) > MAX_RECENT_VIEWS:
+            self._recent_views.popitem(last=False)

@@ -77,3 +77,13 @@ class RestoreHooks:
 
 
 NO_HOOKS = RestoreHooks()
+
+
+def in_order(hooks: Sequence[Hook]) -> Hook | None:
+    """Combine hooks into one, or return None if there are none."""
+
+    async def run(restore: Restore, report: Report) -> None:
+        for hook in hooks:
+            await hook(restore, report)
+
+    return run if hooks else None

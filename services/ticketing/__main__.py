@@ -162,8 +162,9 @@ async def record_bank_refund(order_id: str, amount: float, reference: str) -> No
         database=context.database,
         outbox=context.outbox,
         restrictions=context.restrictions,
+        memberships=context.memberships(settings.users_url),
     )
-    features = build_features(core, context, context.memberships(settings.users_url))
+    features = build_features(core, context)
     async with AsyncExitStack() as cleanup:
         for close in (context.database.close, context.client.aclose, *features.merged.close):
             cleanup.push_async_callback(close)

@@ -12,6 +12,7 @@ from services.ticketing.disputes import http as disputes
 from services.ticketing.door import http as door
 from services.ticketing.guest_checkout import http as guest_checkout
 from services.ticketing.guest_list import http as guest_list
+from services.ticketing.leftovers import http as leftovers
 from services.ticketing.order_management import http as order_management
 from services.ticketing.payments import http as payments
 from services.ticketing.promo_codes import http as promo_codes
@@ -39,6 +40,7 @@ HTTP_LAYERS = (
     transfers,
     waiting_list,
     order_management,
+    leftovers,
     admin,
     disputes,
 )

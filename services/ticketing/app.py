@@ -1,12 +1,10 @@
 """Assembles the ticketing service from its features."""
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.kit.caching.response_cache import BY_ID, by_id_and_parent
 from services.kit.database_context import DatabaseContext
-from services.kit.identity.memberships import Memberships
-from services.kit.restore_hooks import Hook, Report, Restore, RestoreHooks
+from services.kit.restore_hooks import RestoreHooks, in_order
 from services.kit.service import Service
 from services.ticketing import messaging
 from services.ticketing.accounting import wiring as accounting_wiring
@@ -22,6 +20,7 @@ from services.ticketing.disputes import wiring as disputes_wiring
 from services.ticketing.door import wiring as door_wiring
 from services.ticketing.guest_checkout import wiring as guest_checkout_wiring
 from services.ticketing.guest_list import wiring as guest_list_wiring
+from services.ticketing.leftovers import wiring as leftovers_wiring
 from services.ticketing.order_management import wiring as order_management_wiring
 from services.ticketing.payments import wiring as payments_wiring
 from services.ticketing.personal_data import UserData
@@ -48,14 +47,15 @@ class Features:
 def build(settings: Settings) -> Service:
     """Build the ticketing service without opening any connections."""
     context = DatabaseContext("ticketing", settings)
+    memberships = context.memberships(settings.users_url)
     core = build_core(
         settings,
         database=context.database,
         outbox=context.outbox,
         restrictions=context.restrictions,
+        memberships=memberships,
     )
-    memberships = context.memberships(settings.users_url)
-    features = build_features(core, context, memberships)
+    features = build_features(core, context)
     merged = features.merged
     user_data = UserData(
         events=core.events,
@@ -86,15 +86,15 @@ def build(settings: Settings) -> Service:
         close=merged.close,
         restore_hooks=RestoreHooks(
             replaced_keys=merged.replaced_keys,
-            reconcile_payments=_in_order(merged.reconcile_payments),
-            reapply_revocations=_in_order(merged.reapply_revocations),
-            check_invariants=_in_order(merged.check_invariants),
+            reconcile_payments=in_order(merged.reconcile_payments),
+            reapply_revocations=in_order(merged.reapply_revocations),
+            check_invariants=in_order(merged.check_invariants),
         ),
         cached={"ticket_types": by_id_and_parent("eventId"), "events": BY_ID},
     )
 
 
-def build_features(core: Core, context: DatabaseContext, memberships: Memberships) -> Features:
+def build_features(core: Core, context: DatabaseContext) -> Features:
     """Build each feature after the features that it uses."""
     provider = payments_wiring.build_provider(core.settings, core.database)
     promo_codes = promo_codes_wiring.build(core)
@@ -154,9 +154,7 @@ def build_features(core: Core, context: DatabaseContext, memberships: Membership
         entry_rules=door_wiring.build_entry_rules(core),
         mailbox_id=guest_key.secrets.mailbox_id,
     )
-    door = door_wiring.build(
-        core, order_writer=order_writer, keys=tickets.keys, memberships=memberships
-    )
+    door = door_wiring.build(core, order_writer=order_writer, keys=tickets.keys)
     reports = reports_wiring.build(core)
     guest_checkout = guest_checkout_wiring.build(
         core,
@@ -197,6 +195,13 @@ def build_features(core: Core, context: DatabaseContext, memberships: Membership
     disputes = disputes_wiring.build(
         core, provider=provider, payments=payments.use_cases, money_reports=accounting.money_reports
     )
+    leftovers = leftovers_wiring.build(
+        core,
+        door=door.management,
+        promoters=promoters.use_cases,
+        promo_codes=promo_codes.management,
+        guests=guest_list.use_cases,
+    )
     # Restore hooks and erasures run in this order. Ticket codes are revoked before transfers are
     # repeated, and the seller is erased last.
     merged = merge(
@@ -215,6 +220,7 @@ def build_features(core: Core, context: DatabaseContext, memberships: Membership
         guest_checkout.feature,
         promoters.feature,
         promo_codes.feature,
+        leftovers.feature,
         consistency.feature,
         admin.feature,
         disputes.feature,
@@ -223,13 +229,3 @@ def build_features(core: Core, context: DatabaseContext, memberships: Membership
     return Features(
         merged=merged, order_writer=order_writer, catalog=catalog, accounting=accounting
     )
-
-
-def _in_order(hooks: Sequence[Hook]) -> Hook | None:
-    """Combine hooks into one, or return None if there are none."""
-
-    async def run(restore: Restore, report: Report) -> None:
-        for hook in hooks:
-            await hook(restore, report)
-
-    return run if hooks else None

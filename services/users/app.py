@@ -1,5 +1,6 @@
 """Settings and dependency wiring of the users service."""
 
+from services.kit.audit import ReadAudit
 from services.kit.caching.response_cache import BY_ID
 from services.kit.database_context import DatabaseContext, PictureContext, PictureSettings
 from services.kit.http.client_address import ProxyCount, TrustedProxies
@@ -449,6 +450,7 @@ def _build_use_cases(
         moderation=moderation,
         peers=peers,
         archive=ZipArchive,
+        read_audit=ReadAudit(outbox=context.outbox, transaction=database.transaction),
     )
     return UseCases(
         profiles=profiles,

@@ -32,6 +32,7 @@ def _value(name: str, kind: Any) -> Any:
         return "PUBLISHED"
     examples = {
         "RetainedData": [{"kind": f"{name}-kind", "count": 2, "reason": f"{name} à&"}],
+        "Inviter": [{"collaboratorId": "collaboratorIds-1", "userId": "userId à&"}],
         "Site": {"lat": 44.14, "lon": 12.24, "country": "Italy", "countryCode": "IT"},
         "dict": {f"{name}-kind": 3},
         "list": [f"{name}-1", f"{name}-2"],

@@ -188,6 +188,11 @@ class Events:
             self._rows[event.id] = replace(event, collaborator_ids=others)
         return len(events)
 
+    async def iter_with_co_hosts(self, creator_id: str) -> AsyncIterator[Event]:
+        async for event in self.created_by(creator_id):
+            if event.co_host_ids:
+                yield event
+
     async def created_by(self, user_id: str) -> AsyncIterator[Event]:
         for event in list(self._rows.values()):
             if event.creator_id == user_id:

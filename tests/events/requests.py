@@ -48,6 +48,22 @@ async def _leave(scene: Scene, route_case: RouteCase) -> Call:
     return Call(f"/{await scene.event(route_case.case, fresh=route_case.allowed)}/collaboration")
 
 
+@request("events GET /organizations/{organization_id}/leftovers")
+async def _leftovers(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(organization_id=scene.owner.id))
+
+
+@request("events POST /organizations/{organization_id}/leftovers/decisions")
+async def _decide_leftover(scene: Scene, route_case: RouteCase) -> Call:
+    # The scene's collaborator must stay, so this request removes another organization.
+    invitee_id = scene.users["organization"].id
+    if route_case.allowed:
+        await scene.client.create_event(scene.owner, status="DRAFT", collaboratorIds=[invitee_id])
+    item = {"kind": "co-host", "id": invitee_id, "addedBy": scene.owner.id, "count": 1}
+    path = route_case.path.format(organization_id=scene.owner.id)
+    return Call(path, {"json": {**item, "action": "revoke"}})
+
+
 @request("events POST /{event_id}/poster")
 async def _poster(scene: Scene, route_case: RouteCase) -> Call:
     files = {"poster": ("p.jpg", picture())}

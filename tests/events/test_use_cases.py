@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
+from unittest.mock import AsyncMock
 
 import msgspec
 import pytest
@@ -27,6 +28,7 @@ from fakes import (
     Clock,
     Database,
     Intents,
+    NoMemberships,
     Outbox,
     Pictures,
     Replica,
@@ -65,10 +67,12 @@ from services.contracts.roles import MEMBER, ORGANIZATION, SERVICE
 from services.events import messaging
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.cancellation import EventCanceller
+from services.events.application.co_hosts import CoHosts
 from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile
+from services.events.application.ports import RevocationLog
 from services.events.application.search import SearchEvents
 from services.events.application.user_data import UserData
 from services.events.domain.event import Event, EventValues, Location, Status
@@ -77,6 +81,7 @@ from services.kit.chunked_job import ChunkedJob
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure
 from services.kit.http.cursors import Cursors
 from services.kit.http.paging import Window
+from services.kit.identity.memberships import Delegations
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.kit.runtime.clock import instant_text
@@ -120,6 +125,15 @@ class Context:
         self.use_cases = EventUseCases(
             events=self.events,
             canceller=canceller,
+            co_hosts=CoHosts(
+                events=self.events,
+                profiles=self.profiles,
+                delegations=Delegations(
+                    memberships=NoMemberships(), restrictions=self.restrictions
+                ),
+                revocations=AsyncMock(RevocationLog),
+                outbox=self.outbox,
+            ),
             outbox=self.outbox,
             transaction=self.database.transaction,
             clock=self.clock,

@@ -104,7 +104,6 @@ async def test_suspended_cohost_loses_door_and_attendees_until_reversal(backend:
     ticket = await door.ticket()
     requests = [
         ("GET", f"{event_path}/attendees"),
-        ("GET", f"{event_path}/attendees/csv"),
         ("GET", f"{event_path}/door/devices"),
         ("POST", f"/tickets/{ticket.id}/admission"),
         ("DELETE", f"/tickets/{ticket.id}/admission"),

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Awaitable, Callable, Iterator
+from datetime import timedelta
 from pathlib import Path
 
 import httpx
@@ -16,10 +17,12 @@ from scene import RouteCase, Scene, build_request
 from services import catalogue
 from services.contracts.messages import ActionAudited
 from services.contracts.teams import ROLE_PERMISSIONS, Permission, TeamRole
+from services.kit import audit
 from services.kit.http.teams import OPTION, TeamAccess
 from services.kit.identity import memberships
 from services.kit.messaging import outbox
 from services.users.application.team_models import Access
+from services.users.storage.audit_log import AUDIT_LOG
 from services.users.storage.teams import MongoTeams
 from teams.steps import acting_for, verified
 
@@ -61,6 +64,21 @@ IN_SCAN_LOG = {
     "ticketing POST /tickets/{ticket_id}/admission",
     "ticketing DELETE /tickets/{ticket_id}/admission",
 }
+# Lists of other people's names. Like a write or a download, reading one is audited.
+LISTS_OF_PEOPLE = re.compile(
+    r"ticketing GET .*/(attendees|orders|guests|complimentary-tickets|waiting-list"
+    r"|scans|conflicts|overrides)"
+)
+# The write routes of events and ticketing that are open to neither teams nor administrators.
+NOT_FOR_ORGANIZERS = re.compile(
+    r"events \w+ /(calendar|feed/muted)"
+    r"|ticketing \w+ /(internal|webhooks|checkout-sessions|guest-checkout|guest-orders)(/.*)?"
+    r"|ticketing \w+ /(transfers/.*|transfer-preview|transfer-acceptance)"
+    r"|ticketing \w+ /(tickets|orders)/{\w+}/(return|resale|transfer)"
+    r"|ticketing \w+ /ticket-types/{type_id}/waiting-list-(entry|offer)"
+    # `test_audit.py` covers the pairing and the overrides of a device.
+    r"|ticketing POST /door/(pairing|sync|scans|scan-batches|order-lookup)"
+)
 CAUSE_REFUNDS = {
     "events PUT /{event_id}",
     "events DELETE /{event_id}",
@@ -114,6 +132,12 @@ async def set_access(
         await teams.add_member(organization.id, member.id, access)
 
 
+def is_audited(row: Right) -> bool:
+    if row.method == "GET":
+        return row.path.endswith(("/csv", "/pdf")) or bool(LISTS_OF_PEOPLE.fullmatch(row.route))
+    return row.route not in IN_SCAN_LOG
+
+
 async def count_audit_entries(backend: Backend, service: str) -> int:
     messages = backend.databases[service][outbox.COLLECTION]
     return await messages.count_documents({"routingKey": ActionAudited.routing_key})
@@ -150,6 +174,7 @@ async def test_route_admits_exactly_the_roles_and_events_in_the_table(
     backend: Backend, team_scene: Scene, member: Person, row: Right, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(memberships, "CACHE_SECONDS", 0)
+    monkeypatch.setattr(audit, "VIEW_INTERVAL", timedelta(0))
     declared = DECLARED[row.route]
     send, event_ids = await prepare(backend, team_scene, member, row)
     allowed = [role for role in TeamRole if declared.permissions <= ROLE_PERMISSIONS[role]]
@@ -171,12 +196,54 @@ async def test_route_admits_exactly_the_roles_and_events_in_the_table(
     audited = await count_audit_entries(backend, row.service)
     response = await send(Access(weakest, None if is_organization_wide else event_ids))
     assert response.is_success or row.cells["owner"] == str(response.status_code) == "409"
-    if response.is_success and row.method != "GET" and row.route not in IN_SCAN_LOG:
+    if response.is_success and is_audited(row):
         assert await count_audit_entries(backend, row.service) > audited
     # The first request may have deleted the resource, so the others need only pass the guard.
     for role in allowed[:-1]:
         response = await send(Access(role))
         assert "team" not in response.text or response.is_success, role
+
+
+CO_HOST_ROWS = {
+    route: row
+    for route, row in ROWS.items()
+    if is_audited(row) and row.cells["collaborator"].startswith("2")
+    if row.cells["organization"] in {"403", "404"}
+}
+
+
+@pytest.mark.parametrize("row", CO_HOST_ROWS.values(), ids=CO_HOST_ROWS)
+async def test_action_of_a_co_host_is_in_the_logs_of_both_organizations(
+    backend: Backend, team_scene: Scene, row: Right, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(audit, "VIEW_INTERVAL", timedelta(0))
+    route_case = RouteCase(row.path, "collaborator", row.case, allowed=True)
+    call = await build_request(row.route, team_scene, route_case)
+    co_host = call.caller or team_scene.users["collaborator"]
+    log = backend.databases["users"][AUDIT_LOG]
+    query = {"actorId": co_host.id, "organizationId": co_host.id, "ownerId": team_scene.owner.id}
+    await backend.drain()
+    before = await log.count_documents(query)
+
+    url = backend.servers.url(row.service) + call.path
+    headers = {**call.headers, **co_host.auth}
+    response = await backend.http.request(row.method, url, headers=headers, **call.options)
+    await backend.drain()
+
+    assert response.is_success
+    assert await log.count_documents(query) == before + 1
+
+
+def test_every_write_route_of_an_organizer_is_in_the_matrix() -> None:
+    """The matrix checks audit entries, so a route must not avoid it by being closed to teams."""
+    unchecked = [
+        route.name
+        for route in routes.all_routes()
+        if route.service in {"events", "ticketing"} and not route.path.startswith("/admin/")
+        if route.method not in {"GET", "HEAD"} or route.path.endswith("/csv")
+        if route.name not in ROWS and not NOT_FOR_ORGANIZERS.fullmatch(route.name)
+    ]
+    assert unchecked == []
 
 
 async def test_routes_without_a_declaration_reject_even_an_owner(

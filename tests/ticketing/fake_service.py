@@ -6,14 +6,16 @@ from unittest.mock import AsyncMock, MagicMock
 
 import pytest
 
-from fakes import Clock, Database, Intents, Outbox, Replica, Restrictions
+from fakes import Clock, Database, Intents, NoMemberships, Outbox, Replica, Restrictions
 from services.contracts.messages import EventCreated, Message
 from services.kit.erasure import Erasure
+from services.kit.identity.memberships import Delegations
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.ticketing import messaging
 from services.ticketing.catalog.application.ticket_types import Terms
 from services.ticketing.checkout.domain import Item, Purchase
+from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.stock import Stock
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.orders import Order, Ticket
@@ -128,7 +130,12 @@ class Context(UseCases):
             settings=door_settings,
             check_in=self.account_check_in(door_settings, ScanLog(self.database)),
             keys=Keys(),
-            restrictions=self.restrictions,
+            door_access=DoorAccess(
+                delegations=Delegations(
+                    memberships=NoMemberships(), restrictions=self.restrictions
+                ),
+                restrictions=self.restrictions,
+            ),
             transaction=self.transaction,
             clock=self.clock,
         )

@@ -235,6 +235,20 @@ async def _revoke_device(scene: Scene, route_case: RouteCase) -> Call:
     return Call(route_case.path.format(event_id=event_id, device_id=scene.cached_ids["device"]))
 
 
+@request("ticketing GET /organizations/{organization_id}/leftovers")
+async def _leftovers(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(organization_id=scene.owner.id))
+
+
+@request("ticketing POST /organizations/{organization_id}/leftovers/decisions")
+async def _decide_leftover(scene: Scene, route_case: RouteCase) -> Call:
+    body = {"name": "Ada", "ref": uuid.uuid4().hex[:8]}
+    added = await _call_as_owner(scene, "POST", f"/events/{await scene.event('')}/promoters", body)
+    item = {"kind": "promoter-link", "id": added["id"], "addedBy": scene.owner.id, "count": 1}
+    path = route_case.path.format(organization_id=scene.owner.id)
+    return Call(path, {"json": {**item, "action": "revoke"}})
+
+
 @request("ticketing POST /door/pairing")
 async def _pair(scene: Scene, route_case: RouteCase) -> Call:
     # The number of devices per event is limited.

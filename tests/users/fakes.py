@@ -62,6 +62,9 @@ class ResetRequests:
 class NoTeams:
     """Stands in for the team data. tests/teams covers it on MongoDB."""
 
+    async def memberships(self, _: str) -> list[Member]:
+        return []
+
     async def erase(self, user_id: str, email: str) -> None:
         pass
 

@@ -35,6 +35,7 @@ from services.contracts.errors import (
 from services.contracts.messages import UserCreated, UserErased, UserUpdated
 from services.contracts.personal_data import File
 from services.contracts.roles import MEMBER, ORGANIZATION, SERVICE
+from services.kit.audit import ReadAudit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
@@ -113,6 +114,7 @@ class Context:
             security=NoNotices(),
             peers=self.peers,
             archive=self._archive,
+            read_audit=ReadAudit(outbox=self.outbox, transaction=transaction),
         )
         self.profiles = ProfileUseCases(
             restrictions=Restrictions(),

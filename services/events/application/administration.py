@@ -93,7 +93,13 @@ class Administration:
                 raise ConflictError("the event has ended, so refund its orders instead")
             await self.canceller.cancel(event)
             await audit.record_admin_action(
-                self.outbox, caller, "event.cancel", event.id, reason=reason, case_id=case_id
+                self.outbox,
+                caller,
+                "event.cancel",
+                event.id,
+                reason=reason,
+                case_id=case_id,
+                owner_id=event.creator_id,
             )
 
         await self.transaction(work)

@@ -2,8 +2,10 @@
 
 from dataclasses import dataclass
 
+from msgspec.structs import replace
+
 from services.contracts.errors import NotFoundError
-from services.events.application import outgoing_messages
+from services.events.application.co_hosts import CoHosts
 from services.events.application.ports import EventRepository, UserEvents, UserRelations
 from services.events.domain.event import Event, Status
 from services.events.domain.visibility import Visibility
@@ -21,6 +23,7 @@ class CollaborationUseCases:
     events: EventRepository
     user_events: UserEvents
     relations: UserRelations
+    co_hosts: CoHosts
     outbox: Outbox
     transaction: Transaction
     restrictions: Restrictions
@@ -40,26 +43,30 @@ class CollaborationUseCases:
         """Make the caller a collaborator. Accepting twice has no further effect.
 
         Raises:
-            ForbiddenError: the caller is a service.
+            ForbiddenError: the caller is a service, or its inviter has left the creator's team.
             NotFoundError: there is no invitation, the event is over, cancelled or hidden, the
                 caller is hidden, or the caller or the creator has blocked the other.
         """
         user_id = caller.as_user()
         blocked_ids = await self.relations.blocked_ids(user_id)
+        await self.co_hosts.check_not_paused(caller, await self._get(event_id, user_id))
 
         async def work() -> None:
             event = await self._get(event_id, user_id)
             restrictions = self.restrictions.active
             if Visibility(restrictions).is_hidden(event) or user_id in restrictions.hidden_users:
                 raise NotFoundError("no such invitation")
-            await audit.record_team_action(self.outbox, caller, "event.accept-invitation", event.id)
+            await audit.record_team_action(
+                self.outbox, caller, "event.accept-invitation", event.id, owner_id=event.creator_id
+            )
             if user_id in event.collaborator_ids:
                 return
             is_open = event.status_at(self.clock()) in {Status.DRAFT, Status.PUBLISHED}
             if not is_open or event.creator_id in blocked_ids:
                 raise NotFoundError("no such invitation")
-            await self._save(
-                event.next(
+            await self.co_hosts.save(
+                replace(
+                    event,
                     collaborator_ids=(*event.collaborator_ids, user_id),
                     invited_ids=tuple(key for key in event.invited_ids if key != user_id),
                 )
@@ -78,21 +85,15 @@ class CollaborationUseCases:
 
         async def work() -> None:
             event = await self._get(event_id, user_id)
-            others = [key for key in event.collaborator_ids + event.invited_ids if key != user_id]
-            await self._save(event.with_collaborators(others).next())
-            await audit.record_team_action(self.outbox, caller, "event.leave", event.id)
+            await self.co_hosts.save(event.without_co_host(user_id))
+            await audit.record_team_action(
+                self.outbox, caller, "event.leave", event.id, owner_id=event.creator_id
+            )
 
         await self.transaction(work)
 
     async def _get(self, event_id: str, user_id: str) -> Event:
         event = await self.events.get(event_id)
-        if event is None or user_id not in event.collaborator_ids + event.invited_ids:
+        if event is None or user_id not in event.co_host_ids:
             raise NotFoundError("no such invitation")
         return event
-
-    async def _save(self, event: Event) -> None:
-        await self.events.save(event)
-        message = outgoing_messages.updated(event)
-        await self.outbox.append(
-            message, key=event.id, version=event.version, subjects=outgoing_messages.subjects(event)
-        )

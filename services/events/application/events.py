@@ -29,6 +29,7 @@ from services.contracts.messages import (
 from services.contracts.roles import ORGANIZATION
 from services.events.application import outgoing_messages
 from services.events.application.cancellation import EventCanceller
+from services.events.application.co_hosts import CoHosts
 from services.events.application.models import KeyedRequest, Profile
 from services.events.application.ports import EventRepository, Orders, PosterAccess, UserRelations
 from services.events.domain import rescheduling, slugs, times
@@ -87,6 +88,7 @@ class EventUseCases:
     poster_access: PosterAccess
     relations: UserRelations
     canceller: EventCanceller
+    co_hosts: CoHosts
     restrictions: Restrictions
     clock: Clock = utc_now
     # Limit concurrency: listing all events needs no login and takes up to 60 MB per request.
@@ -133,6 +135,7 @@ class EventUseCases:
         if existing := await self._find_by_request(request):
             return _created(existing, poster)
         event = self._build_event(creator_id, await self._get_creator(creator_id), values)
+        event = event.with_inviter(caller.acting_user(), event.invited_ids)
         poster_error = None
         await self._check_invitees(creator_id, event.invited_ids)
         if poster:
@@ -238,6 +241,7 @@ class EventUseCases:
                 subjects=outgoing_messages.subjects(event),
             )
             await audit.record_team_action(self.outbox, caller, "event.create", event.id)
+            await self.co_hosts.record_invitations(caller, event, event.invited_ids)
             if event.poster is not None:
                 await self.poster.finish(event.id)
             return event
@@ -317,6 +321,7 @@ class EventUseCases:
             UnavailableError: the change depends on the event's orders, and ticketing is down.
         """
         current = await self._get_editable(caller, event_id)
+        await self.co_hosts.check_not_paused(caller, current)
         preview = self._edited(caller, current, values)
         is_restricted = rescheduling.find_violation(current, preview, self.clock()) is not None
         is_known_unsold = is_restricted and not await self._has_orders(current)
@@ -325,7 +330,9 @@ class EventUseCases:
             old = await self._get_editable(caller, event_id)
             event = self._edited(caller, old, values)
             action = "event.update" if event.status is old.status else STATUS_ACTIONS[event.status]
-            await audit.record_team_action(self.outbox, caller, action, event.id)
+            await audit.record_team_action(
+                self.outbox, caller, action, event.id, owner_id=event.creator_id
+            )
             if event == old.next():
                 return  # Nothing changed, so do not notify followers or bump the version.
             violation = rescheduling.find_violation(old, event, self.clock())
@@ -333,6 +340,11 @@ class EventUseCases:
                 raise violation
             invitee_ids = [key for key in event.invited_ids if key not in old.invited_ids]
             await self._check_invitees(event.creator_id, invitee_ids)
+            event = event.with_inviter(caller.acting_user(), invitee_ids)
+            await self.co_hosts.record_invitations(caller, event, invitee_ids)
+            for co_host_id in old.co_host_ids:
+                if co_host_id not in event.co_host_ids:
+                    await self.co_hosts.record_removal(caller, old, co_host_id)
             await self.events.save(event)
             outgoing = [
                 outgoing_messages.updated(event),
@@ -409,7 +421,10 @@ class EventUseCases:
                 self.restrictions.active.check_not_suspended(caller.user_id)
             if status in ENDED and not is_known_unsold:
                 if not event.is_archived:
-                    await self.events.save(event.next(is_archived=True, invited_ids=()))
+                    archived = event.next(is_archived=True)
+                    for invitee_id in event.invited_ids:
+                        archived = archived.without_co_host(invitee_id)
+                    await self.events.save(archived)
                     await self.outbox.append(
                         outgoing_messages.updated(event),
                         key=event.id,
@@ -438,13 +453,21 @@ class EventUseCases:
         event = await self.get(caller, event_id)
         if not event.may_edit(caller.user_id):
             raise ForbiddenError("you are not an organizer of this event")
+        await self.co_hosts.check_not_paused(caller, event)
         if event.status is Status.COMPLETED or event.is_archived:
             raise InvalidError(
                 "status: a completed or archived event keeps its poster", field="status"
             )
         editable = partial(self._get_editable, caller)
         action = "event.set-poster" if poster else "event.delete-poster"
-        record_action = partial(audit.record_team_action, self.outbox, caller, action, event.id)
+        record_action = partial(
+            audit.record_team_action,
+            self.outbox,
+            caller,
+            action,
+            event.id,
+            owner_id=event.creator_id,
+        )
 
         async def save(current: Event, url: str | None) -> None:
             await self._save_poster(current, url)

@@ -8,6 +8,7 @@ from services.contracts.messages import (
     EventCreated,
     EventPublished,
     EventUpdated,
+    Inviter,
     Message,
     Site,
 )
@@ -28,7 +29,12 @@ def updated(event: Event) -> EventUpdated:
 
 def subjects(event: Event) -> list[str]:
     """Return the users whose erasure also erases the retained messages with an event's details."""
-    return [event.creator_id, *event.collaborator_ids]
+    inviter_ids = [inviter.user_id for inviter in _accepted_inviters(event)]
+    return list(dict.fromkeys([event.creator_id, *event.collaborator_ids, *inviter_ids]))
+
+
+def _accepted_inviters(event: Event) -> list[Inviter]:
+    return [item for item in event.inviters if item.collaborator_id in event.collaborator_ids]
 
 
 def _details(event: Event) -> dict[str, Any]:
@@ -55,6 +61,7 @@ def _details(event: Event) -> dict[str, Any]:
         "minimum_age": event.minimum_age,
         "last_entry": event.last_entry,
         "restricted_at": instant_text(event.restricted_at) if event.restricted_at else None,
+        "inviters": _accepted_inviters(event),
     }
 
 

@@ -14,7 +14,7 @@ from msgspec.structs import asdict, replace
 
 from services.contracts import nights, texts
 from services.contracts.errors import ForbiddenError, InvalidError
-from services.contracts.messages import DELETED_USER_ID, HIDDEN_EVENT_ID
+from services.contracts.messages import DELETED_USER_ID, HIDDEN_EVENT_ID, Inviter
 from services.events.domain import times
 from services.events.domain.lineup import Act
 from services.events.domain.offers import Offer
@@ -138,6 +138,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         changed_at: when the event was last updated.
         ongoing: whether the event is in progress. Computed on read and never stored.
         invited_ids: organizations with a pending invitation, which grants no rights.
+        inviters: who invited each collaborator and invitee. Release 0.2.0 did not record them.
         announced_date: the start before any short-notice corrections. See `rescheduling`.
         sold_date: the start before the first edit that followed an order.
         sold_end_date: the end before that edit.
@@ -172,6 +173,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     changed_at: datetime | None = None
     ongoing: bool = False
     invited_ids: tuple[str, ...] = ()
+    inviters: tuple[Inviter, ...] = ()
     announced_date: datetime | None = None
     sold_date: datetime | None = None
     sold_end_date: datetime | None = None
@@ -232,6 +234,29 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             collaborator_ids=tuple(key for key in self.collaborator_ids if key in user_ids),
             invited_ids=tuple(key for key in user_ids if key not in members),
         )
+
+    @property
+    def co_host_ids(self) -> tuple[str, ...]:
+        """The collaborators and the invitees."""
+        return self.collaborator_ids + self.invited_ids
+
+    def inviter_of(self, co_host_id: str | None) -> str | None:
+        """Return the ID of the user who invited a co-host, or None if it is unknown."""
+        user_ids = {inviter.collaborator_id: inviter.user_id for inviter in self.inviters}
+        return user_ids.get(co_host_id or "")
+
+    def with_inviter(self, user_id: str, co_host_ids: Sequence[str]) -> "Event":
+        """Return a copy in which a user invited these co-hosts, without former co-hosts."""
+        other_ids = set(self.co_host_ids) - set(co_host_ids)
+        others = [inviter for inviter in self.inviters if inviter.collaborator_id in other_ids]
+        added = [Inviter(collaborator_id=key, user_id=user_id) for key in co_host_ids]
+        return replace(self, inviters=(*others, *added))
+
+    def without_co_host(self, co_host_id: str) -> "Event":
+        """Return a copy without a collaborator or invitee."""
+        others = [key for key in self.co_host_ids if key != co_host_id]
+        inviters = [inviter for inviter in self.inviters if inviter.collaborator_id != co_host_id]
+        return replace(self.with_collaborators(others), inviters=tuple(inviters))
 
     def _has_started(self, now: datetime) -> bool:
         return self.date is not None and self.date <= naive(now)

@@ -4,6 +4,7 @@ from typing import TypedDict
 
 from services.events.application.administration import Administration
 from services.events.application.calendars import CalendarUseCases
+from services.events.application.co_hosts import CoHostReview
 from services.events.application.collaborations import CollaborationUseCases
 from services.events.application.events import EventUseCases
 from services.events.application.feed import FeedUseCases
@@ -19,6 +20,7 @@ from services.events.http.collaborations import CollaborationController
 from services.events.http.controllers import EventController, MediaUrl
 from services.events.http.feed import FeedController
 from services.events.http.internal import get_event_details, get_snapshot
+from services.events.http.leftovers import LeftoverController
 from services.events.http.search import SearchController
 from services.events.http.sitemap import list_sitemap_events
 from services.events.http.venues import VenueController
@@ -30,6 +32,7 @@ from services.kit.http.api_docs.openapi import (
 )
 from services.kit.http.app import Api
 from services.kit.http.error_responses import error_object
+from services.kit.http.leftovers import LEFTOVER_PARAMETERS
 
 MOMENT = "UTC, without an offset. A date without a time includes that whole day."
 LOCAL = "date-time-local"
@@ -203,6 +206,7 @@ API = Api(
         FeedController,
         CalendarController,
         CollaborationController,
+        LeftoverController,
         VenueController,
         AdminEventController,
         list_sitemap_events,
@@ -210,7 +214,7 @@ API = Api(
         get_snapshot,
     ],
     legacy_error_format=error_object,
-    parameters=PARAMETERS,
+    parameters={**PARAMETERS, **LEFTOVER_PARAMETERS},
 )
 
 
@@ -220,6 +224,7 @@ class RouteDependencies(TypedDict):
     events: EventUseCases
     administration: Administration
     collaborations: CollaborationUseCases
+    co_host_review: CoHostReview
     search: SearchEvents
     feed: FeedUseCases
     calendars: CalendarUseCases

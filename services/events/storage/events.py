@@ -59,6 +59,7 @@ INDEXES: Indexes = {
         IndexModel(["creatorId", "creatorName"]),
         IndexModel("slugCode", unique=True, partialFilterExpression={"slugCode": {"$gt": ""}}),
         IndexModel("collaboratorIds"),
+        IndexModel("inviters.userId", sparse=True),
         IndexModel(["invitedIds", "createdAt"]),
         # This index serves narrow price ranges, for which `priceBins` matches too many events.
         IndexModel("prices.price"),

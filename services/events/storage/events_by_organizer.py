@@ -68,14 +68,23 @@ class MongoUserEvents:
         )
 
     async def remove_collaborator(self, user_id: str) -> int:
-        """Remove a user as collaborator or invitee and return the number of updated events.
+        """Remove a user as inviter and co-host, and return the number of co-hosted events.
 
         One call updates only as many events as the transaction's write budget allows.
         """
+        await self._rows.update_many(
+            await mongo.within_budget(
+                self._rows, {"inviters.userId": user_id}, write_budget.LARGE_ROW
+            ),
+            {"$set": {"inviters.$[own].userId": DELETED_USER_ID}},
+            array_filters=[{"own.userId": user_id}],
+            session=mongo.session(),
+        )
+        lists = dict.fromkeys(("collaboratorIds", "invitedIds", "organizations"), user_id)
         return await mongo.update_within_budget(
             self._rows,
             {"$or": [{"collaboratorIds": user_id}, {"invitedIds": user_id}]},
-            {"$pull": dict.fromkeys(("collaboratorIds", "invitedIds", "organizations"), user_id)},
+            {"$pull": {**lists, "inviters": {"collaboratorId": user_id}}},
             write_budget.LARGE_ROW,
         )
 
@@ -91,6 +100,11 @@ class MongoUserEvents:
         """Return every event with a pending invitation for a user."""
         return self._each({"invitedIds": user_id})
 
-    async def _each(self, query: dict[str, str]) -> AsyncIterator[Event]:
+    def iter_with_co_hosts(self, creator_id: str) -> AsyncIterator[Event]:
+        """Return every event of a creator that has a collaborator or an invitee."""
+        lists = [{f"{name}.0": {"$exists": True}} for name in ("collaboratorIds", "invitedIds")]
+        return self._each({"creatorId": creator_id, "$or": lists})
+
+    async def _each(self, query: mongo.Document) -> AsyncIterator[Event]:
         async for row in self._rows.find(query, EVENT_PROJECTION).sort("_id"):
             yield documents.event(row)

@@ -225,7 +225,9 @@ class ReviewUseCases:
                     organization_avatar=organization.avatar,
                 )
                 await self.outbox.append(replied, key=event_id, version=revision)
-            await audit.record_team_action(self.outbox, caller, "review.reply", old.id)
+            await audit.record_team_action(
+                self.outbox, caller, "review.reply", old.id, owner_id=old.creator_id
+            )
 
         await self.transactions.grouped(work)
 
@@ -246,7 +248,9 @@ class ReviewUseCases:
             revision = await self.reviews.replace(old, new)
             deleted = ReviewReplyDeleted(event_id=event_id, user_id=user_id)
             await self.outbox.append(deleted, key=event_id, version=revision)
-            await audit.record_team_action(self.outbox, caller, "review.delete-reply", old.id)
+            await audit.record_team_action(
+                self.outbox, caller, "review.delete-reply", old.id, owner_id=old.creator_id
+            )
 
         await self.transactions.grouped(work)
 

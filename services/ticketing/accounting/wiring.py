@@ -236,6 +236,7 @@ def build(
         settlements=settlements,
         receipts=receipts,
         printer=printer,
+        read_audit=core.read_audit,
     )
     verifications = VerificationUseCases(
         sellers=sellers,
@@ -247,6 +248,7 @@ def build(
         clock=core.clock,
     )
     bank_refunds = BankRefunds(
+        events=core.events,
         orders=core.orders,
         lost_orders=lost_orders,
         payments=payments,

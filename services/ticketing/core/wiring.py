@@ -6,9 +6,11 @@ from datetime import timedelta
 from typing import TypeVar
 
 from services.contracts.errors import InvalidError
+from services.kit.audit import ReadAudit
 from services.kit.erasure import PersonalData
 from services.kit.http.client_address import TrustedProxies
 from services.kit.http.cursors import Cursors
+from services.kit.identity.memberships import Delegations, Memberships
 from services.kit.restore_hooks import Hook
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.health import Check
@@ -19,6 +21,7 @@ from services.kit.storage.mongo import Indexes, Mongo
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.kit.storage.shared_key import SharedKey
+from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import OrderUseCases
 from services.ticketing.core.application.ports import (
@@ -148,7 +151,10 @@ class Core:
     sales_commit: Transaction
     management_commit: Transaction
     outbox: Outbox
+    read_audit: ReadAudit
     restrictions: Restrictions
+    delegations: Delegations
+    door_access: DoorAccess
     events: Events
     users: Replica[User]
     ticket_types: TicketTypes
@@ -166,6 +172,7 @@ def build_core(
     database: Mongo,
     outbox: Outbox,
     restrictions: Restrictions,
+    memberships: Memberships,
     clock: Clock = utc_now,
 ) -> Core:
     """Build the shared repositories without opening a connection."""
@@ -177,6 +184,7 @@ def build_core(
     allotment_repository = MongoAllotments(database)
     link_key = SharedKey(database, "cancel-links")
     link_tokens = Cursors(link_key)
+    delegations = Delegations(memberships=memberships, restrictions=restrictions)
     feature = Feature(
         dependencies=Dependencies(
             orders=OrderUseCases(orders=order_repository, events=event_repository, users=users),
@@ -204,7 +212,10 @@ def build_core(
         sales_commit=LoadSheddingCommit(database),
         management_commit=LoadSheddingCommit(database),
         outbox=outbox,
+        read_audit=ReadAudit(outbox=outbox, transaction=database.transaction, clock=clock),
         restrictions=restrictions,
+        delegations=delegations,
+        door_access=DoorAccess(delegations=delegations, restrictions=restrictions),
         events=event_repository,
         users=users,
         ticket_types=type_repository,

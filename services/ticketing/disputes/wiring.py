@@ -36,7 +36,9 @@ def build(
         orders=core.orders,
         queries=MongoDisputeQueries(core.database),
         organizer_orders=OrganizerOrderUseCases(
-            events=core.events, queries=MongoOrganizerOrders(core.database)
+            events=core.events,
+            queries=MongoOrganizerOrders(core.database),
+            read_audit=core.read_audit,
         ),
         money_reports=money_reports,
         payments=payments,

@@ -2,7 +2,6 @@
 
 from dataclasses import dataclass
 
-from services.kit.identity.memberships import Memberships
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.wiring import Core, Feature
@@ -34,9 +33,10 @@ EPOCH_KEY = "door-epoch"
 
 @dataclass(frozen=True, kw_only=True)
 class Door:
-    """The door feature."""
+    """The door feature, and the objects that other features use."""
 
     feature: Feature
+    management: DoorManagement
 
 
 def build_gate_names(core: Core) -> AssignedGates:
@@ -56,7 +56,7 @@ def build_event_follower(core: Core) -> DoorFollower:
     )
 
 
-def build(core: Core, *, order_writer: OrderWriter, keys: Keys, memberships: Memberships) -> Door:
+def build(core: Core, *, order_writer: OrderWriter, keys: Keys) -> Door:
     """Build the use cases for check-in by devices and accounts, and for the live view."""
     settings = MongoDoorSettings(core.database)
     device_repository = MongoDevices(core.database)
@@ -73,6 +73,7 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys, memberships: Mem
         devices=device_repository,
         app_url=core.settings.app_url,
         restrictions=core.restrictions,
+        door_access=core.door_access,
         outbox=core.outbox,
         transaction=core.transaction,
         clock=core.clock,
@@ -84,8 +85,11 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys, memberships: Mem
             settings=settings,
             ticket_types=core.ticket_types,
             keys=keys,
-            memberships=memberships,
+            delegations=core.delegations,
+            door_access=core.door_access,
             restrictions=core.restrictions,
+            outbox=core.outbox,
+            transaction=core.transaction,
             clock=core.clock,
         ),
         sync=DeviceSync(devices=device_repository, feed=MongoFeed(core.database), epoch=epoch),
@@ -96,6 +100,7 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys, memberships: Mem
             codes=codes,
             log=log,
             recorder=recorder,
+            outbox=core.outbox,
             transaction=core.transaction,
         ),
         uploads=ScanUploads(
@@ -104,10 +109,13 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys, memberships: Mem
             codes=codes,
             log=log,
             recorder=recorder,
+            outbox=core.outbox,
             transaction=core.transaction,
         ),
         management=management,
-        reports=DoorReports(management=management, log=log, queries=queries),
+        reports=DoorReports(
+            management=management, log=log, queries=queries, read_audit=core.read_audit
+        ),
     )
     check_in = AccountCheckIn(
         events=core.events,
@@ -124,7 +132,7 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys, memberships: Mem
         settings=settings,
         check_in=check_in,
         keys=keys,
-        restrictions=core.restrictions,
+        door_access=core.door_access,
         transaction=core.transaction,
         clock=core.clock,
     )
@@ -136,5 +144,6 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys, memberships: Mem
             personal_data=[DoorData(devices=device_repository, queries=queries, member_scans=log)],
             replaced_keys=[EPOCH_KEY],
             reapply_revocations=[device_repository.reapply_revocations],
-        )
+        ),
+        management=management,
     )

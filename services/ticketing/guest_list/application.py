@@ -60,6 +60,7 @@ class GuestListUseCases:
     order_writer: OrderWriter
     restrictions: Restrictions
     outbox: Outbox
+    read_audit: audit.ReadAudit
     transaction: Transaction
     require_verified_email: bool
     clock: Clock = utc_now
@@ -69,6 +70,7 @@ class GuestListUseCases:
     ) -> tuple[Sequence[Order], GuestTotals]:
         """Return a page of an event's guest list or complimentary orders, and their totals."""
         await self._check_seller(caller, event_id)
+        await self.read_audit.record_view(caller, "event.view-guests", event_id)
         orders = await self.guest_list.list_by_event(event_id, kind, window)
         return orders, await self.guest_list.totals(event_id, kind)
 
@@ -116,6 +118,7 @@ class GuestListUseCases:
             recent = await self.guest_list.lock_recent_emails(event.creator_id, now - LIMIT_PERIOD)
             domain.check_email_limits(recent, invitation.email, now)
         order = invitation.to_order(order_id, ticket_type, event, now)
+        order = domain.attributed_to(order, caller.acting_user())
         await self._write(None, order)
         await audit.record_team_action(self.outbox, caller, "guest.add", order_id)
         return order, True
@@ -147,7 +150,10 @@ class GuestListUseCases:
             if quantity > len(domain.valid_tickets(order)):
                 check_sales_allowed(event_id, event, self.restrictions.active)
             await audit.record_team_action(self.outbox, caller, "guest.update", order_id)
-            return await self._update(order, domain.edited(order, name, quantity, valid_until))
+            edited = domain.edited(order, name, quantity, valid_until)
+            if edited != order:
+                edited = domain.attributed_to(edited, caller.acting_user())
+            return await self._update(order, edited)
 
         return await self.transaction(work)
 

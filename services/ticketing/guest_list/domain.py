@@ -163,6 +163,11 @@ def edited(order: Order, name: str, quantity: int, valid_until: datetime | None)
     return replace(_with_name(replace(order, tickets=tickets), name), valid_until=valid_until)
 
 
+def attributed_to(order: Order, user_id: str) -> Order:
+    """Return a copy of an order with the user who answers for it."""
+    return replace(order, guest=order.guest and replace(order.guest, added_by=user_id))
+
+
 def revoked(order: Order) -> Order:
     """Return a copy of an order without its unused tickets.
 

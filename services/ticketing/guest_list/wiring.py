@@ -40,6 +40,7 @@ def build(core: Core, *, order_writer: OrderWriter) -> GuestList:
         order_writer=order_writer,
         restrictions=core.restrictions,
         outbox=core.outbox,
+        read_audit=core.read_audit,
         transaction=core.transaction,
         require_verified_email=core.settings.require_verified_email,
         clock=core.clock,

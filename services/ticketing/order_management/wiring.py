@@ -36,7 +36,9 @@ def build(
     messages = MongoOrganizerMessages(core.database)
     dependencies = Dependencies(
         organizer_orders=OrganizerOrderUseCases(
-            events=core.events, queries=MongoOrganizerOrders(core.database)
+            events=core.events,
+            queries=MongoOrganizerOrders(core.database),
+            read_audit=core.read_audit,
         ),
         resends=ResendUseCases(
             events=core.events,

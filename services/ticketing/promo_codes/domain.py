@@ -85,6 +85,7 @@ class PromoCode(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
         discount_given: the discount on the held and sold tickets, in minor units.
         allotment_id: the open allotment with the reserved tickets.
         reserved_taken: how many reserved tickets were taken when the allotment was last closed.
+        added_by: the user who last set or kept the terms. Release 0.2.0 set none.
         batch_id: identifies the request that generated the code.
         batch_digest: the hash of that request, to detect a reused idempotency key.
     """
@@ -99,6 +100,7 @@ class PromoCode(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
     discount_given: int = 0
     allotment_id: str | None = None
     reserved_taken: int = 0
+    added_by: str | None = None
     batch_id: str | None = None
     batch_digest: str | None = None
     version: int = 1

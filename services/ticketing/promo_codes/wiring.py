@@ -45,6 +45,7 @@ def build(core: Core) -> PromoCodes:
         reserved_tickets=reserved_tickets,
         revoked_codes=Revocations(core.database, "promo code"),
         outbox=core.outbox,
+        read_audit=core.read_audit,
         transaction=core.transaction,
         clock=core.clock,
     )

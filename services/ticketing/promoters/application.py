@@ -77,6 +77,7 @@ class PromoterUseCases:
             ref=valid_ref(ref),
             created_at=self.clock(),
             token_digest=secret_digest(token),
+            added_by=caller.acting_user(),
         )
 
         async def work() -> None:
@@ -116,15 +117,31 @@ class PromoterUseCases:
 
         async def work() -> Promoter:
             promoter = await self._lock(caller, event_id, promoter_id)
-            if promoter.token_digest is not None:
-                await self.promoters.revoke_token(promoter.token_digest)
-            await self.promoters.save(replace(promoter, token_digest=secret_digest(token)))
+            await self._set_secret(caller, promoter, secret_digest(token))
             await audit.record_team_action(
                 self.outbox, caller, "promoter.replace-secret", promoter_id, promoter.ref
             )
             return promoter
 
         return await self.transaction(work), self._sales_url(token)
+
+    async def revoke_secret(self, caller: Identity, event_id: str, promoter_id: str) -> None:
+        """Revoke a promoter's secret URL. Orders with the promoter's `ref` still count."""
+
+        async def work() -> None:
+            promoter = await self._lock(caller, event_id, promoter_id)
+            await self._set_secret(caller, promoter, None)
+            await audit.record_team_action(
+                self.outbox, caller, "promoter.revoke-secret", promoter_id, promoter.ref
+            )
+
+        await self.transaction(work)
+
+    async def _set_secret(self, caller: Identity, promoter: Promoter, digest: str | None) -> None:
+        if promoter.token_digest is not None:
+            await self.promoters.revoke_token(promoter.token_digest)
+        changed = replace(promoter, token_digest=digest, added_by=caller.acting_user())
+        await self.promoters.save(changed)
 
     async def delete(self, caller: Identity, event_id: str, promoter_id: str) -> None:
         """Delete a promoter and revoke their secret URL. Their orders are unchanged."""

@@ -19,8 +19,9 @@ class Promoter(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
     Args:
         created_at: only orders from this time on count, so that a reused `ref` reveals no sales of
             a deleted promoter.
-        token_digest: the digest of the secret that opens the promoter's sales. It is None if a
-            restore brought back a revoked secret.
+        token_digest: the digest of the secret that opens the promoter's sales. It is None if the
+            secret was revoked without a replacement.
+        added_by: the user who created or kept the secret. Release 0.2.0 set none.
     """
 
     id: str
@@ -30,6 +31,7 @@ class Promoter(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
     ref: str
     created_at: datetime
     token_digest: str | None = None
+    added_by: str | None = None
 
 
 class PromoterTotals(msgspec.Struct, frozen=True):

@@ -14,6 +14,7 @@ class Promoters:
 
     feature: Feature
     repository: MongoPromoters
+    use_cases: PromoterUseCases
 
 
 def build(core: Core) -> Promoters:
@@ -38,4 +39,5 @@ def build(core: Core) -> Promoters:
             reapply_revocations=[repository.reapply_revocations],
         ),
         repository=repository,
+        use_cases=promoters,
     )

@@ -22,13 +22,19 @@ def build(core: Core) -> Reports:
     """Build the read-only use cases on sales and orders."""
     sales_queries = MongoSales(core.database)
     dependencies = Dependencies(
-        order_lists=OrderLists(order_search=sales_queries, events=core.events, users=core.users),
+        order_lists=OrderLists(
+            order_search=sales_queries,
+            events=core.events,
+            users=core.users,
+            read_audit=core.read_audit,
+        ),
         sales=SalesUseCases(
             events=core.events,
             ticket_types=core.ticket_types,
             orders=core.orders,
             sales_queries=sales_queries,
-            restrictions=core.restrictions,
+            door_access=core.door_access,
+            read_audit=core.read_audit,
         ),
         sales_overview=SalesOverviewUseCases(queries=MongoSalesOverview(core.database)),
     )

@@ -60,6 +60,7 @@ def build(
         entry_writer=entry_writer,
         restrictions=core.restrictions,
         outbox=core.outbox,
+        read_audit=core.read_audit,
         transaction=core.transaction,
         join_transaction=core.sales_commit,
         require_verified_email=core.settings.require_verified_email,

@@ -10,6 +10,7 @@ from services.kit.storage.ports import Intents, Outbox, Transaction
 from services.users.application.models import REMOVAL
 from services.users.application.ports import Accounts, ModerationData, SecurityData, TeamData, Users
 from services.users.application.receipts import Receipts
+from services.users.application.teams import record_departure
 from services.users.application.throttle import Throttle
 
 REMOVED = {"profiles": 1, "sign-in accounts": 1}
@@ -48,6 +49,8 @@ class ProfileDeletion:
             if user is None:
                 raise NotFoundError("no such user")
             await self.users.remove(user_id)
+            for member in await self.teams.memberships(user_id):
+                await record_departure(self.outbox, member)
             await self.teams.erase(user_id, user.account.email)
             await self.security.erase(user_id)
             await self.email_changes.erase(user_id)

@@ -24,6 +24,7 @@ class AuditEntry(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     actor_id: str | None = None
     organization_id: str | None = None
     owner_id: str | None = None
+    event_id: str | None = None
     reason: str | None = None
     case_id: str | None = None
 
@@ -49,6 +50,10 @@ class AuditEntries(Protocol):
         self, conditions: AuditFilter, window: Window, *, excluded_case_ids: Collection[str] = ()
     ) -> Page[AuditEntry]:
         """Return matching entries, newest first, without the steps of the excluded cases."""
+        ...
+
+    async def of_organization(self, organization_id: str, window: Window) -> Page[AuditEntry]:
+        """Return the actions for an organization and on its records, newest first."""
         ...
 
     def all_of_actor(self, user_id: str) -> AsyncIterator[AuditEntry]:
@@ -77,6 +82,7 @@ class AuditLog:
             actor_id=message.actor_id,
             organization_id=message.organization_id,
             owner_id=message.owner_id,
+            event_id=message.event_id,
             reason=message.reason,
             case_id=message.case_id,
         )
@@ -91,6 +97,6 @@ class AuditLog:
     async def of_team(
         self, caller: Identity, organization_id: str, window: Window
     ) -> Page[AuditEntry]:
-        """Return a team's actions. Raise `ForbiddenError` unless the caller manages the team."""
+        """Return an organization's log. Raise `ForbiddenError` unless the caller manages it."""
         check_manages_team(caller, organization_id)
-        return await self.entries.search(AuditFilter(organization_id=organization_id), window)
+        return await self.entries.of_organization(organization_id, window)

@@ -8,6 +8,7 @@ from weakref import WeakValueDictionary
 
 from services.contracts.errors import NotFoundError, TooManyRequestsError, UnavailableError
 from services.contracts.personal_data import ExportLine, File, Item, Section
+from services.kit.audit import ReadAudit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text
 from services.users.application.ports import Accounts, ModerationData, Users
@@ -100,6 +101,7 @@ class Exports:
         moderation: ModerationData,
         peers: Peers,
         archive: Callable[[], Archive],
+        read_audit: ReadAudit,
     ) -> None:
         self._users = users
         self._accounts = accounts
@@ -108,6 +110,7 @@ class Exports:
         self._moderation = moderation
         self._peers = peers
         self._archive = archive
+        self._read_audit = read_audit
         self._running: set[str] = set()
         self._unread: WeakValueDictionary[str, Archive] = WeakValueDictionary()
         self._slots = asyncio.Semaphore(MAX_CONCURRENT)
@@ -127,6 +130,7 @@ class Exports:
             raise NotFoundError("no such user")
         await check_session(self._accounts, caller)
         async with self._slot(user_id):
+            await self._read_audit.record_export(caller, "organization.export-data", user_id)
             # Delete the user's previous archive, so that abandoned downloads cannot fill the disk.
             if earlier := self._unread.get(user_id):
                 earlier.close()

@@ -186,6 +186,10 @@ class SecurityData(Protocol):
 class TeamData(Protocol):
     """The erasure of team data."""
 
+    async def memberships(self, user_id: str, /) -> Sequence[Member]:
+        """Return a user's memberships."""
+        ...
+
     async def erase(self, user_id: str, email: str) -> None:
         """Delete an account's team, memberships, and the invitations from and to it."""
         ...

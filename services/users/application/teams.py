@@ -52,6 +52,14 @@ async def audit_team_change(
     await audit.record(outbox, entry)
 
 
+async def record_departure(outbox: Outbox, member: Member) -> None:
+    """Audit that a member has left, and ask the owners to review what the member leaves behind."""
+    user_id = member.user_id
+    await audit_team_change(outbox, user_id, member.organization_id, "member.leave", user_id)
+    if member.access.role != TeamRole.SCANNER:
+        await security_notices.request(outbox, NoticeKind.MEMBER_LEFT, member.organization_id)
+
+
 @dataclass(frozen=True, kw_only=True)
 class TeamUseCases:
     """Reads and changes memberships. The routes check the permission of a team member."""
@@ -152,8 +160,12 @@ class TeamUseCases:
         await self._revoke_invitations_by(member)
         await self.teams.remove_member(member)
         actor_id = caller.acting_user()
-        action = "member.leave" if actor_id == user_id else "member.remove"
-        await audit_team_change(self.outbox, actor_id, organization_id, action, user_id)
+        if actor_id == user_id:
+            await record_departure(self.outbox, member)
+        else:
+            await audit_team_change(
+                self.outbox, actor_id, organization_id, "member.remove", user_id
+            )
         return True
 
     async def _notify(self, kind: NoticeKind, caller: Identity, member: Member) -> None:

@@ -26,6 +26,7 @@ AUDIT_INDEXES: Indexes = {
             IndexModel([field.encode_name, *NEWEST_FIRST])
             for field in msgspec.structs.fields(AuditFilter)
         ),
+        IndexModel(["ownerId", *NEWEST_FIRST]),
         IndexModel("expiresAt", expireAfterSeconds=0),
     ]
 }
@@ -49,6 +50,11 @@ class MongoAuditEntries:
         query = {field: value for field, value in msgspec.to_builtins(conditions).items() if value}
         if excluded_case_ids:
             query["$nor"] = [{"caseId": {"$in": list(excluded_case_ids)}, "action": CASE_STEP}]
+        return await read_page(self._rows.find(query).sort(NEWEST_FIRST), AuditEntry, window)
+
+    async def of_organization(self, organization_id: str, window: Window) -> Page[AuditEntry]:
+        """Return the actions for an organization and on its records, newest first."""
+        query = {"$or": [{"organizationId": organization_id}, {"ownerId": organization_id}]}
         return await read_page(self._rows.find(query).sort(NEWEST_FIRST), AuditEntry, window)
 
     async def all_of_actor(self, user_id: str) -> AsyncIterator[AuditEntry]:

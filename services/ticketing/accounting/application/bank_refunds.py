@@ -9,6 +9,7 @@ from functools import partial
 
 from services.contracts import idempotency, texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
+from services.contracts.messages import ActionAudited
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.restore_hooks import Finding, Report, Restore
@@ -17,7 +18,7 @@ from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.accounting.application.payout_commands import MAX_REFERENCE
 from services.ticketing.accounting.storage.bank_transfers import BankTransfer, BankTransferLog
 from services.ticketing.accounting.storage.journal import MongoJournal
-from services.ticketing.core.application.ports import Orders
+from services.ticketing.core.application.ports import Events, Orders
 from services.ticketing.core.domain import money
 from services.ticketing.core.domain.orders import BANK_REFUND_PREFIX, Order, Payment, Refund
 from services.ticketing.payments.application.lost_orders import LostOrderUseCases
@@ -32,6 +33,7 @@ from services.ticketing.payments.storage.lost_orders import MongoLostOrders
 class BankRefunds:
     """Records bank transfers to the buyers of orders, including orders that a restore lost."""
 
+    events: Events
     orders: Orders
     lost_orders: MongoLostOrders
     payments: PaymentUseCases
@@ -79,8 +81,14 @@ class BankRefunds:
                 return
             _check_payable(stored, transfer.amount, is_rejected=stored.refund_key == rejected_key)
             await self._apply(stored, transfer)
-            if caller is not None:
-                await audit.record_admin_action(self.outbox, caller, "order.bank-refund", order_id)
+            event = await self.events.get(stored.event_id) if isinstance(stored, Order) else None
+            entry = ActionAudited(
+                actor_id=caller.as_user() if caller else None,
+                owner_id=event.creator_id if event else None,
+                action="order.bank-refund",
+                target_id=order_id,
+            )
+            await audit.record(self.outbox, entry)
 
         await self.transaction(work)
 

@@ -116,7 +116,11 @@ class DebtCases:
             await self.settlements.wake_due(seller_id)
             action = f"seller.{ruling.decision}"
             await audit.record_admin_action(
-                self.outbox, caller, action, seller.user_id or seller_id
+                self.outbox,
+                caller,
+                action,
+                seller.user_id or seller_id,
+                owner_id=seller.user_id or None,
             )
 
         await self.transaction(work)
@@ -204,8 +208,13 @@ class DebtCases:
                 advanced = replace(settlement, announced_end=None)
                 await self.settlement_writer.write(settlement, advanced, event_id)
                 await self.settlements.wake(event_id)
+                seller = await self.sellers.get(settlement.seller_id)
                 await audit.record_admin_action(
-                    self.outbox, caller, "event.advance-payout", event_id
+                    self.outbox,
+                    caller,
+                    "event.advance-payout",
+                    event_id,
+                    owner_id=seller.user_id or None,
                 )
 
         await self.transaction(work)

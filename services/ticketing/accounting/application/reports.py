@@ -6,6 +6,7 @@ from dataclasses import dataclass
 import msgspec
 
 from services.contracts.errors import ForbiddenError, NotFoundError
+from services.kit.audit import ReadAudit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Replica
@@ -49,6 +50,7 @@ class MoneyReports:
     settlements: MongoSettlements
     receipts: MongoReceipts
     printer: AccountingPrinter
+    read_audit: ReadAudit
 
     async def balances(self, caller: Identity, user_id: str) -> Sequence[Balance]:
         """Return an organization's balance in each currency that it has sold in.
@@ -102,6 +104,7 @@ class MoneyReports:
     async def statement_pdf(self, caller: Identity, event_id: str) -> bytes:
         """Return an event's statement in the seller's language. See `get_settlement` for errors."""
         settlement, seller = await self._get_own(caller, event_id)
+        await self.read_audit.record_export(caller, "event.export-statement", event_id)
         user = await self.users.get(seller.user_id) or User()
         details = seller.details or SellerDetails(legal_name=user.name)
         return await self.printer.statement(settlement, details, user.language)
@@ -111,6 +114,7 @@ class MoneyReports:
     ) -> tuple[Settlement, AsyncIterator[Order]]:
         """Return an event's settlement and its orders. See `get_settlement` for errors."""
         settlement, _ = await self._get_own(caller, event_id)
+        await self.read_audit.record_export(caller, "event.export-statement", event_id)
         return settlement, self.orders.iter_by_event(event_id)
 
     async def _get_own(self, caller: Identity, event_id: str) -> tuple[Settlement, Seller]:
@@ -142,6 +146,8 @@ class MoneyReports:
         if not is_buyer and caller.as_user() != seller.user_id:
             raise ForbiddenError("receiptId: belongs to another user")
         caller.check_event(order.event_id if order else "")
+        if not is_buyer:
+            await self.read_audit.record_export(caller, "order.export-receipt", receipt.order_id)
         pdf = await self.receipts.get_pdf(receipt_id)
         if pdf is None:
             pdf = await self.receipts.set_pdf_once(receipt_id, await self.printer.receipt(receipt))

@@ -158,7 +158,12 @@ class VerificationUseCases:
                 seller = replace(seller, verification=decided)
                 await self.sellers.save(seller)
                 await audit.record_admin_action(
-                    self.outbox, caller, f"verification.{decision}", user_id, reason=decided.reason
+                    self.outbox,
+                    caller,
+                    f"verification.{decision}",
+                    user_id,
+                    reason=decided.reason,
+                    owner_id=user_id,
                 )
             return Review(seller, decided, identity)
 

@@ -208,7 +208,13 @@ class EventUseCases:
                 raise NotFoundError("no such event")
             await self._refund_all(event_id, event)
             await audit.record_admin_action(
-                self.outbox, caller, "event.refund", event_id, reason=reason, case_id=case_id
+                self.outbox,
+                caller,
+                "event.refund",
+                event_id,
+                reason=reason,
+                case_id=case_id,
+                owner_id=event.creator_id,
             )
 
         await self.transaction(work)

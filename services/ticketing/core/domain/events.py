@@ -12,6 +12,7 @@ from services.contracts.messages import (
     EventCreated,
     EventDetails,
     EventStatus,
+    Inviter,
     Site,
 )
 from services.contracts.moderation import ActiveRestrictions
@@ -31,6 +32,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     """The local copy of an event. Fields that no message has provided have their default.
 
     Args:
+        inviters: who invited the collaborators. Release 0.2.0 did not record them.
         date: the start, as an ISO 8601 time in UTC without an offset.
         end_date: the end, in the same format.
         time_zone: the time zone of the venue.
@@ -55,6 +57,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     creator_id: str = ""
     collaborator_ids: tuple[str, ...] | None = None
+    inviters: tuple[Inviter, ...] | None = None
     status: EventStatus = "DRAFT"
     title: str | None = None
     date: str | None = None
@@ -168,14 +171,10 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         if not user_id or user_id != self.creator_id:
             raise ForbiddenError("eventId: you do not have permission for this event")
 
-    def check_organizer(self, user_id: str | None, restrictions: ActiveRestrictions) -> None:
-        """Check that a user may check attendees in and see the attendee list.
-
-        Raises:
-            ForbiddenError: the user is neither the creator nor a visible collaborator.
-        """
-        if not self.allows_door_access(user_id, restrictions):
-            raise ForbiddenError("eventId: you do not have permission for this event")
+    def inviter_of(self, collaborator_id: str | None) -> str | None:
+        """Return the ID of the user who invited a collaborator, or None if it is unknown."""
+        user_ids = {inviter.collaborator_id: inviter.user_id for inviter in self.inviters or ()}
+        return user_ids.get(collaborator_id or "")
 
     def allows_door_access(self, user_id: str | None, restrictions: ActiveRestrictions) -> bool:
         """Return whether a user is the creator, or a collaborator who is not hidden.
@@ -221,6 +220,7 @@ def from_message(details: EventDetails) -> Event:
     return Event(
         creator_id=details.creator_id if isinstance(details, EventCreated) else "",
         collaborator_ids=tuple(details.collaborator_ids or ()),
+        inviters=None if details.inviters is None else tuple(details.inviters),
         status=details.status,
         title=details.name,
         date=details.date,

@@ -397,10 +397,12 @@ class GuestListEntry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", 
     Args:
         kind: a guest list entry, which is checked in by name, or tickets that were sent by email.
         email: the recipient of complimentary tickets. It is empty after the erasure.
+        added_by: the user who added, last changed or kept the entry. Release 0.2.0 set none.
     """
 
     kind: GuestKind
     email: str = ""
+    added_by: str | None = None
 
 
 class GuestBuyer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):

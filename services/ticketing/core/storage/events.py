@@ -19,6 +19,7 @@ INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel("creatorId"),
         IndexModel("collaboratorIds"),
+        IndexModel("inviters.userId", sparse=True),
         IndexModel(["date", "endDate"]),
     ]
 }
@@ -95,5 +96,12 @@ class MongoEvents(MongoReplica[Event]):
             {"_id": {"$in": cancelled_ids}}, clear_creator, session=session
         )
         await mongo.update_within_budget(self._rows, as_creator, clear_creator)
-        await mongo.update_within_budget(self._rows, as_collaborator, {"$pull": as_collaborator})
+        pulled = {**as_collaborator, "inviters": {"collaboratorId": user_id}}
+        await mongo.update_within_budget(self._rows, as_collaborator, {"$pull": pulled})
+        await self._rows.update_many(
+            await mongo.within_budget(self._rows, {"inviters.userId": user_id}),
+            {"$set": {"inviters.$[own].userId": DELETED_USER_ID}},
+            array_filters=[{"own.userId": user_id}],
+            session=session,
+        )
         return cancelled_ids

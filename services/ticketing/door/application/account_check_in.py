@@ -43,8 +43,8 @@ class AccountCheckIn:
         """Check in a ticket, and return its current order and the verdict.
 
         `key` is the digest of an idempotency key. Repeating a successful check-in succeeds again.
-        `actor_id` is the team member who acts for the organizer, if any. `without_code` is set if
-        the ticket was identified by its ID.
+        `actor_id` is the team member or the co-host who acts, if any. `without_code` is set if the
+        ticket was identified by its ID.
         """
         event = await self.events.get(order.event_id) or Event()
         settings = await self.settings.get(order.event_id)

@@ -10,7 +10,8 @@ from services.contracts import idempotency
 from services.contracts.errors import ForbiddenError
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Restrictions, Transaction
+from services.kit.storage.ports import Transaction
+from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events, Orders
 from services.ticketing.core.domain.events import Event
@@ -79,7 +80,7 @@ class AdmissionUseCases:
     settings: SettingsStore
     check_in: AccountCheckIn
     keys: Keys
-    restrictions: Restrictions
+    door_access: DoorAccess
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -117,16 +118,13 @@ class AdmissionUseCases:
         event = await self.events.get(order.event_id) or Event()
         if event_id is not None and event_id != order.event_id:
             current_event = await get_event(self.events, event_id, caller.user_id)
-            current_event.check_organizer(caller.user_id, self.restrictions.active)
-            caller.check_event(event_id)
+            await self.door_access.check(caller, event_id, current_event)
             if isinstance(presented, UnsignedTicket):
-                event.check_organizer(caller.user_id, self.restrictions.active)
-                caller.check_event(order.event_id)
+                await self.door_access.check(caller, order.event_id, event)
             return Admission(
                 order=order, ticket=ticket, event=event, rejection_reason="other-event"
             )
-        event.check_organizer(caller.user_id, self.restrictions.active)
-        caller.check_event(order.event_id)
+        await self.door_access.check(caller, order.event_id, event)
         # Only a signature proves that a generation above the stored one was issued.
         is_unproven = (
             isinstance(presented, UnsignedTicket) and presented.generation > ticket.generation
@@ -150,13 +148,13 @@ class AdmissionUseCases:
             ForbiddenError: the ticket is unknown, or the caller may not check it in.
             ConflictError: the ticket is no longer valid.
         """
+        event_id = (await self._order_of_ticket(ticket_id)).event_id
+        event = await self.events.get(event_id) or Event()
+        await self.door_access.check(caller, event_id, event)
 
         async def work() -> None:
             order = await self._order_of_ticket(ticket_id)
-            event = await self.events.get(order.event_id) or Event()
-            event.check_organizer(caller.user_id, self.restrictions.active)
-            caller.check_event(order.event_id)
-            await self.check_in.undo(order, ticket_id, caller.actor_id)
+            await self.check_in.undo(order, ticket_id, _actor_id(caller, event))
 
         await self.transaction(work)
 
@@ -182,7 +180,7 @@ class AdmissionUseCases:
             ticket.id,
             presented.generation,
             key,
-            caller.actor_id,
+            _actor_id(caller, event),
             without_code=isinstance(presented, UnsignedTicket),
         )
         ticket = order.ticket(ticket.id)
@@ -192,3 +190,8 @@ class AdmissionUseCases:
         return Admission(
             order=order, ticket=ticket, event=event, rejection_reason=reason, used_at=ticket.used_at
         )
+
+
+def _actor_id(caller: Identity, event: Event) -> str | None:
+    """Return the user to name in the scan log, or None for the creator's own account."""
+    return None if caller.is_account(event.creator_id) else caller.acting_user()

@@ -7,11 +7,12 @@ from dataclasses import dataclass
 
 import msgspec
 
-from services.contracts.errors import ConflictError, InvalidError, NotFoundError
+from services.contracts.errors import ConflictError, ForbiddenError, InvalidError, NotFoundError
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
+from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain.events import Event
@@ -52,7 +53,7 @@ class DoorManagement:
     """Manages an event's door. `app_url` is the web app's origin.
 
     Except for `gate_of`, each method raises `NotFoundError` for an unknown event, and
-    `ForbiddenError` unless the caller is the event's creator or a visible collaborator.
+    `ForbiddenError` unless the caller is the event's creator or a co-host with `DoorAccess`.
     """
 
     events: Events
@@ -62,6 +63,7 @@ class DoorManagement:
     devices: MongoDevices
     app_url: str
     restrictions: Restrictions
+    door_access: DoorAccess
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -75,10 +77,12 @@ class DoorManagement:
         """Replace an event's door settings, and return them as they apply.
 
         Raises:
+            ForbiddenError: the caller is a co-host. The rules can close the door and end the sale.
             InvalidError: the settings are invalid, or restrict the entry of an event with orders.
             ConflictError: the settings do not fit the event's devices.
         """
         event = await self._event(caller, settings.id)
+        event.check_seller(caller.user_id)
         ticket_types = await self.ticket_types.list_all_by_event(settings.id)
         settings.check(event, {ticket_type.id for ticket_type in ticket_types})
         settings = settings.applicable_to(event)
@@ -131,14 +135,23 @@ class DoorManagement:
         if device.status(device.created_at, settings.closes_at(event)) == "expired":
             raise ConflictError("the event is over, or has no date", code="door-closed")
         listed = await self._list(event, settings)
-        if len(listed) >= MAX_DEVICES:
-            message = f"an event can have at most {MAX_DEVICES} devices"
+        # Revoked devices count, so a co-host must not be able to use up the creator's share.
+        limit = MAX_DEVICES if caller.user_id == event.creator_id else MAX_DEVICES // 2
+        if len(listed) >= limit:
+            message = f"an event can have at most {limit} devices"
             raise ConflictError(message, code="device-limit")
         check_gates(settings, [*_in_use(listed), device])
         # Saving the settings serializes these checks with other devices and with rule changes.
         await self.settings.save(settings)
         await self.devices.insert(device)
-        await audit.record_team_action(self.outbox, caller, "door-device.add", device.id)
+        await audit.record_team_action(
+            self.outbox,
+            caller,
+            "door-device.add",
+            device.id,
+            owner_id=event.creator_id,
+            event_id=device.event_id,
+        )
 
     async def list_devices(self, caller: Identity, event_id: str) -> Sequence[ListedDevice]:
         """Return an event's devices, oldest first."""
@@ -146,13 +159,24 @@ class DoorManagement:
         return await self._list(event, await self.settings.get(event_id))
 
     async def revoke_device(self, caller: Identity, event_id: str, device_id: str) -> None:
-        """Revoke a device or its pairing code."""
-        await self._event(caller, event_id)
+        """Revoke a device or its pairing code. A co-host can revoke only its own devices."""
+        event = await self._event(caller, event_id)
 
         async def work() -> None:
-            if not await self.devices.revoke(event_id, device_id):
+            device = await self.devices.get(event_id, device_id)
+            if device is None:
                 raise NotFoundError("no such device")
-            await audit.record_team_action(self.outbox, caller, "door-device.revoke", device_id)
+            if caller.user_id not in {event.creator_id, device.organization_id}:
+                raise ForbiddenError("deviceId: a co-host can revoke only its own devices")
+            await self.devices.revoke(device_id)
+            await audit.record_team_action(
+                self.outbox,
+                caller,
+                "door-device.revoke",
+                device_id,
+                owner_id=event.creator_id,
+                event_id=event_id,
+            )
 
         await self.transaction(work)
 
@@ -172,7 +196,7 @@ class DoorManagement:
 
     async def _event(self, caller: Identity, event_id: str) -> Event:
         event = await get_event(self.events, event_id, caller.user_id)
-        event.check_organizer(caller.user_id, self.restrictions.active)
+        await self.door_access.check(caller, event_id, event)
         return event
 
     async def _list(self, event: Event, settings: DoorSettings) -> Sequence[ListedDevice]:

@@ -6,12 +6,13 @@ from dataclasses import dataclass
 import msgspec
 from msgspec.structs import replace
 
+from services.kit.audit import ReadAudit
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
 from services.ticketing.core.domain.orders import Ticket
 from services.ticketing.door.application.management import DoorManagement, ListedDevice
 from services.ticketing.door.application.ports import ScanLog
-from services.ticketing.door.domain.reports import Headcount
+from services.ticketing.door.domain.reports import Headcount, ScanSelection
 from services.ticketing.door.domain.scans import Scan
 from services.ticketing.door.domain.settings import DoorSettings
 from services.ticketing.door.storage.scans import MongoScanQueries
@@ -41,6 +42,7 @@ class DoorReports:
     management: DoorManagement
     log: ScanLog
     queries: MongoScanQueries
+    read_audit: ReadAudit
 
     async def live(self, caller: Identity, event_id: str) -> LiveReport:
         """Return an event's headcount and devices."""
@@ -51,11 +53,15 @@ class DoorReports:
         )
 
     async def scans(
-        self, caller: Identity, event_id: str, window: Window, *, only_conflicts: bool
+        self, caller: Identity, event_id: str, window: Window, selection: ScanSelection
     ) -> ScanList:
         """Return a page of an event's scans, newest first."""
         devices = await self.management.list_devices(caller, event_id)
-        scans = await self.queries.page(event_id, window, only_conflicts=only_conflicts)
+        scans = await self.queries.page(event_id, window, selection)
+        event = (await self.management.get_settings(caller, event_id)).event
+        await self.read_audit.record_view(
+            caller, "event.view-attendees", event_id, owner_id=event.creator_id
+        )
         earlier_ids = [scan.effect.conflicts_with for scan in scans if scan.effect.conflicts_with]
         tickets = await self.queries.tickets({scan.ticket_id for scan in scans if scan.ticket_id})
         if caller.is_suspended:

@@ -10,12 +10,14 @@ import msgspec
 from msgspec.structs import replace
 
 from services.contracts.errors import ForbiddenError, InvalidError, TooManyRequestsError
-from services.kit.storage.ports import Transaction
+from services.kit import audit
+from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.core.application.ports import Events, Orders
 from services.ticketing.core.domain.check_ins import is_premature
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket
 from services.ticketing.door.application.codes import Found, NotFound, TicketCodeReader
+from services.ticketing.door.application.device_audit import device_entry
 from services.ticketing.door.application.ports import ScanLog
 from services.ticketing.door.application.recorder import ScanRecorder, count_scan
 from services.ticketing.door.application.sessions import DeviceSession
@@ -63,6 +65,7 @@ class OnlineScans:
     codes: TicketCodeReader
     log: ScanLog
     recorder: ScanRecorder
+    outbox: Outbox
     transaction: Transaction
 
     async def scan(self, session: DeviceSession, report: ScanReport) -> ScanResult:
@@ -116,6 +119,7 @@ class OnlineScans:
             order, scan = await self.recorder.apply(order, found.ticket.id, scan, reentry)
         else:
             scan = await self.recorder.record(scan)
+        await _audit_override(self.outbox, session, scan, found)
         ticket = order.ticket(found.ticket.id)
         return ScanResult(verdict=scan.verdict, order=order, ticket=ticket), scan
 
@@ -129,6 +133,7 @@ class ScanUploads:
     codes: TicketCodeReader
     log: ScanLog
     recorder: ScanRecorder
+    outbox: Outbox
     transaction: Transaction
 
     async def upload(
@@ -199,6 +204,7 @@ class ScanUploads:
             return await self._undo(session, scan, report.undoes or "")
         if report.needs_lead and not session.device.is_lead:
             return await self.recorder.record(replace(scan, problem="not-permitted"))
+        await _audit_override(self.outbox, session, scan, found)
         return await self._move(session, scan, found, is_correction=first is not None)
 
     async def _move(
@@ -242,8 +248,20 @@ def invalid_scan(scan_id: str, detail: str) -> UploadResult:
     return UploadResult(id=scan_id, status="invalid", detail=detail)
 
 
+async def _audit_override(
+    outbox: Outbox, session: DeviceSession, scan: Scan, found: Found | NotFound
+) -> None:
+    if scan.override_reason is None or scan.verdict != "accepted":
+        return
+    entry = device_entry(session.device, session.event, "ticket.override", scan.scan_id)
+    if isinstance(found, Found):
+        entry = replace(entry, target_id=found.ticket.id, target_label=found.order.number)
+    await audit.record(outbox, entry)
+
+
 def _new_scan(session: DeviceSession, report: ScanReport, at: datetime) -> Scan:
     device = session.device
+    is_override = report.action == "in" and report.override_reason is not None
     return Scan(
         id=row_ids(device.event_id, report.id).first,
         scan_id=report.id,
@@ -256,7 +274,9 @@ def _new_scan(session: DeviceSession, report: ScanReport, at: datetime) -> Scan:
         sequence=report.sequence,
         device_time=report.device_time,
         clock_offset=report.clock_offset,
-        override_reason=report.override_reason if report.action == "in" else None,
+        actor_id=device.responsible_id if is_override else None,
+        override_reason=report.override_reason if is_override else None,
+        override_by=report.override_by if is_override else None,
         without_code=report.action == "in" and report.code is None,
         count=report.count if report.action == "walk-in" else 0,
     )

@@ -4,18 +4,22 @@ import secrets
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import partial
 
 import msgspec
 
 from services.contracts.errors import ForbiddenError, UnauthenticatedError
 from services.contracts.teams import Permission
-from services.kit.identity.memberships import Memberships
+from services.kit import audit
+from services.kit.identity.memberships import Delegations
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Restrictions
+from services.kit.storage.ports import Outbox, Restrictions, Transaction
+from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.ports import Events, TicketTypes
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.secrets import secret_digest
 from services.ticketing.core.domain.ticket_types import TicketType
+from services.ticketing.door.application.device_audit import device_entry
 from services.ticketing.door.application.ports import SettingsStore
 from services.ticketing.door.domain.devices import Device, DeviceStatus
 from services.ticketing.door.domain.projection import REVOCATIONS
@@ -66,8 +70,11 @@ class DeviceSessions:
     settings: SettingsStore
     ticket_types: TicketTypes
     keys: Keys
-    memberships: Memberships
+    delegations: Delegations
+    door_access: DoorAccess
     restrictions: Restrictions
+    outbox: Outbox
+    transaction: Transaction
     clock: Clock = utc_now
 
     async def pair(self, pairing_code: str) -> tuple[str, DeviceSession]:
@@ -77,13 +84,21 @@ class DeviceSessions:
             ForbiddenError: the code is unknown, used, revoked or expired.
         """
         token = TOKEN_PREFIX + secrets.token_urlsafe(TOKEN_BYTES)
-        pairing_digest = secret_digest(pairing_code)
-        device = await self.devices.pair(pairing_digest, secret_digest(token), self.clock())
+        device = await self.transaction(lambda: self._pair(pairing_code, token))
         session = None if device is None else await self._session(device)
         if session is None or session.status != "active":
             message = "code: is used or expired, ask the organizer for a new one"
             raise ForbiddenError(message, code="invalid-pairing-code", field="code")
         return token, session
+
+    async def _pair(self, pairing_code: str, token: str) -> Device | None:
+        pairing_digest = secret_digest(pairing_code)
+        device = await self.devices.pair(pairing_digest, secret_digest(token), self.clock())
+        if device is not None and (event := await self.events.get(device.event_id)):
+            # A lead device downloads all names, so its pairing is an export.
+            action = "door-device.pair-lead" if device.is_lead else "door-device.pair"
+            await audit.record(self.outbox, device_entry(device, event, action, device.id))
+        return device
 
     async def authenticate(self, token: str) -> DeviceSession:
         """Return the session of a device, which may be revoked or expired.
@@ -98,33 +113,34 @@ class DeviceSessions:
             raise UnauthenticatedError(message, code="unknown-device")
         return await self._session(device)
 
-    async def _has_lost_its_member(self, device: Device) -> bool:
-        """Return whether a member added this lead device, and may no longer manage the door.
+    async def _has_lapsed(self, device: Device, event: Event) -> bool:
+        """Return whether a lead device's member has lost the door, or its co-host is paused.
 
         Scanners are not checked. They have no names, and must work without the users service.
         """
-        if not device.is_lead or device.added_by is None or device.is_revoked:
+        if not device.is_lead or device.is_revoked:
             return False
-        if device.added_by in self.restrictions.active.suspended_users:
-            return True
-        grant = await self.memberships.grant(device.organization_id, device.added_by)
-        if grant is None or Permission.MANAGE_DOOR not in grant.permissions:
-            return True
-        return grant.event_ids is not None and device.event_id not in grant.event_ids
+        organization_id = device.organization_id
+        return await self.delegations.is_lapsed(
+            organization_id, device.added_by, Permission.MANAGE_DOOR, device.event_id
+        ) or await self.door_access.is_paused(organization_id, device.event_id, event)
+
+    async def _revoke(self, device: Device, event: Event) -> None:
+        await self.devices.revoke(device.id)
+        entry = device_entry(device, event, "door-device.revoke", device.id)
+        await audit.record(self.outbox, msgspec.structs.replace(entry, actor_id=None))
 
     async def _session(self, device: Device) -> DeviceSession:
-        if await self._has_lost_its_member(device):
-            await self.devices.revoke(device.event_id, device.id)
+        event = await self.events.get(device.event_id) or Event(status="CANCELLED")
+        if await self._has_lapsed(device, event):
+            await self.transaction(partial(self._revoke, device, event))
             device = msgspec.structs.replace(device, is_revoked=True)
         now = self.clock()
-        event = await self.events.get(device.event_id)
         settings = await self.settings.get(device.event_id)
         refunds = await self.ticket_types.scheduled_refunds_by_type(device.event_id)
         revoked_types = {type_id: REVOCATIONS[status] for type_id, status in refunds.items()}
         ticket_types = await self.ticket_types.list_all_by_event(device.event_id)
         type_ids = [ticket_type.id for ticket_type in ticket_types]
-        if event is None:
-            event = Event(status="CANCELLED")
         expires_at = settings.closes_at(event)
         # A collaborator who leaves the event or is hidden loses its devices too.
         is_authorized = event.allows_door_access(device.organization_id, self.restrictions.active)

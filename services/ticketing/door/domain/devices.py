@@ -26,7 +26,7 @@ class Device(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
 
     Args:
         organization_id: the organizer who added the device.
-        added_by: the team member who added it for the organizer, until they are erased.
+        added_by: the team member who added it for the organizer, or who kept it in a review.
         pairing_expires_at: when the pairing code expires. It is None once the code is used.
         unsent_scans: the length of the device's upload queue at its last sync.
         clock_offset: server time minus device time at the last sync, in milliseconds.
@@ -54,6 +54,11 @@ class Device(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     def is_lead(self) -> bool:
         """Whether the device may read names and override rejections."""
         return self.kind == "lead"
+
+    @property
+    def responsible_id(self) -> str:
+        """The user who answers for the device: a team member, or the organization's account."""
+        return self.added_by or self.organization_id
 
     def status(self, now: datetime, closes_at: int) -> DeviceStatus:
         """Return the device's status. `closes_at` is from `DoorSettings.closes_at`."""

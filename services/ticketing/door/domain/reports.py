@@ -2,10 +2,13 @@
 
 from collections.abc import Sequence
 from datetime import datetime
+from typing import Literal
 
 import msgspec
 
 from services.ticketing.core.domain.orders import Order
+
+ScanSelection = Literal["all", "conflicts", "overrides"]
 
 
 class FeedPage(msgspec.Struct, frozen=True, kw_only=True):

@@ -47,7 +47,9 @@ class Scan(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
         verdict: the verdict that the door staff saw.
         at: the corrected time of the scan.
         device_id: the device, or None for a check-in by an account.
-        actor_id: the team member who checked the ticket in or undid it, until they are erased.
+        actor_id: the team member or co-host who checked the ticket in or undid it, until they are
+            erased. For an override, the user who answers for the device.
+        override_by: the name that the person who overrode a verdict entered on the device.
         undoes: the IDs of the scans that an undo cancels.
         count: the number of walk-ins.
         without_code: whether the ticket was identified by its ID or its attendee's name.
@@ -71,6 +73,7 @@ class Scan(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
     clock_offset: int | None = None
     ticket_id: str | None = None
     override_reason: str | None = None
+    override_by: str | None = None
     undoes: tuple[str, ...] = ()
     count: int = 0
     without_code: bool = False
@@ -100,6 +103,7 @@ class ScanReport(msgspec.Struct, frozen=True, kw_only=True):
     code: str | None = None
     ticket_id: str | None = None
     override_reason: str | None = None
+    override_by: str | None = None
     undoes: str | None = None
     count: int = 1
     verdict: Verdict | None = None

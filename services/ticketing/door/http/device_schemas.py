@@ -83,6 +83,10 @@ class DoorScanInput(Input, frozen=True, kw_only=True):
         Annotated[str, msgspec.Meta(min_length=1, max_length=200)] | None,
         about("Why a lead admits the ticket regardless of the rules.", "Left to take a call"),
     ] = None
+    override_by: Annotated[
+        Annotated[str, msgspec.Meta(min_length=1, max_length=60)] | None,
+        about("Name of the person who decided the override.", "Ada Rossi"),
+    ] = None
     undoes: Annotated[Identifier | None, about("ID of the scan to undo.", EXAMPLE_ID)] = None
     count: Annotated[
         int,

@@ -149,6 +149,7 @@ class DoorDeviceView(View, frozen=True, kw_only=True):
     status: Annotated[DeviceStatus, about("An unused pairing code also becomes `expired`.")]
     is_silent: Annotated[bool, about("Whether an active device sent nothing for 60 seconds.")]
     created_at: Annotated[Timestamp, about("When the device was added.")]
+    organization_id: Annotated[str, about("ID of the creator or the co-host that added it.")]
     added_by: Annotated[str | None, about("ID of the team member who added it, if any.")] = None
     last_seen_at: Annotated[Timestamp | None, about("Time of the last request.")] = None
     unsent_scans: Annotated[int, about("Length of the upload queue at the last sync.")]
@@ -166,6 +167,7 @@ def device_view(listed: ListedDevice) -> DoorDeviceView:
         status=listed.status,
         is_silent=listed.is_silent,
         created_at=instant_text(device.created_at),
+        organization_id=device.organization_id,
         added_by=device.added_by,
         last_seen_at=instant_text(device.last_seen_at) if device.last_seen_at else None,
         unsent_scans=device.unsent_scans,
@@ -271,13 +273,17 @@ class DoorLoggedScan(View, frozen=True, kw_only=True):
     clock_offset: Annotated[int | None, about("Server time minus device time.")] = None
     sequence: Annotated[int | None, about("Position among the device's scans.")] = None
     device_id: Annotated[str | None, about("Absent for a check-in by an account.")] = None
-    actor_id: Annotated[str | None, about("ID of the team member whose account made it.")] = None
+    actor_id: Annotated[
+        str | None,
+        about("ID of the member or co-host who made it, or who answers for an override's device."),
+    ] = None
     device_name: Annotated[str | None, about("Name of the device.")] = None
     gate_id: Annotated[str | None, about("ID of the gate.")] = None
     ticket_id: Annotated[str | None, about("ID of the ticket, if it is of this event.")] = None
     attendee_name: Annotated[str | None, about("Name on the ticket.")] = None
     type_name: Annotated[str | None, about("Name of the ticket type.")] = None
     override_reason: Annotated[str | None, about("Why a lead overrode the rules.")] = None
+    override_by: Annotated[str | None, about("The name that was entered for an override.")] = None
     undoes: Annotated[str | None, about("ID of the scan that a device undid.")] = None
     count: Annotated[int | None, about("Number of walk-ins.")] = None
     conflict: Annotated[ListedConflict | None, about("Why the scan needs attention.")] = None
@@ -316,6 +322,7 @@ def _logged_scan(scan: Scan, scans: ScanList) -> DoorLoggedScan:
         attendee_name=ticket.attendee_name if ticket else None,
         type_name=ticket.type_name if ticket else None,
         override_reason=scan.override_reason,
+        override_by=scan.override_by,
         undoes=scan.undoes[0] if scan.undoes and scan.device_id else None,
         count=scan.count or None,
         conflict=scan.listed_conflict,

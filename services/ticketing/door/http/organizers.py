@@ -57,7 +57,7 @@ class DoorController(Controller):
         caller: Caller,
         door: Door,
     ) -> schemas.DoorRulesView:
-        """Replace an event's door rules. Devices apply them at their next sync."""
+        """Replace an event's door rules, as its creator. Devices apply them at their next sync."""
         settings = data.settings(event_id)
         return schemas.rules_view(await door.management.set_settings(caller, settings))
 
@@ -110,7 +110,10 @@ class DoorController(Controller):
     async def revoke_device(
         self, event_id: FromPath[str], device_id: FromPath[str], caller: Caller, door: Door
     ) -> None:
-        """Revoke a device or its pairing link. Scans that it uploads later change no ticket."""
+        """Revoke a device or its pairing link. Scans that it uploads later change no ticket.
+
+        A co-host can revoke only the devices that it added.
+        """
         await door.management.revoke_device(caller, event_id, device_id)
 
     @get(
@@ -143,7 +146,7 @@ class DoorController(Controller):
     ) -> schemas.DoorScanPage:
         """Return an event's scan log, newest first. Scans are retained for 90 days."""
         window = cursor_window(limit, cursor)
-        scans = await door.reports.scans(caller, event_id, window, only_conflicts=False)
+        scans = await door.reports.scans(caller, event_id, window, "all")
         return schemas.scan_page(scans)
 
     @get(
@@ -163,8 +166,27 @@ class DoorController(Controller):
     ) -> schemas.DoorScanPage:
         """Return the scans that the server would have rejected, such as offline duplicates."""
         window = cursor_window(limit, cursor)
-        scans = await door.reports.scans(caller, event_id, window, only_conflicts=True)
+        scans = await door.reports.scans(caller, event_id, window, "conflicts")
         return schemas.scan_page(scans)
+
+    @get(
+        "/overrides",
+        opt=MANAGE_DOOR,
+        responses=documented(400, 404),
+        summary="List overrides",
+        operation_id="listScanOverrides",
+    )
+    async def list_overrides(
+        self,
+        event_id: FromPath[str],
+        caller: Caller,
+        door: Door,
+        limit: Number = None,
+        cursor: FromQuery[str | None] = None,
+    ) -> schemas.DoorScanPage:
+        """Return the scans with which a lead overrode a rejection, with the person and reason."""
+        window = cursor_window(limit, cursor)
+        return schemas.scan_page(await door.reports.scans(caller, event_id, window, "overrides"))
 
 
 @get(

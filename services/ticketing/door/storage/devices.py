@@ -5,6 +5,7 @@ from datetime import datetime, timedelta
 
 from pymongo import IndexModel, ReturnDocument
 
+from services.contracts.messages import DELETED_USER_ID
 from services.kit.restore_hooks import Report, Restore
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
@@ -50,6 +51,7 @@ class MongoDevices:
                 "$unset": {"pairingDigest": "", "pairingExpiresAt": ""},
             },
             return_document=ReturnDocument.AFTER,
+            session=mongo.session(),
         )
         return None if row is None else from_document(row, Device)
 
@@ -63,16 +65,17 @@ class MongoDevices:
         rows = self._rows.find({"eventId": event_id}, session=mongo.session()).sort("createdAt")
         return [from_document(row, Device) async for row in rows.limit(MAX_DEVICES)]
 
-    async def revoke(self, event_id: str, device_id: str) -> bool:
-        """Revoke a device, also across a restore. Return False if the event has no such device."""
-        result = await self._rows.update_one(
-            {"_id": device_id, "eventId": event_id},
-            {"$set": {"isRevoked": True}},
-            session=mongo.session(),
-        )
-        if result.matched_count:
-            await self._revocations.add(device_id)
-        return result.matched_count == 1
+    async def get(self, event_id: str, device_id: str) -> Device | None:
+        """Return a device of an event, or None."""
+        query = {"_id": device_id, "eventId": event_id}
+        row = await self._rows.find_one(query, session=mongo.session())
+        return None if row is None else from_document(row, Device)
+
+    async def revoke(self, device_id: str) -> None:
+        """Revoke a device, also across a restore."""
+        change = {"$set": {"isRevoked": True}}
+        await self._rows.update_one({"_id": device_id}, change, session=mongo.session())
+        await self._revocations.add(device_id)
 
     async def reapply_revocations(self, _: Restore, __: Report) -> None:
         """Revoke the devices that were revoked after a restore's target.
@@ -97,8 +100,8 @@ class MongoDevices:
 
     async def forget_member(self, user_id: str) -> None:
         """Remove a member's ID from devices up to the write limit, and revoke the lead devices."""
-        forget = {"$unset": {"addedBy": ""}}
-        revoke = {**forget, "$set": {"isRevoked": True}}
+        forget = {"$set": {"addedBy": DELETED_USER_ID}}
+        revoke = {"$set": {"addedBy": DELETED_USER_ID, "isRevoked": True}}
         for kind, change in (("lead", revoke), ("scanner", forget)):
             await mongo.update_within_budget(self._rows, {"addedBy": user_id, "kind": kind}, change)
 

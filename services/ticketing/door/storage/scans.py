@@ -13,7 +13,7 @@ from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.core.domain.orders import Ticket
 from services.ticketing.core.storage import orders
-from services.ticketing.door.domain.reports import GateCount, Headcount
+from services.ticketing.door.domain.reports import GateCount, Headcount, ScanSelection
 from services.ticketing.door.domain.scans import Scan
 from services.ticketing.door.storage import settings
 
@@ -22,6 +22,12 @@ RETENTION = timedelta(days=90)
 ARRIVAL_MINUTES = 15
 NEWEST = [("at", DESCENDING), ("_id", DESCENDING)]
 HAS_CONFLICT: Document = {"effect.conflict": {"$exists": True}}
+IS_OVERRIDE: Document = {"overrideReason": {"$exists": True}}
+SELECTIONS: Mapping[ScanSelection, Document] = {
+    "all": {},
+    "conflicts": HAS_CONFLICT,
+    "overrides": IS_OVERRIDE,
+}
 COUNTS = ("entries", "exits", "walkIns")
 # Conflicts stay listed.
 VOID: Document = {
@@ -33,6 +39,7 @@ INDEXES: mongo.Indexes = {
         IndexModel([("eventId", ASCENDING), *NEWEST]),
         IndexModel(["eventId", "at"], partialFilterExpression=HAS_CONFLICT),
         IndexModel(["eventId", "effect.walkIns"], partialFilterExpression=HAS_WALK_INS),
+        IndexModel(["eventId", "overrideReason"], partialFilterExpression=IS_OVERRIDE),
         IndexModel(["ticketId", "affectsState"]),
         IndexModel("actorId", sparse=True),
         IndexModel("receivedAt", expireAfterSeconds=int(RETENTION.total_seconds())),
@@ -90,7 +97,7 @@ class MongoScanLog:
 
     async def forget_member(self, user_id: str) -> None:
         """Remove a member's ID from scans, up to the write limit."""
-        change = {"$unset": {"actorId": ""}}
+        change = {"$unset": {"actorId": "", "overrideBy": ""}}
         await mongo.update_within_budget(self._rows, {"actorId": user_id}, change)
 
 
@@ -131,9 +138,9 @@ class MongoScanQueries:
         stages: list[Document] = [{"$match": {"eventId": event_id}}, {"$group": group}]
         return await (await self._rows.aggregate(stages)).to_list()
 
-    async def page(self, event_id: str, window: Window, *, only_conflicts: bool) -> Sequence[Scan]:
+    async def page(self, event_id: str, window: Window, selection: ScanSelection) -> Sequence[Scan]:
         """Return up to ``window.limit + 1`` scans, newest first."""
-        query = {"eventId": event_id, **(HAS_CONFLICT if only_conflicts else {})}
+        query = {"eventId": event_id, **SELECTIONS[selection]}
         rows = self._rows.find(query).sort(NEWEST).skip(window.offset).limit(window.limit + 1)
         return [from_document(row, Scan) async for row in rows]
 

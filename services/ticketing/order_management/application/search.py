@@ -3,6 +3,7 @@
 from collections.abc import AsyncIterator, Collection, Mapping
 from dataclasses import dataclass
 
+from services.kit.audit import ReadAudit
 from services.kit.identity.verifier import Identity
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.orders import as_seen_by
@@ -21,6 +22,7 @@ class OrganizerOrderUseCases:
 
     events: Events
     queries: MongoOrganizerOrders
+    read_audit: ReadAudit
 
     async def list_events(self, caller: Identity, organizer_id: str) -> Mapping[str, Event]:
         """Return the events that the caller created or co-hosts by ID, latest first.
@@ -42,6 +44,7 @@ class OrganizerOrderUseCases:
             NotFoundError: no such event.
         """
         event_ids = await self._event_ids(caller, criteria)
+        await self.read_audit.record_view(caller, *_audited("view-orders", criteria))
         items, position = await self.queries.search(event_ids, criteria, after, limit)
         return OrderResults([as_seen_by(caller, details) for details in items], position)
 
@@ -49,7 +52,9 @@ class OrganizerOrderUseCases:
         self, caller: Identity, criteria: OrderCriteria
     ) -> AsyncIterator[OrderDetails]:
         """Return an iterator over all matching orders. Raises the same errors as `search`."""
-        return self._iter_orders(await self._event_ids(caller, criteria), criteria)
+        event_ids = await self._event_ids(caller, criteria)
+        await self.read_audit.record_export(caller, *_audited("export-orders", criteria))
+        return self._iter_orders(event_ids, criteria)
 
     async def _iter_orders(
         self, event_ids: Collection[str], criteria: OrderCriteria
@@ -71,3 +76,10 @@ class OrganizerOrderUseCases:
             return [criteria.event_id]
         events = await self.list_events(caller, criteria.organizer_id)
         return [key for key, event in events.items() if event.creator_id == caller.user_id]
+
+
+def _audited(verb: str, criteria: OrderCriteria) -> tuple[str, str]:
+    """Return the action and the target of an audit entry."""
+    if criteria.event_id:
+        return f"event.{verb}", criteria.event_id
+    return f"organization.{verb}", criteria.organizer_id

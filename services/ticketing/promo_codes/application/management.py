@@ -66,6 +66,7 @@ class PromoCodeManagement:
     reserved_tickets: ReservedTickets
     revoked_codes: Revocations
     outbox: Outbox
+    read_audit: audit.ReadAudit
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -86,7 +87,7 @@ class PromoCodeManagement:
             if await self.codes.find(event_id, text):
                 message = f"code: the event already has the code {text}"
                 raise ConflictError(message, code="promo-code-taken", field="code")
-            code = self._new_code(event_id, text, await self._rules(event_id, terms))
+            code = self._new_code(caller, event_id, text, await self._rules(event_id, terms))
             code = await self.reserved_tickets.update(None, code)
             await self.codes.save(code)
             await audit.record_team_action(
@@ -127,7 +128,7 @@ class PromoCodeManagement:
                 return [code.text for code in existing]
             await self._lock_for_new_codes(event_id, count)
             rules = await self._rules(event_id, terms)
-            codes = [self._new_code(event_id, text, rules) for text in texts]
+            codes = [self._new_code(caller, event_id, text, rules) for text in texts]
             await self.codes.insert_many(
                 [replace(code, batch_id=batch_id, batch_digest=digest) for code in codes]
             )
@@ -149,7 +150,13 @@ class PromoCodeManagement:
         async def work() -> PromoCode:
             before = await self._get(event_id, code_id)
             rules = await self._rules(event_id, terms, before.rules)
-            code = replace(before, rules=rules, is_disabled=is_disabled, version=before.version + 1)
+            code = replace(
+                before,
+                rules=rules,
+                is_disabled=is_disabled,
+                added_by=caller.acting_user(),
+                version=before.version + 1,
+            )
             code = await self.reserved_tickets.update(before, code)
             await self.codes.save(code)
             if is_disabled and not before.is_disabled:
@@ -160,6 +167,19 @@ class PromoCodeManagement:
             return code
 
         return await self._report(event_id, [await self.transaction(work)])
+
+    async def disable(self, caller: Identity, event_id: str, code_ids: Sequence[str]) -> None:
+        """Disable codes, and release their reserved tickets."""
+        await self._check_seller(caller, event_id)
+
+        async def work() -> None:
+            for code_id in code_ids:
+                code = await self._get(event_id, code_id)
+                await self._record_revocation(code)
+                await self._disable(code_id, code.version)
+            await audit.record_team_action(self.outbox, caller, "event.disable-codes", event_id)
+
+        await self.transaction(work)
 
     async def delete(self, caller: Identity, event_id: str, code_id: str) -> None:
         """Delete an unused code, and release its reserved tickets.
@@ -197,19 +217,20 @@ class PromoCodeManagement:
     ) -> tuple[AsyncIterator[PromoCode], str]:
         """Return an iterator over an event's codes or one batch, and the event's currency."""
         await self._check_seller(caller, event_id)
+        await self.read_audit.record_export(caller, "event.export-codes", event_id)
         return self.codes.iter_by_event(event_id, batch_id), await self._currency(event_id)
 
     async def reapply_revocations(self, _: Restore, __: Report) -> None:
         """Disable the codes that were disabled or deleted after a restore's target."""
         async for subject in self.revoked_codes.restored():
             code_id, _separator, version = subject.partition(":")
-            await self.transaction(partial(self._disable_again, code_id, int(version)))
+            await self.transaction(partial(self._disable, code_id, int(version)))
 
     async def _record_revocation(self, code: PromoCode) -> None:
         # The version lets a restore skip a code that was enabled again before its target.
         await self.revoked_codes.add(f"{code.id}:{code.version}")
 
-    async def _disable_again(self, code_id: str, revoked_version: int) -> None:
+    async def _disable(self, code_id: str, revoked_version: int) -> None:
         code = await self.codes.get(code_id)
         if code is not None and code.version <= revoked_version:
             code = await self.reserved_tickets.release(code)
@@ -228,10 +249,15 @@ class PromoCodeManagement:
             message = f"an event has at most {MAX_CODES} promo codes"
             raise ConflictError(message, code="too-many-promo-codes")
 
-    def _new_code(self, event_id: str, text: str, rules: Rules) -> PromoCode:
+    def _new_code(self, caller: Identity, event_id: str, text: str, rules: Rules) -> PromoCode:
         code_id = f"code_{uuid.uuid4()}"
         return PromoCode(
-            id=code_id, event_id=event_id, text=text, rules=rules, created_at=self.clock()
+            id=code_id,
+            event_id=event_id,
+            text=text,
+            rules=rules,
+            created_at=self.clock(),
+            added_by=caller.acting_user(),
         )
 
     async def _get(self, event_id: str, code_id: str) -> PromoCode:

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.contracts.errors import NotFoundError
+from services.kit.audit import ReadAudit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Replica
@@ -22,6 +23,7 @@ class OrderLists:
     order_search: MongoSales
     events: Events
     users: Replica[User]
+    read_audit: ReadAudit
 
     async def search(
         self, caller: Identity, order_filter: OrderFilter, window: Window
@@ -35,10 +37,12 @@ class OrderLists:
         if order_filter.user_id is not None:
             caller.check_self(order_filter.user_id)
         else:
-            event = await self.events.get(order_filter.event_id or "")
+            event_id = order_filter.event_id or ""
+            event = await self.events.get(event_id)
             if event is None or event.is_hidden_from(caller.user_id):
                 raise NotFoundError("no such event")
             event.check_seller(caller.user_id)
+            await self.read_audit.record_view(caller, "event.view-orders", event_id)
         orders, total = await self.order_search.search(order_filter, window)
         buyers = await self.users.get_many([order.user_id for order in orders])
         items = [OrderDetails(order, buyers.get(order.user_id, User())) for order in orders]

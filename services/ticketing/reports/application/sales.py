@@ -3,9 +3,10 @@
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import dataclass
 
+from services.kit.audit import ReadAudit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
-from services.kit.storage.ports import Restrictions
+from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain import buyer_limits
@@ -22,7 +23,8 @@ class SalesUseCases:
     ticket_types: TicketTypes
     orders: Orders
     sales_queries: MongoSales
-    restrictions: Restrictions
+    door_access: DoorAccess
+    read_audit: ReadAudit
 
     async def get_report(self, caller: Identity, event_id: str) -> Sales:
         """Return the sales report of an event.
@@ -55,7 +57,10 @@ class SalesUseCases:
             NotFoundError: no such event.
         """
         event = await get_event(self.events, event_id, caller.user_id)
-        event.check_organizer(caller.user_id, self.restrictions.active)
+        await self.door_access.check(caller, event_id, event)
+        await self.read_audit.record_view(
+            caller, "event.view-attendees", event_id, owner_id=event.creator_id
+        )
         if name.strip():
             return await self.sales_queries.search_attendees(event_id, name, window)
         return await self.sales_queries.attendees(event_id, window)
@@ -64,9 +69,10 @@ class SalesUseCases:
         """Return an iterator over all attendees of an event, in purchase order.
 
         Raises:
-            ForbiddenError: the caller is neither the creator nor a visible collaborator.
+            ForbiddenError: the caller did not create the event.
             NotFoundError: the event is unknown, or is another user's draft.
         """
         event = await get_event(self.events, event_id, caller.user_id)
-        event.check_organizer(caller.user_id, self.restrictions.active)
+        event.check_seller(caller.user_id)
+        await self.read_audit.record_export(caller, "event.export-attendees", event_id)
         return self.sales_queries.iter_attendees(event_id)

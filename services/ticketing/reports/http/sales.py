@@ -89,7 +89,7 @@ class SalesController(Controller):
     async def attendees_csv(
         self, event_id: FromPath[str], caller: Caller, sales: Reports
     ) -> Stream:
-        """Return the full attendee list as a CSV file, for spreadsheets or offline check-in."""
+        """Return the full attendee list as a CSV file. Only the event's creator can export it."""
         attendees = await sales.iter_attendees(caller, event_id)
         headers = {"Content-Disposition": f'attachment; filename="attendees-{event_id}.csv"'}
         return Stream(

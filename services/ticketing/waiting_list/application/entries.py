@@ -71,6 +71,7 @@ class WaitingListUseCases:
     entry_writer: EntryWriter
     restrictions: Restrictions
     outbox: Outbox
+    read_audit: audit.ReadAudit
     transaction: Transaction
     join_transaction: Transaction
     require_verified_email: bool
@@ -236,6 +237,7 @@ class WaitingListUseCases:
             NotFoundError: no such event.
         """
         await self._check_seller(caller, event_id)
+        await self.read_audit.record_view(caller, "event.view-waiting-list", event_id)
         entries = await self.entries.list_active(event_id, window)
         users = await self.users.get_many([entry.user_id for entry in entries])
         totals = await self.entries.totals(event_id)

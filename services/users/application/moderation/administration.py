@@ -176,7 +176,13 @@ class Deciding:
                 await self.writer.notify_owner("statement", case, decision.id)
             await self.writer.save(before, case)
             reason = decision.ruling.ground or "no-action"
-            await self.writer.audit(case, "case.decide", actor_id=caller.as_user(), reason=reason)
+            await self.writer.audit(
+                case,
+                "case.decide",
+                actor_id=caller.as_user(),
+                reason=reason,
+                changes_measures=decision.is_in_force,
+            )
             await self.outcome_emails.run_pass(case.id)
             return case
 
@@ -203,7 +209,13 @@ class Deciding:
             case = before.resolved(version, decision_id, verdict, note)
             await self.writer.save(before, case)
             ground = case.decision(decision_id).ruling.ground
-            await self.writer.audit(case, action, actor_id=caller.as_user(), reason=ground)
+            await self.writer.audit(
+                case,
+                action,
+                actor_id=caller.as_user(),
+                reason=ground,
+                changes_measures=verdict != "upheld",
+            )
             await self.writer.notify_owner(verdict, case, decision_id)
             return case
 

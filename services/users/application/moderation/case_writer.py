@@ -46,10 +46,15 @@ class CaseWriter:
         actor_id: str | None = None,
         reason: str | None = None,
         target_id: str | None = None,
+        changes_measures: bool = False,
     ) -> None:
-        """Add a step of a case to the audit log. The default target is that of the case."""
+        """Add a step of a case to the audit log. The default target is that of the case.
+
+        A step that `changes_measures` is also in the log of the affected organization.
+        """
         entry = ActionAudited(
             actor_id=actor_id,
+            owner_id=case.owner_id if changes_measures else None,
             action=action,
             target_id=target_id or case.target.id,
             reason=reason,

@@ -51,7 +51,7 @@ class ModerationJobs:
                 return False
             due = next(decision for decision in case.decisions if decision.is_due(now))
             await self.writer.save(case, case.expired(due, now))
-            await self.writer.audit(case, "decision.expire")
+            await self.writer.audit(case, "decision.expire", changes_measures=True)
             await self.writer.notify_owner("expired", case, due.id)
             return True
 

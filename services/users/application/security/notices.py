@@ -1,7 +1,7 @@
 """Emails the people who answer for an account about sensitive changes, and takes objections."""
 
 import hmac
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Mapping
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -40,6 +40,11 @@ EMAIL_PREFIX: Final = "security"
 NO_NOTICE: Final = "no such notice"
 # The target of these notices is a team member, who is also a recipient.
 ABOUT_MEMBER: Final = (NoticeKind.TEAM_ROLE_GRANTED, NoticeKind.OWNER_REMOVED)
+# These notices have their own advice, and link to the workspace instead of the security settings.
+REVIEW_PAGES: Final[Mapping[str, str]] = {
+    NoticeKind.CO_HOST_INVITED: "/organizer/audit-log",
+    NoticeKind.MEMBER_LEFT: "/organizer/team",
+}
 
 NOTICES = Counter(
     "eventonight_security_notices_total",
@@ -140,6 +145,10 @@ class SecurityNotices:
         advice = TEXTS.translate(language, "advice.review")
         link_path = "/settings/security"
         link_label = TEXTS.translate(language, "link.review")
+        if notice.kind in REVIEW_PAGES:
+            advice = TEXTS.translate(language, f"kinds.{notice.kind}.advice")
+            link_path = REVIEW_PAGES[notice.kind]
+            link_label = TEXTS.translate(language, "link.workspace")
         if notice.objection_deadline is not None and notice.may_object(user_id):
             deadline = time_text(notice.objection_deadline)
             advice = TEXTS.translate(language, "advice.object", deadline=deadline)

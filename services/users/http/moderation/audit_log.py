@@ -5,6 +5,7 @@ from typing import Annotated
 from litestar import get
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, QueryParameter
+from msgspec.structs import replace
 
 from services.kit.http import paging
 from services.kit.http.admin import AdminController
@@ -38,7 +39,14 @@ class AuditEntryView(View, frozen=True, kw_only=True):
     actor: Annotated[
         AccountReference | None, about("Absent for reports and automatic actions.")
     ] = None
-    organization: Annotated[AccountReference | None, about("Set for a team's action.")] = None
+    organization: Annotated[AccountReference | None, about("Whom the actor acted for.")] = None
+    owner: Annotated[
+        AccountReference | None, about("The target's organization, unless it is `organization`.")
+    ] = None
+    is_by_platform: Annotated[
+        bool, about("In an organization's log: an administrator acted, who is not named.")
+    ] = False
+    event_id: Annotated[str | None, about("The event of a co-host, device or override.")] = None
     reason: Annotated[str | None, about("A code, such as the ground of a decision.")] = None
     case_id: Annotated[str | None, about("The related moderation case.")] = None
 
@@ -59,6 +67,8 @@ def _entry_view(entry: AuditEntry, users: UsersById) -> AuditEntryView:
         target_name=account_reference(entry.target_id, users).name or entry.target_label,
         actor=account_reference(entry.actor_id, users) if entry.actor_id else None,
         organization=account_reference(organization_id, users) if organization_id else None,
+        owner=account_reference(entry.owner_id, users) if entry.owner_id else None,
+        event_id=entry.event_id,
         reason=entry.reason,
         case_id=entry.case_id,
     )
@@ -68,7 +78,7 @@ async def _with_names(page: Page[AuditEntry], directory: AccountDirectory) -> Au
     users = await directory.by_id(
         user_id
         for entry in page.items
-        for user_id in (entry.actor_id, entry.organization_id, entry.target_id)
+        for user_id in (entry.actor_id, entry.organization_id, entry.owner_id, entry.target_id)
     )
     return AuditPage.of(page, lambda entry: _entry_view(entry, users))
 
@@ -134,6 +144,17 @@ async def list_team_audit_log(
     limit: FromQuery[str | None] = None,
     cursor: FromQuery[str | None] = None,
 ) -> AuditPage:
-    """Return what the team's members changed in the last two years, and changes to the team."""
+    """Return the changes and exports of the last two years.
+
+    The log covers the organization's own account, its team, its door devices, the co-hosts of its
+    events and administrators.
+    """
     page = await audit_log.of_team(caller, organization_id, paging.cursor_window(limit, cursor))
-    return await _with_names(page, directory)
+    named = await _with_names(page, directory)
+    return replace(named, items=[_without_administrator(item) for item in named.items])
+
+
+def _without_administrator(entry: AuditEntryView) -> AuditEntryView:
+    if entry.organization is not None:
+        return entry
+    return replace(entry, actor=None, case_id=None, is_by_platform=True)

@@ -1,0 +1,1 @@
+"""The review of the devices, links, codes and guests that team members leave behind."""
