@@ -8,6 +8,7 @@ const HEADER = "X-Organization-Id";
 const TEAM_PATHS = [
   /^events\/(venues\/[^/]+)?$/,
   /^events\/(?!(calendar|feed|health|sitemap|tags)\b)[^/]+(\/(poster|collaboration|calendar))?$/,
+  /^events\/organizations\/[^/]+\/leftovers\b/,
   /^ticketing\/(admission$|(events|receipts)\/|ticket-types\/(?!values$)[^/]+$)/,
   /^ticketing\/organizations\/[^/]+\/(?!verification$)/,
   /^ticketing\/orders\/[^/]+(\/(cancellation|refund|refund\/retry|resend))?$/,

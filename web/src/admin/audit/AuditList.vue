@@ -32,7 +32,7 @@ onUnmounted(() => clearInterval(timer));
 <template>
   <QueryResult :query="list">
     <div v-if="entries.length" class="stack">
-      <AuditTable v-slot="{ entry }" :entries="entries" :shows-organization="!filters.caseId">
+      <AuditTable v-slot="{ entry }" :entries="entries">
         <RouterLink
           v-if="entry.caseId && !filters.caseId"
           :to="{ name: 'adminCase', params: { id: entry.caseId } }"

@@ -5,9 +5,10 @@ import { formatDateTime } from "@/kit/time";
 import { accountName, reasonLabel, type AuditEntry } from "@/moderation/audit/entries";
 import { moderationLabel } from "@/moderation/labels";
 
-const { entries, showsOrganization = false } = defineProps<{
+const { entries, viewerId = undefined } = defineProps<{
   entries: AuditEntry[];
-  showsOrganization?: boolean;
+  /** The organization whose log this is. */
+  viewerId?: string;
 }>();
 defineSlots<{ default?(props: { entry: AuditEntry }): unknown }>();
 
@@ -29,7 +30,7 @@ const COLUMNS = ["action", "actor", "time", "target"] as const;
             <p v-if="entry.reason" class="quiet">{{ reasonLabel(entry.reason) }}</p>
           </td>
           <td>
-            <p>{{ accountName(entry.actor) }}</p>
+            <p>{{ entry.isByPlatform ? t("audit.platform") : accountName(entry.actor) }}</p>
             <!-- Names are not unique, so a member could copy a colleague's name. -->
             <p
               v-if="entry.actor?.username && entry.actor.username !== entry.actor.name"
@@ -37,8 +38,8 @@ const COLUMNS = ["action", "actor", "time", "target"] as const;
             >
               {{ entry.actor.username }}
             </p>
-            <p v-if="showsOrganization && entry.organization" class="quiet">
-              {{ t("teams.workingFor", { name: accountName(entry.organization) }) }}
+            <p v-if="entry.organization && entry.organization.id !== entry.actor?.id" class="quiet">
+              {{ t("audit.actedFor", { name: accountName(entry.organization) }) }}
             </p>
           </td>
           <td>
@@ -48,6 +49,9 @@ const COLUMNS = ["action", "actor", "time", "target"] as const;
             <p v-if="entry.targetName">{{ entry.targetName }}</p>
             <p v-else>
               <code>{{ entry.targetId }}</code>
+            </p>
+            <p v-if="entry.owner && entry.owner.id !== viewerId" class="quiet">
+              {{ t("audit.owner", { name: accountName(entry.owner) }) }}
             </p>
             <slot :entry="entry" />
           </td>

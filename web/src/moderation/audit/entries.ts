@@ -17,3 +17,9 @@ export function reasonLabel(reason: string): string {
   );
   return labels.find(Boolean) ?? reason;
 }
+
+/** Returns the ID of the event that an entry is about, unless the entry deletes that event. */
+export function eventIdOf({ action, eventId, targetId }: AuditEntry): string | undefined {
+  const isEvent = action.startsWith("event.") && action !== "event.delete";
+  return isEvent ? targetId : (eventId ?? undefined);
+}

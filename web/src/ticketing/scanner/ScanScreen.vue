@@ -39,6 +39,7 @@ const { current, history, undoable, scan, undo, addWalkIns, close } = useScans(
 );
 const isLead = computed(() => device.config.device.kind === "lead");
 const outcome = computed(() => current.value?.outcome);
+const leadName = ref("");
 const canOverride = computed(
   () => isLead.value && outcome.value && isOverridable(outcome.value.verdict),
 );
@@ -68,9 +69,10 @@ async function showOrder(): Promise<void> {
   dialog.value = { kind: "order", tickets: await findOrder(device, ticket, text), text };
 }
 
-function override(request: ScanRequest, overrideReason: string): void {
+function override(request: ScanRequest): void {
   dialog.value = undefined;
-  void scan({ ...request, overrideReason });
+  leadName.value = request.overrideBy ?? "";
+  void scan(request);
 }
 
 async function undoAndUpload(): Promise<void> {
@@ -208,7 +210,11 @@ useKeyboardWedge(useTemplateRef("field"));
           @select="scanAll($event, dialog.text)"
         />
       </template>
-      <OverrideForm v-else-if="dialog" @confirm="override(dialog.request, $event)" />
+      <OverrideForm
+        v-else-if="dialog"
+        :previous-name="leadName"
+        @confirm="override({ ...dialog.request, ...$event })"
+      />
     </ModalDialog>
   </div>
 </template>

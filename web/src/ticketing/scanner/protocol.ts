@@ -91,6 +91,7 @@ export interface ScanInput {
   code?: string;
   ticketId?: string;
   overrideReason?: string;
+  overrideBy?: string;
   undoes?: string;
   count?: number;
   verdict?: Verdict;

@@ -39,6 +39,7 @@ export interface ScanRequest {
   /** A ticket from a name search, or another ticket in the order of the code in `text`. */
   ticket?: Ticket;
   overrideReason?: string;
+  overrideBy?: string;
 }
 
 export interface Outcome extends OnlineVerdict {
@@ -67,6 +68,7 @@ export function scanTicket(request: ScanRequest): Promise<Outcome> {
       ticketId: request.ticket?.id,
       // The server rejects a whole batch that contains half of a surrogate pair.
       overrideReason: request.overrideReason?.replace(/\p{Surrogate}/gu, "\uFFFD"),
+      overrideBy: request.overrideBy?.replace(/\p{Surrogate}/gu, "\uFFFD"),
       verdict,
     };
     const scan = await write((transaction) =>

@@ -70,7 +70,7 @@ function download(): Promise<void> {
             {{ t("ticketing.attendeeCount", { found: matches.length, total }) }}
           </p>
           <div class="row small">
-            <button v-if="!isSuspended" type="button" class="button" @click="download">
+            <button v-if="isSeller && !isSuspended" type="button" class="button" @click="download">
               {{ t("ticketing.csv") }}
             </button>
             <RouterLink

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Names the team member who added a device. */
+/** Names the team member or co-host who added a record. */
 import { t } from "@/kit/language";
 import { useUser } from "@/users/queries";
 

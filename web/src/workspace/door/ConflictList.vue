@@ -5,7 +5,7 @@ import { uniqueItems } from "@/api/pagination";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t, tOr } from "@/kit/language";
-import { useConflicts, type DoorRules } from "@/workspace/door/queries";
+import { useScans, type DoorRules } from "@/workspace/door/queries";
 import { formatVenueTime } from "@/workspace/door/times";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 
@@ -16,7 +16,7 @@ const { eventId, timeZone, rules, count } = defineProps<{
   count: number;
 }>();
 
-const list = useConflicts(eventId);
+const list = useScans(eventId, "conflicts");
 const scans = computed(() => uniqueItems(list.data.value, ({ id }) => id));
 watch(
   () => count,

@@ -7,6 +7,7 @@ import ModalDialog from "@/kit/components/ModalDialog.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { organizerId } from "@/teams/acting";
 import AddedBy from "@/workspace/door/AddedBy.vue";
 import DevicePairing from "@/workspace/door/DevicePairing.vue";
 import { errorText } from "@/workspace/door/errors";
@@ -14,10 +15,11 @@ import { useLive, useRefresh, type Device, type DoorRules } from "@/workspace/do
 import { formatVenueTime } from "@/workspace/door/times";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 
-const { eventId, timeZone, rules } = defineProps<{
+const { eventId, timeZone, rules, isCreator } = defineProps<{
   eventId: string;
   timeZone: string;
   rules: DoorRules;
+  isCreator: boolean;
 }>();
 
 const live = useLive(eventId);
@@ -58,14 +60,17 @@ function describe(device: Device): string {
         <div class="details">
           <p class="strong">{{ device.name }}</p>
           <p class="quiet small">{{ describe(device) }}</p>
-          <AddedBy v-if="device.addedBy" :user-id="device.addedBy" />
+          <AddedBy
+            v-if="device.addedBy || device.organizationId !== organizerId"
+            :user-id="device.addedBy ?? device.organizationId"
+          />
           <StatusBadge v-if="device.isSilent" tone="bad">{{ t("door.status.silent") }}</StatusBadge>
           <StatusBadge v-else :tone="device.status === 'active' ? 'good' : 'neutral'">
             {{ t(`door.status.${device.status}`) }}
           </StatusBadge>
         </div>
         <button
-          v-if="device.status !== 'revoked'"
+          v-if="device.status !== 'revoked' && (isCreator || device.organizationId === organizerId)"
           type="button"
           class="button plain"
           @click="deviceToRevoke = device"

@@ -8,21 +8,22 @@ import DeviceList from "@/workspace/door/DeviceList.vue";
 import GuestList from "@/workspace/door/GuestList.vue";
 import GuestReservations from "@/workspace/door/GuestReservations.vue";
 import LiveView from "@/workspace/door/LiveView.vue";
+import OverrideList from "@/workspace/door/OverrideList.vue";
 import { useDoorRules } from "@/workspace/door/queries";
 import RulesForm from "@/workspace/door/RulesForm.vue";
 import { useQueryParameter, type OrganizedEvent } from "@/workspace/eventFilter";
 
 const { event } = defineProps<{ event: OrganizedEvent }>();
 
-const TABS = ["live", "guests", "complimentary-tickets", "devices", "rules"] as const;
+const TABS = ["live", "guests", "complimentary-tickets", "devices", "overrides", "rules"] as const;
 
 const rules = useDoorRules(event.eventId);
 const requestedTab = useQueryParameter("tab");
 const scope = computed(() => ({ eventId: event.eventId, timeZone: event.timeZone ?? "UTC" }));
-// Guests use the ticket stock, which belongs to the event's creator.
+// Guests use the ticket stock and the rules can end the sale, so both belong to the creator.
 function isAllowed(name: (typeof TABS)[number]): boolean {
   if (name === "complimentary-tickets") return event.isCreator && can("edit-events");
-  return name !== "guests" || event.isCreator;
+  return (name !== "guests" && name !== "rules") || event.isCreator;
 }
 const tabs = computed(() => TABS.filter(isAllowed));
 const tab = computed(() => tabs.value.find((name) => name === requestedTab.value) ?? "live");
@@ -45,9 +46,15 @@ const tab = computed(() => tabs.value.find((name) => name === requestedTab.value
     <GuestReservations :event-id="event.eventId" />
     <GuestList :key="tab" v-bind="scope" :kind="tab" />
   </template>
+  <OverrideList v-else-if="tab === 'overrides'" v-bind="scope" />
   <QueryResult v-else v-slot="{ data }" :query="rules">
     <LiveView v-if="tab === 'live'" v-bind="scope" :rules="data" />
-    <DeviceList v-else-if="tab === 'devices'" v-bind="scope" :rules="data" />
+    <DeviceList
+      v-else-if="tab === 'devices'"
+      v-bind="scope"
+      :rules="data"
+      :is-creator="event.isCreator"
+    />
     <RulesForm v-else v-bind="scope" :rules="data" />
   </QueryResult>
 </template>

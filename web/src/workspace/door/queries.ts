@@ -46,12 +46,12 @@ export function useLive(eventId: string) {
   return useQuery({ key, query: () => fetchLive(eventId), staleTime: 0 });
 }
 
-export function useConflicts(eventId: string) {
+export function useScans(eventId: string, selection: "conflicts" | "overrides") {
   return useInfiniteQuery({
-    key: doorKey(eventId, "conflicts"),
+    key: doorKey(eventId, selection),
     query: ({ pageParam }) => {
       const params = { ...eventParams(eventId), query: { cursor: pageParam || undefined } };
-      return body(ticketing.GET("/events/{event_id}/door/conflicts", { params }));
+      return body(ticketing.GET(`/events/{event_id}/door/${selection}`, { params }));
     },
     initialPageParam: "",
     getNextPageParam: (page) => page.nextCursor ?? null,

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The organization's members and pending invitations. */
 import { useMutation } from "@pinia/colada";
-import { ref, useTemplateRef } from "vue";
+import { onUnmounted, ref, useTemplateRef } from "vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
@@ -13,10 +13,11 @@ import { showToast } from "@/kit/toasts";
 import { describeAccess, roleHint, roleName, ROLES } from "@/teams/roles";
 import UserAvatar from "@/users/UserAvatar.vue";
 import AccessForm from "@/workspace/team/AccessForm.vue";
+import LeftoverReview from "@/workspace/team/LeftoverReview.vue";
+import { useLeftovers } from "@/workspace/team/leftovers";
 import {
   errorText,
   invite,
-  removeMember,
   revokeInvitation,
   useTeam,
   type Invitation,
@@ -25,7 +26,14 @@ import {
 import SecondFactorPolicy from "@/workspace/team/SecondFactorPolicy.vue";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
+// The services cache a membership for three seconds.
+const MEMBERSHIP_CACHE_MS = 3_500;
+
 const team = useTeam();
+const leftovers = useLeftovers();
+const isReviewing = ref(false);
+let leftoverTimer: ReturnType<typeof setTimeout> | undefined;
+onUnmounted(() => clearTimeout(leftoverTimer));
 const isInviting = ref(false);
 const memberToChange = ref<Member>();
 const memberToRemove = ref<Member>();
@@ -48,15 +56,15 @@ function revoke(invitation: Invitation): void {
   mutate({ send: () => revokeInvitation(invitation), message: t("teams.revoked") });
 }
 
-function remove(member: Member): void {
-  memberToRemove.value = undefined;
-  mutate({ send: () => removeMember(member), message: t("teams.removed", { name: member.name }) });
-}
-
 function onSaved(): void {
   isInviting.value = false;
   memberToChange.value = undefined;
+  memberToRemove.value = undefined;
+  isReviewing.value = false;
   void team.refetch();
+  void leftovers.refetch();
+  clearTimeout(leftoverTimer);
+  leftoverTimer = setTimeout(() => void leftovers.refetch(), MEMBERSHIP_CACHE_MS);
 }
 </script>
 
@@ -71,6 +79,12 @@ function onSaved(): void {
       </button>
     </template>
     <div ref="container" class="stack large" tabindex="-1">
+      <div v-if="leftovers.data.value?.items.length" class="notice row apart" role="status">
+        <p>{{ t("leftovers.notice") }}</p>
+        <button type="button" class="button" @click="isReviewing = true">
+          {{ t("leftovers.review") }}
+        </button>
+      </div>
       <QueryResult v-slot="{ data }" :query="team">
         <section class="stack" :aria-label="t('teams.members')">
           <h2>{{ t("teams.members") }}</h2>
@@ -157,14 +171,10 @@ function onSaved(): void {
       :title="t('teams.removeTitle')"
       @update:model-value="memberToRemove = undefined"
     >
-      <template v-if="memberToRemove">
-        <p>{{ t("teams.removeHint", { name: memberToRemove.name }) }}</p>
-        <p>
-          <button type="button" class="button danger" @click="remove(memberToRemove)">
-            {{ t("teams.remove") }}
-          </button>
-        </p>
-      </template>
+      <LeftoverReview v-if="memberToRemove" :member="memberToRemove" @done="onSaved" />
+    </ModalDialog>
+    <ModalDialog v-model="isReviewing" :title="t('leftovers.title')">
+      <LeftoverReview @done="onSaved" />
     </ModalDialog>
   </WorkspaceLayout>
 </template>
