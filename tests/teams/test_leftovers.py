@@ -8,8 +8,8 @@ import pytest
 
 from client import Person
 from in_process.backend import Backend
-from security.steps import notice_email
 from recovery.test_revocations import after_target
+from security.steps import notice_email
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.identity import memberships
 from services.ticketing.leftovers import application
