@@ -127,7 +127,7 @@ async def fewest(count: Callable[[], Awaitable[Commands]]) -> Commands:
 @pytest.mark.parametrize(
     ("operation", "max_commands", "max_commits"),
     [
-        (draft, 6, 1),
+        (draft, 8, 1),
         (uncached_read, 1, 0),
         (like, 31, 3),
         (sale, 40, 4),

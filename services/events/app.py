@@ -42,8 +42,8 @@ from services.events.storage.moderation import MongoAdminSearch, MongoHiddenCont
 from services.events.storage.user_relations import RELATION_INDEXES, MongoUserRelations
 from services.events.storage.venues import MongoSavedVenues
 from services.kit.database_context import PictureContext, PictureSettings
+from services.kit.delegations import Delegations
 from services.kit.http.cursors import Cursors
-from services.kit.identity.memberships import Delegations
 from services.kit.restore_hooks import RestoreHooks, in_order
 from services.kit.runtime import http_client
 from services.kit.runtime.settings import Url

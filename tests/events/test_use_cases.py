@@ -78,10 +78,10 @@ from services.events.application.user_data import UserData
 from services.events.domain.event import Event, EventValues, Location, Status
 from services.events.domain.search.criteria import Criteria
 from services.kit.chunked_job import ChunkedJob
+from services.kit.delegations import Delegations
 from services.kit.erasure import ERASURE, EVENT_ERASURE, Erasure
 from services.kit.http.cursors import Cursors
 from services.kit.http.paging import Window
-from services.kit.identity.memberships import Delegations
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.kit.runtime.clock import instant_text
@@ -480,6 +480,7 @@ async def test_update_emits_messages_with_incremented_version(context: Context) 
     await context.use_cases.update(CLUB, event_id, replace(PUBLISHED, status=Status.CANCELLED))
     assert context.outbox.types[1:] == [
         ("event.updated", 2),
+        ("security.notice.requested", 1),
         *(("event.updated", 3), ("event.published", 3), ("event.collaborator.invited", 3)),
         *(("event.updated", 4), ("event.cancelled", 4)),
     ]

@@ -8,8 +8,8 @@ import pytest
 
 from fakes import Clock, Database, Intents, NoMemberships, Outbox, Replica, Restrictions
 from services.contracts.messages import EventCreated, Message
+from services.kit.delegations import Delegations
 from services.kit.erasure import Erasure
-from services.kit.identity.memberships import Delegations
 from services.kit.identity.verifier import Identity
 from services.kit.messaging.consumer import Delivery
 from services.ticketing import messaging

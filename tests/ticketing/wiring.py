@@ -10,6 +10,7 @@ from typing import cast
 from unittest.mock import AsyncMock, MagicMock, Mock
 from urllib.parse import parse_qs, urlsplit
 
+from fakes import NoMemberships
 from services.catalogue import EXAMPLE_ENVIRONMENT
 from services.contracts.moderation import ActiveRestrictions
 from services.kit.http.cursors import Cursors
@@ -49,6 +50,7 @@ def core_on(database: Mongo, clock: Clock = utc_now) -> Core:
         database=database,
         outbox=Outbox(database),
         restrictions=Mock(active=ActiveRestrictions()),
+        memberships=NoMemberships(),
         clock=clock,
     )
     return dataclasses.replace(

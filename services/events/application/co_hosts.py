@@ -20,7 +20,7 @@ from services.events.application.models import Profile
 from services.events.application.ports import EventRepository, RevocationLog, UserEvents
 from services.events.domain.event import Event
 from services.kit import audit, security_notices
-from services.kit.identity.memberships import Delegations
+from services.kit.delegations import Delegations
 from services.kit.identity.verifier import Identity
 from services.kit.restore_hooks import Finding, Report, Restore
 from services.kit.storage.ports import Outbox, Replica, Transaction

@@ -7,10 +7,11 @@ from typing import TypeVar
 
 from services.contracts.errors import InvalidError
 from services.kit.audit import ReadAudit
+from services.kit.delegations import Delegations
 from services.kit.erasure import PersonalData
 from services.kit.http.client_address import TrustedProxies
 from services.kit.http.cursors import Cursors
-from services.kit.identity.memberships import Delegations, Memberships
+from services.kit.identity.memberships import Memberships
 from services.kit.restore_hooks import Hook
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.health import Check

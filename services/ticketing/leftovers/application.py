@@ -17,8 +17,8 @@ from services.contracts.leftovers import (
 from services.contracts.personal_data import ExportLine
 from services.contracts.teams import Permission
 from services.kit import audit
+from services.kit.delegations import Delegations
 from services.kit.erasure import Erased
-from services.kit.identity.memberships import Delegations
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.core.application.ports import Events

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from services.contracts.errors import ForbiddenError
 from services.contracts.teams import PAUSED_CO_HOST, Permission
-from services.kit.identity.memberships import Delegations
+from services.kit.delegations import Delegations
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Restrictions
 from services.ticketing.core.domain.events import Event

@@ -11,7 +11,7 @@ import msgspec
 from services.contracts.errors import ForbiddenError, UnauthenticatedError
 from services.contracts.teams import Permission
 from services.kit import audit
-from services.kit.identity.memberships import Delegations
+from services.kit.delegations import Delegations
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.ticketing.core.application.door_access import DoorAccess
