@@ -501,6 +501,7 @@ def _seed_and_print_urls(config: StackConfig, *, seed: bool) -> int:
         console.print("Loading demo users and events ...")
         variables = {**os.environ, **environment.service_variables(config, "users")}
         variables["SEED_ADMIN_TOKEN"] = demo_administrator.set_up(config, SEED_SOURCE)
+        demo_administrator.set_up_organizer(config, SEED_SOURCE)
         for arguments in (
             [
                 "services",

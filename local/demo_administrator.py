@@ -8,6 +8,9 @@ import asyncio
 import json
 import sys
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
 
 import httpx
 from cryptography.hazmat.primitives.hashes import SHA1
@@ -17,6 +20,7 @@ from eventonight_operator.reconcile import reconcile
 from local.configuration import StackConfig
 
 USERNAME = "marta.admin"
+ORGANIZER = "sunset"
 EMAIL = f"{USERNAME}@example.com"
 SUPPORT_USERNAME = "paolo.support"
 PASSWORD = "notteBuona24!"  # noqa: S105 - the demo accounts' password is public
@@ -79,8 +83,49 @@ def set_up(config: StackConfig, source_ip: str, *, users_url: str = "") -> str:
         raise ValueError(f"cannot set up the demo administrator: {error}") from error
 
 
+def set_up_organizer(config: StackConfig, source_ip: str) -> None:
+    """Create the demo's main organizer with a verified address, which the seed cannot do.
+
+    Raises:
+        ValueError: A step failed.
+    """
+    account = {"username": ORGANIZER, "email": f"{ORGANIZER}@example.com", "role": "organization"}
+    url = f"http://{config.paths.host}/api/users/register"
+    transport = httpx.HTTPTransport(local_address=source_ip)
+    try:
+        with httpx.Client(transport=transport, timeout=TIMEOUT_SECONDS) as client:
+            response = client.post(url, json=account | {"password": PASSWORD})
+        if response.status_code != httpx.codes.BAD_REQUEST:  # 400 means that it exists.
+            response.raise_for_status()
+        verify_email(config, ORGANIZER)
+    except httpx.HTTPError as error:
+        raise ValueError(f"cannot set up the demo organizer: {error}") from error
+
+
+def verify_email(config: StackConfig, username: str) -> None:
+    """Mark an account's email address as verified."""
+    with _find_accounts(config, username) as (keycloak, accounts):
+        for path, user in accounts.items():
+            keycloak.put(path, json=user | {"emailVerified": True}).raise_for_status()
+
+
 def verify_and_enroll(config: StackConfig, username: str) -> None:
     """Mark an account's email address as verified, and give it the demo's TOTP secret."""
+    with _find_accounts(config, username) as (keycloak, accounts):
+        for path, user in accounts.items():
+            # Keycloak accepts a code once per credential, so a repeated run needs a new credential.
+            for credential in keycloak.get(f"{path}/credentials").raise_for_status().json():
+                if credential["type"] == "otp":
+                    keycloak.delete(f"{path}/credentials/{credential['id']}").raise_for_status()
+            changes = {"emailVerified": True, "credentials": [OTP_CREDENTIAL]}
+            keycloak.put(path, json=user | changes).raise_for_status()
+
+
+@contextmanager
+def _find_accounts(
+    config: StackConfig, username: str
+) -> Iterator[tuple[httpx.Client, dict[str, Any]]]:
+    """Yield a client of Keycloak's Admin API, and the accounts with a username by their path."""
     identity = config.resource.spec.identity
     form = {
         "grant_type": "password",
@@ -93,14 +138,8 @@ def verify_and_enroll(config: StackConfig, username: str) -> None:
         keycloak.headers["Authorization"] = f"Bearer {token}"
         users_path = f"/admin/realms/{identity.realm.name}/users"
         response = keycloak.get(users_path, params={"username": username, "exact": "true"})
-        for user in response.raise_for_status().json():
-            path = f"{users_path}/{user['id']}"
-            # Keycloak accepts a code once per credential, so a repeated run needs a new credential.
-            for credential in keycloak.get(f"{path}/credentials").raise_for_status().json():
-                if credential["type"] == "otp":
-                    keycloak.delete(f"{path}/credentials/{credential['id']}").raise_for_status()
-            changes = {"emailVerified": True, "credentials": [OTP_CREDENTIAL]}
-            keycloak.put(path, json=user | changes).raise_for_status()
+        users = response.raise_for_status().json()
+        yield keycloak, {f"{users_path}/{user['id']}": user for user in users}
 
 
 def _grant_role(config: StackConfig) -> None:

@@ -16,7 +16,7 @@ from eventonight_operator.cli import render
 from simulators.layout import page
 
 # The demo account that receives the `platform` role.
-DEMO_ADMIN = "eventonight"
+DEMO_ADMIN = "nightdesk"
 GRANT_PLATFORM_ROLE = ["services.users", "grant", DEMO_ADMIN]
 TIMEOUT_SECONDS = 20
 DOCS = Path(__file__).parents[2] / "docs"

@@ -48,7 +48,8 @@ async def set_up(api: Api, door: Door, event_id: str, organizer: Session) -> Non
             json={"ticketTypeId": ticket_types[0]["id"], "name": name, **fields},
             headers=organizer.headers | {"Idempotency-Key": f"demo {name}"},
             # A demo user may have removed the guest (409) or replaced the ticket type (422).
-            expected={201, 409, 422},
+            # Only `make up` verifies the organizer's address, without which no email is sent (403).
+            expected={201, 403, 409, 422},
         )
 
     for name, plus_ones in door.guests.items():

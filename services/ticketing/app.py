@@ -20,6 +20,7 @@ from services.ticketing.disputes import wiring as disputes_wiring
 from services.ticketing.door import wiring as door_wiring
 from services.ticketing.guest_checkout import wiring as guest_checkout_wiring
 from services.ticketing.guest_list import wiring as guest_list_wiring
+from services.ticketing.guest_list.gateways import HttpSenders
 from services.ticketing.leftovers import wiring as leftovers_wiring
 from services.ticketing.order_management import wiring as order_management_wiring
 from services.ticketing.payments import wiring as payments_wiring
@@ -163,7 +164,13 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         checkouts=checkout.use_cases,
         payments=payments.use_cases,
     )
-    guest_list = guest_list_wiring.build(core, order_writer=order_writer)
+    guest_list = guest_list_wiring.build(
+        core,
+        order_writer=order_writer,
+        senders=HttpSenders(
+            users_url=core.settings.users_url, tokens=context.tokens, client=context.client
+        ),
+    )
     transfers = transfers_wiring.build(
         core,
         order_writer=order_writer,

@@ -11,7 +11,7 @@ import msgspec
 from anyascii import anyascii
 from msgspec.structs import replace
 
-from services.contracts import texts
+from services.contracts import phishing, texts
 from services.contracts.errors import InvalidError
 from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES, first_language
 from services.contracts.roles import MEMBER, ORGANIZATION
@@ -136,7 +136,9 @@ def handle_candidates(user: User) -> list[str]:
     # A username can be an email address, whose domain does not belong in a URL.
     name = user.account.username.lstrip("@").partition("@")[0]
     words = re.findall(r"[a-z0-9]+", anyascii(name).lower().replace("'", ""))
-    stem = "-".join(words)[:MAX_HANDLE_STEM].rstrip("-") or "organizer"
+    stem = "-".join(words)[:MAX_HANDLE_STEM].rstrip("-")
+    if not stem or phishing.imitates_site(stem):
+        stem = "organizer"
     return [stem, f"{stem}-{user.id[:4]}", f"{stem}-{user.id}"]
 
 
@@ -162,7 +164,7 @@ def registration(
         accept_language: the Accept-Language header, used for emails if `language` is missing.
 
     Raises:
-        InvalidError: a field is blank or malformed. The error names the field.
+        InvalidError: a field is blank or malformed, or a name imitates the site.
     """
     if role not in ROLES:
         raise InvalidError(f"role: expected one of {', '.join(ROLES)}", field="role")
@@ -172,8 +174,11 @@ def registration(
         # Browsers sometimes fill the name field with the email address.
         if "@" in unicodedata.normalize("NFKC", name):
             raise InvalidError("name: is public and cannot contain an @ sign", field="name")
+        phishing.check_name("name", name)
     if username is None:
         username = _generate_username(name)
+    else:
+        phishing.check_name("username", texts.plain("username", username, MAX_NAME))
     chosen = supported_language(language) if language else None
     return Registration(
         username=_unreserved_username(username, address),
@@ -204,7 +209,10 @@ def _generate_username(name: str | None) -> str:
         raise InvalidError("username: is required unless a name is given", field="username")
     first_name = name.partition(" ")[0]
     prefix = re.sub("[^a-z]", "", unicodedata.normalize("NFKD", first_name).lower())
-    return f"{prefix[:MAX_USERNAME_PREFIX] or MEMBER}-{secrets.token_hex(4)}"
+    prefix = prefix[:MAX_USERNAME_PREFIX]
+    if not prefix or phishing.imitates_site(prefix):
+        prefix = MEMBER
+    return f"{prefix}-{secrets.token_hex(4)}"
 
 
 def _unreserved_username(username: str, address: str) -> str:

@@ -47,7 +47,7 @@ def test_email_is_translated_and_escapes_names(outcome: str) -> None:
         for language in LANGUAGES
     ]
     paragraphs = {paragraph for email in emails for paragraph in email.text.split("\n\n")}
-    assert len(paragraphs) == 4 * len(LANGUAGES)
+    assert len(paragraphs) == 5 * len(LANGUAGES)
     assert not any("<b>" in email.html or "<i>" in email.html for email in emails)
 
 

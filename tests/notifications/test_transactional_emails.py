@@ -48,10 +48,11 @@ class Mailroom(Context):
     def __init__(self) -> None:
         super().__init__()
         self.is_down = False
+        self.verified_ids = {"club"}
         self._sent: list[tuple[str, str, bytes | None]] = []
 
     async def get(self, user_id: str) -> Contact:
-        return Contact(user_id, is_verified=False, language="en")
+        return Contact(user_id, is_verified=user_id in self.verified_ids, language="en")
 
     async def recipient(self, order_id: str) -> GuestRecipient:
         return GuestRecipient(f"guest of {order_id}", "en", "Club")

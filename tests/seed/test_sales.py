@@ -19,6 +19,7 @@ from services.seed.events import DemoEvent, demo_events
 from services.seed.journal import Journal
 from services.seed.sales import Sale, planned_orders
 from services.seed.selling_tools import SellingToolsSeed
+from teams.steps import verified
 
 EVENT = next(event for event in demo_events() if event.returns)
 ORGANIZATION = ACCOUNTS[EVENT.organizer]
@@ -188,7 +189,7 @@ async def test_door_seeded_again_creates_nothing_and_preserves_changes(
     installation: Backend, api: Api
 ) -> None:
     (demo_door,) = (event.door for event in demo_events() if event.door)
-    club = await installation.register("organization")
+    club = await verified(installation, "organization")
     organizer = Session(club.id, club.auth)
     event_id = await installation.create_event(club)
     await installation.sell(club, event_id)

@@ -17,6 +17,7 @@ from services.kit.http import middleware
 from services.kit.runtime import logs
 from services.kit.runtime.clock import utc_now
 from services.users.application import team_models, throttle
+from services.users.storage.teams import MongoTeams
 from teams.steps import accept, acting_for, invite, join, post_invitation, verified, verify_email
 
 
@@ -275,3 +276,12 @@ async def test_request_log_names_the_member(
     ).status_code == 403
     await backend.drain()
     assert scanner.id in logged
+
+
+async def test_member_with_unverified_address_cannot_invite(backend: Backend) -> None:
+    organization = await verified(backend, "organization")
+    owner = await backend.register()
+    teams = MongoTeams(backend.databases["users"])
+    await teams.add_member(organization.id, owner.id, team_models.Access("owner"))
+    response = await post_invitation(backend, organization, "a@example.com", by=owner)
+    assert error(response) == (403, "email-not-verified")

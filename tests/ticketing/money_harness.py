@@ -14,7 +14,7 @@ from functools import partial
 from pathlib import Path
 from random import Random
 from typing import Any, Literal, TypeVar
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import pytest
 from msgspec.structs import replace
@@ -198,7 +198,8 @@ class Pod(UseCases):
         self.ticket_transfers = transfers_wiring.build(
             core, order_writer=self.order_writer, revoked_codes=self.revoked_codes
         )
-        self.guests = guest_list_wiring.build(core, order_writer=self.order_writer).use_cases
+        guest_list = guest_list_wiring.build(core, order_writer=self.order_writer, senders=Mock())
+        self.guests = guest_list.use_cases
         self.guest_buyers = GuestBuyerUseCases(
             checkouts=self.checkouts,
             events=core.events,

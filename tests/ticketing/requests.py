@@ -9,6 +9,7 @@ from typing import Any
 
 from client import seller_details
 from scene import Call, RouteCase, Scene, json_request, request
+from teams.steps import verify_email
 from ticketing.guest_checkout.buyer import Buyer, Link, bearer
 
 TERMS = {"price": 15, "quantity": 100, "buyerLimit": 100}
@@ -392,8 +393,11 @@ async def _sales_by_event(scene: Scene, route_case: RouteCase) -> Call:
     return Call(path, {"params": {"eventIds": await scene.event(route_case.case)}})
 
 
-def _guest(path: str, type_id: str) -> dict[str, Any]:
-    email = {"email": f"{uuid.uuid4()}@example.com"} if "complimentary" in path else {}
+async def _guest(scene: Scene, path: str, type_id: str) -> dict[str, Any]:
+    email = {}
+    if "complimentary" in path:
+        await verify_email(scene.client, scene.owner)
+        email = {"email": f"{uuid.uuid4()}@example.com"}
     return {"ticketTypeId": type_id, "name": "Ada", **email}
 
 
@@ -409,7 +413,7 @@ async def _list_guests(scene: Scene, route_case: RouteCase) -> Call:
 async def _add_guest(scene: Scene, route_case: RouteCase) -> Call:
     event_id, type_id = await _type(scene, fresh=route_case.allowed)
     path = route_case.path.format(event_id=event_id)
-    return Call(path, {"json": _guest(path, type_id)})
+    return Call(path, {"json": await _guest(scene, path, type_id)})
 
 
 @request("ticketing PUT /events/{event_id}/guests/{order_id}")
@@ -419,7 +423,7 @@ async def _change_guest(scene: Scene, route_case: RouteCase) -> Call:
     event_id, type_id = await _type(scene)
     path = route_case.path.removesuffix("/{order_id}").format(event_id=event_id)
     if route_case.allowed or path not in scene.cached_ids:
-        guest = await _call_as_owner(scene, "POST", path, _guest(path, type_id))
+        guest = await _call_as_owner(scene, "POST", path, await _guest(scene, path, type_id))
         scene.cached_ids[path] = guest["id"]
     return Call(f"{path}/{scene.cached_ids[path]}", {"json": {"name": "Ada", "plusOnes": 0}})
 

@@ -1,4 +1,7 @@
-"""Renders emails and web push messages from the texts in `languages/`."""
+"""Renders emails and web push messages from the texts in `languages/`.
+
+Emails pass user-written text through `without_links`, so that it cannot link elsewhere (ADR 97).
+"""
 
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
@@ -15,6 +18,7 @@ from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.contracts.languages import date_locale
 from services.contracts.moderation import NoticeEmail
 from services.contracts.orders import GuestRecipient
+from services.contracts.phishing import imitates_site, without_links
 from services.contracts.teams import InvitationEmail
 from services.kit.runtime.clock import local_text
 from services.notifications.application import money_texts
@@ -91,6 +95,15 @@ def render_line(item: Item, language: str) -> str:
     return template.format_map(_TemplateValues(values))
 
 
+def _email_line(item: Item, language: str) -> str:
+    return without_links(render_line(item, language))
+
+
+def _organizer_name(name: str, language: str) -> str:
+    """Return a sender's name. An account can be older than the rule against imitating the site."""
+    return translate(language, "email.unnamed") if imitates_site(name) else without_links(name)
+
+
 def _start_in_original_zone(event: Event, language: str) -> str:
     """Return the start in parentheses, because a new time zone can give it the old date."""
     if not event.date or not event.original_time_zone:
@@ -153,7 +166,7 @@ def _money_paragraph(item: Item, language: str) -> str:
 
 
 def _digest_line(item: Item, language: str) -> str:
-    line = render_line(item, language)
+    line = _email_line(item, language)
     # Other kinds that involve money have a transactional email, or go to users without tickets.
     is_about_payment = item.kind in {"payment-disputed", "tickets-refunded"}
     money = _money_paragraph(item, language) if is_about_payment else ""
@@ -178,7 +191,7 @@ def render_digest(
     if len(items) > MAX_LINES:
         lines[-1] = TEXTS.translate_plural(locale, "digest.more", len(items) - MAX_LINES + 1)
     digest_subject = TEXTS.translate_plural(locale, "digest.subject", len(items))
-    subject = render_line(items[0], language) if len(lines) == 1 else digest_subject
+    subject = _email_line(items[0], language) if len(lines) == 1 else digest_subject
     open_label = translate(language, "email.open")
     unsubscribe_label = translate(language, "unsubscribe.label")
     event_ids = {item.metadata.get("eventId") for item in items}
@@ -255,12 +268,11 @@ def guest_code_email(request: CodeEmail) -> EmailContent:
 def _transactional_blocks(item: Item, language: str) -> list["_Block"]:
     """Return the sections that do not depend on the recipient. The first one is the subject."""
     metadata = item.metadata
-    paragraphs = [render_line(item, language)]
+    paragraphs = [_email_line(item, language)]
     if item.kind == "waiting-list-offer":
         # The offer can have fewer tickets than the user asked for, or another ticket type.
-        paragraphs.append(
-            f"{metadata['quantity']} \N{MULTIPLICATION SIGN} {metadata['ticketTypeName']}"
-        )
+        type_name = without_links(metadata["ticketTypeName"])
+        paragraphs.append(f"{metadata['quantity']} \N{MULTIPLICATION SIGN} {type_name}")
     details = [f"outcome-details.{item.kind}.{metadata.get('outcome')}", f"details.{item.kind}"]
     if key := next(filter(TEXTS.has, details), None):
         paragraphs.append(translate(language, key))
@@ -271,7 +283,8 @@ def _transactional_blocks(item: Item, language: str) -> list["_Block"]:
     blocks = [_paragraph(text) for text in paragraphs]
     if item.kind == "organizer-message":
         # Name the author, so that the text is not mistaken for a message from the platform.
-        intro = translate(language, "organizer-message.introduction", name=metadata["creatorName"])
+        name = _organizer_name(metadata["creatorName"], language)
+        intro = translate(language, "organizer-message.introduction", name=name)
         blocks += [_paragraph(intro), _quote(metadata["text"])]
     return blocks
 
@@ -279,7 +292,8 @@ def _transactional_blocks(item: Item, language: str) -> list["_Block"]:
 def team_invitation_email(invitation: InvitationEmail, app_url: str) -> EmailContent:
     """Return the email that invites its recipient to a team. `app_url` ends in a slash."""
     locale = supported_language(invitation.language)
-    subject = translate(locale, "team.subject", name=invitation.organization_name)
+    name = _organizer_name(invitation.organization_name, locale)
+    subject = translate(locale, "team.subject", name=name)
     role_key = f"team.roles.{invitation.role}"
     role = translate(locale, role_key) if TEXTS.has(role_key) else invitation.role
     # Browsers do not send a URL's fragment, so the token reaches no access log.
@@ -289,6 +303,7 @@ def team_invitation_email(invitation: InvitationEmail, app_url: str) -> EmailCon
         _paragraph(translate(locale, "team.role", role=role)),
         _link(translate(locale, "team.accept"), url),
         _paragraph(translate(locale, "team.instructions")),
+        _paragraph(translate(locale, "email.organizer-text")),
     ]
     return _email(subject, blocks, locale)
 
@@ -304,9 +319,10 @@ def notice_email(notice: NoticeEmail, app_url: str) -> EmailContent:
 def complimentary_email(item: Item, recipient: GuestRecipient, app_url: str) -> EmailContent:
     """Return an email about complimentary tickets. `app_url` ends in a slash."""
     locale = supported_language(recipient.language)
-    subject = render_line(item, locale)
+    subject = _email_line(item, locale)
+    name = _organizer_name(recipient.organizer_name, locale)
     # The recipient did not request the email, so it names its source and retention (GDPR Art. 14).
-    footer = translate(locale, "complimentary.footer", name=recipient.organizer_name)
+    footer = translate(locale, "complimentary.footer", name=name)
     blocks = [
         _paragraph(subject),
         _paragraph(translate(locale, f"complimentary.details.{item.metadata['outcome']}")),
@@ -315,6 +331,7 @@ def complimentary_email(item: Item, recipient: GuestRecipient, app_url: str) -> 
         ),
         # The name is empty if the organizer's account has been deleted.
         _paragraph(footer.replace("  ", " ")),
+        _paragraph(translate(locale, "email.organizer-text")),
     ]
     return _email(subject, blocks, locale)
 

@@ -7,9 +7,12 @@ once: a crash after the SMTP server has accepted an email repeats that email.
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from msgspec.structs import replace
+
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.guest_buyers import is_guest_buyer, order_id_of
 from services.contracts.moderation import TargetType
+from services.contracts.phishing import without_links
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Restrictions
@@ -163,9 +166,22 @@ class TransactionalEmails:
     ) -> bool:
         contact = await self.contacts.get(user_id)
         item = self._item(notification, event)
+        if notification.type == "organizer-message" and not contact.is_verified:
+            item = await self._message_for_stranger(item)
         content = templates.transactional_email(item, contact.language, self.app_url)
         tickets = await self._attachment(notification)
         return await mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
+
+    async def _message_for_stranger(self, item: templates.Item) -> templates.Item:
+        """Remove a message's links, because an unverified address may belong to another person.
+
+        Raises:
+            NotFoundError: the organizer's own address is not verified, so no email is sent.
+        """
+        if not (await self.contacts.get(item.metadata["creatorId"])).is_verified:
+            raise NotFoundError("the organizer's email address is not verified")
+        text = without_links(item.metadata["text"])
+        return replace(item, metadata={**item.metadata, "text": text})
 
     async def _attachment(self, notification: Notification) -> bytes | None:
         metadata = notification.metadata

@@ -283,10 +283,10 @@
     vat_rate: 20
     refund_policy: {72: 100}
 
-- username: eventonight
+- username: nightdesk
   role: organization
-  name: EvenToNight
+  name: Night Desk
   language: en
   palette: neon
   logo: moon
-  bio: The team behind EvenToNight. Message us if you need help with your account.
+  bio: We keep an eye on tonight's ticket sales.

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from prometheus_client import Counter
 
 from services.contracts import idempotency
-from services.contracts.errors import ConflictError, KeyReusedError, NotFoundError
+from services.contracts.errors import ConflictError, ForbiddenError, KeyReusedError, NotFoundError
 from services.contracts.messages import ComplimentaryOrderUpdated
 from services.contracts.orders import GuestRecipient
 from services.kit import audit
@@ -33,6 +33,7 @@ from services.ticketing.core.domain.orders import GuestKind, Order
 from services.ticketing.core.domain.stock import sold_out_error
 from services.ticketing.guest_list import domain
 from services.ticketing.guest_list.domain import GuestTotals, Invitation
+from services.ticketing.guest_list.gateways import HttpSenders
 from services.ticketing.guest_list.storage import MongoGuestList
 
 GUEST_ORDERS = Counter(
@@ -62,7 +63,7 @@ class GuestListUseCases:
     outbox: Outbox
     read_audit: audit.ReadAudit
     transaction: Transaction
-    require_verified_email: bool
+    senders: HttpSenders
     clock: Clock = utc_now
 
     async def list_by_event(
@@ -80,14 +81,15 @@ class GuestListUseCases:
         """Create the order for an invitation. Repeating the idempotency `key` returns that order.
 
         Raises:
-            ForbiddenError: the caller must verify their email address before sending emails.
+            ForbiddenError: the invitation has an email address, and the address of the
+                organization or of the acting member is not verified.
             KeyReusedError: the key was used for another request.
             ConflictError: too few tickets are left, or the event accepts no guests.
             TooManyRequestsError: the organization or the recipient has reached the daily limit.
         """
         await self._check_seller(caller, event_id)
-        if invitation.email and self.require_verified_email:
-            caller.check_verified_email()
+        if invitation.email:
+            await self._check_verified(caller)
         scoped_key = idempotency.scoped(event_id, uuid.uuid4().hex if key is None else key)
         order_id = f"order_{uuid.uuid5(_ORDER_ID_NAMESPACE, scoped_key)}"
         order, is_new = await self.transaction(
@@ -96,6 +98,13 @@ class GuestListUseCases:
         if is_new:
             GUEST_ORDERS.labels(invitation.kind).inc()
         return order
+
+    async def _check_verified(self, caller: Identity) -> None:
+        # The recipient did not ask for the email, so `requireVerifiedEmail` does not apply.
+        for user_id in {caller.as_user(), caller.acting_user()}:
+            if not await self.senders.is_verified(user_id):
+                message = "you and your organization need verified email addresses to send tickets"
+                raise ForbiddenError(message, code="email-not-verified")
 
     async def _create_once(
         self, caller: Identity, order_id: str, event_id: str, invitation: Invitation

@@ -10,6 +10,7 @@ from services.ticketing.guest_list.application import (
     GuestListUseCases,
     GuestRetention,
 )
+from services.ticketing.guest_list.gateways import HttpSenders
 from services.ticketing.guest_list.http import Dependencies
 from services.ticketing.guest_list.storage import MongoGuestList
 
@@ -27,7 +28,7 @@ def build_event_follower(core: Core) -> GuestListFollower:
     return GuestListFollower(guest_list=MongoGuestList(core.database), outbox=core.outbox)
 
 
-def build(core: Core, *, order_writer: OrderWriter) -> GuestList:
+def build(core: Core, *, order_writer: OrderWriter, senders: HttpSenders) -> GuestList:
     """Build the use cases that give tickets away, and the job that erases the guests' names."""
     guest_list = MongoGuestList(core.database)
     guests = GuestListUseCases(
@@ -42,7 +43,7 @@ def build(core: Core, *, order_writer: OrderWriter) -> GuestList:
         outbox=core.outbox,
         read_audit=core.read_audit,
         transaction=core.transaction,
-        require_verified_email=core.settings.require_verified_email,
+        senders=senders,
         clock=core.clock,
     )
     retention = GuestRetention(events=core.events, guest_list=guest_list, clock=core.clock)

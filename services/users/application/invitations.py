@@ -49,7 +49,7 @@ class InvitationUseCases:
 
         Raises:
             ForbiddenError: the caller does not manage this team or has not stepped up, or the
-                organization's email address is not verified.
+                email address of the organization or of the acting member is not verified.
             InvalidError: the email address is malformed.
             ConflictError: the team is full, or the address belongs to a member.
             TooManyRequestsError: the organization has sent too many invitations.
@@ -60,6 +60,8 @@ class InvitationUseCases:
         if not organization.is_verified:
             message = "the organization must verify its email address before it invites members"
             raise ForbiddenError(message, code="email-not-verified")
+        if caller.actor_id and not (await self.contacts.get(caller.actor_id)).is_verified:
+            raise ForbiddenError("verify your email address first", code="email-not-verified")
         # Every role needs step-up, because an invited accomplice outlasts a stolen token.
         caller.check_step_up()
         now = self.clock()

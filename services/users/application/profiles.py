@@ -8,7 +8,7 @@ from functools import cached_property
 import msgspec
 from msgspec.structs import replace
 
-from services.contracts import texts
+from services.contracts import phishing, texts
 from services.contracts.errors import (
     InvalidError,
     NotFoundError,
@@ -160,9 +160,11 @@ class ProfileUseCases:
                 birth_date=_valid_birth_date(change) if user.role == MEMBER else None,
                 interests=domain.interests(change.interests),
             )
+            name = texts.line("name", change.name, domain.MAX_NAME)
+            phishing.check_name("name", name, current=user.profile.name, roles=caller.roles)
             profile = replace(
                 user.profile,
-                name=texts.line("name", change.name, domain.MAX_NAME),
+                name=name,
                 bio=domain.bio(change.bio),
                 contacts=domain.contacts(change.contacts, user.role),
             )

@@ -95,7 +95,7 @@ class SessionController(Controller):
     @post(
         "/register",
         responses=documented(
-            429, 503, codes={400: ["already-registered"], 403: ["required-action"]}
+            429, 503, codes={400: ["already-registered", "reserved-name"], 403: ["required-action"]}
         ),
         operation_id="registerUser",
         legacy=True,

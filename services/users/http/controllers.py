@@ -114,7 +114,7 @@ class UserController(Controller):
         "/{user_id:str}",
         status_code=204,
         security=BEARER,
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(401, 403, 404, 503, codes={400: ["reserved-name"]}),
         opt=team_permission(Permission.EDIT_PROFILE),
         operation_id="updateUser",
         legacy=True,

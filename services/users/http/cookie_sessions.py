@@ -110,7 +110,7 @@ class BrowserSessionController(Controller):
     @post(
         "/registration",
         responses=documented(
-            429, 503, codes={400: ["already-registered"], 403: ["required-action"]}
+            429, 503, codes={400: ["already-registered", "reserved-name"], 403: ["required-action"]}
         ),
         operation_id="registerWithBrowserSession",
         summary="Register a user and create a browser session",

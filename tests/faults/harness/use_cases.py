@@ -1,5 +1,6 @@
 """The use cases that the crash point tests interrupt, each with a retry and a state check."""
 
+import asyncio
 import uuid
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
@@ -9,6 +10,7 @@ import httpx
 
 from client import Person, random_ip_header
 from faults.harness.load_clients import LoadClients, new_name, registration_body
+from local import demo_administrator
 
 OLD = (16, 48, 80)
 NEW = (208, 112, 176)
@@ -454,6 +456,8 @@ def giving_tickets_away(clients: LoadClients) -> SetUp:
 
     async def set_up() -> Run:
         organizer = await clients.organizer()
+        setup = clients.stack.setup
+        await asyncio.to_thread(demo_administrator.verify_email, setup, organizer.username)
         event_id = await clients.publish(organizer)
         terms = {"type": "STANDARD", "price": 0, "quantity": 2}
         ticket_type = await clients.retry(

@@ -11,6 +11,7 @@ from in_process.backend import Backend
 from services.ticketing.__main__ import run_payouts
 from services.users.application.team_models import Access
 from services.users.storage.teams import MongoTeams
+from teams.steps import verify_email
 from ticketing.accounting.test_api import Shop
 from ticketing.moderation import audit_entries, error_of
 
@@ -76,6 +77,7 @@ async def test_deleting_suspended_account_keeps_its_event_hidden_and_held(backen
 async def test_stopped_sale_issues_no_tickets_on_any_route(backend: Backend) -> None:
     shop = await Shop.open(backend)
     type_id = await backend.sell(shop.club, shop.event_id)
+    await verify_email(backend, shop.club)
     guest: dict[str, Any] = {"ticketTypeId": type_id, "name": "Ada"}
     entry = await shop.json("POST /events/{event}/guests", shop.club, plusOnes=1, **guest)
     edit = f"PUT /events/{{event}}/guests/{entry['id']}"

@@ -1,7 +1,6 @@
 """The guest list and complimentary tickets."""
 
 import asyncio
-from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 from unittest.mock import AsyncMock
@@ -11,9 +10,9 @@ import pytest
 
 from client import eventually, local_date
 from in_process.backend import Backend
-from notifications.test_use_cases import as_caller
-from services.contracts.errors import ConflictError, ForbiddenError, InvalidError
+from services.contracts.errors import ConflictError, InvalidError
 from services.contracts.messages import DELETED_USER_ID, EventCompleted
+from services.contracts.teams import TeamRole
 from services.kit.restore_hooks import Restore
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import revocations
@@ -21,7 +20,9 @@ from services.ticketing.core.domain.emails import email_address
 from services.ticketing.core.domain.events import Event
 from services.ticketing.guest_list import domain as guests
 from services.ticketing.guest_list.application import GuestListUseCases, GuestRetention
-from services.ticketing.guest_list.domain import Invitation
+from services.users.application.team_models import Access
+from services.users.storage.teams import MongoTeams
+from teams.steps import acting_for, verified, verify_email
 from ticketing.order_management.test_api import Sale
 from ticketing.tickets.test_pdf import texts
 
@@ -74,7 +75,7 @@ async def open_party(backend: Backend, club: Any, hours: int = 3) -> Party:
 
 @pytest.fixture
 async def party(backend: Backend) -> Party:
-    return await open_party(backend, await backend.register("organization"))
+    return await open_party(backend, await verified(backend, "organization"))
 
 
 async def test_guest_takes_stock_once_without_revenue_buyer_or_message(party: Party) -> None:
@@ -199,13 +200,30 @@ async def test_email_limits_apply_across_events_and_after_revocation(
     assert (await other.add()).status_code == 201
 
 
-async def test_unverified_organizer_cannot_send_emails(party: Party) -> None:
-    use_cases = replace(party.use_cases, require_verified_email=True)
-    invitation = Invitation(
-        kind="complimentary", type_id=party.type_id, name="Ada", quantity=1, email="a@example.com"
-    )
-    with pytest.raises(ForbiddenError):
-        await use_cases.invite(as_caller(party.club.id), party.event_id, invitation, None)
+@pytest.mark.parametrize("unverified", ["organization", "member"])
+async def test_complimentary_ticket_needs_verified_organization_and_member(
+    backend: Backend, unverified: str
+) -> None:
+    party = await open_party(backend, await backend.register("organization"))
+    people = {"organization": party.club, "member": await backend.register()}
+    teams = MongoTeams(backend.databases["users"])
+    await teams.add_member(party.club.id, people["member"].id, Access(role=TeamRole.MANAGER))
+    missing = people.pop(unverified)
+    await verify_email(backend, *people.values())
+
+    async def send() -> httpx.Response:
+        return await backend.ticketing(
+            "POST",
+            f"/events/{party.event_id}/{COMPLIMENTARY}",
+            json={"ticketTypeId": party.type_id, "name": "Ada", "email": "ada@example.com"},
+            headers=headers,
+        )
+
+    headers = acting_for(party.club, people.get("member", missing))
+    assert (await send()).json()["code"] == "email-not-verified"
+    assert (await party.add()).status_code == 201
+    await verify_email(backend, missing)
+    assert (await send()).status_code == 201
 
 
 async def test_complimentary_holder_gets_translated_pdf_and_cancellation(party: Party) -> None:

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
+from unittest.mock import AsyncMock
 
 import httpx
 import pypdfium2
@@ -19,7 +20,7 @@ from PIL import Image, ImageChops
 
 from services.contracts.languages import LANGUAGES
 from services.ticketing.core.domain.events import Event
-from services.ticketing.core.domain.orders import Payment
+from services.ticketing.core.domain.orders import GuestListEntry, Payment
 from services.ticketing.core.gateways.pdf_printer import PdfPrinter
 from services.ticketing.core.gateways.typesetter import Typesetter, load_fonts
 from services.ticketing.tickets.domain import PrintableTicket
@@ -295,6 +296,23 @@ async def test_ticket_with_truncated_flyer_is_printed(image_format: str) -> None
     Image.effect_noise((64, 90), 90).save(buffer, image_format)
     page = await print_with_flyer(httpx.Response(200, content=buffer.getvalue()[:2_000]))
     assert zxingcpp.read_barcodes(page.render(scale=2).to_pil())
+
+
+async def test_complimentary_ticket_has_no_links_and_no_flyer() -> None:
+    link = "evil.example"
+    (ticket,) = tickets([link], title=link)
+    ticket = replace(
+        ticket,
+        order=replace(ticket.order, guest=GuestListEntry(kind="complimentary")),
+        ticket=replace(ticket.ticket, type_name=link),
+        event=replace(ticket.event, location_name=link),
+        seller_name=link,
+    )
+    source = AsyncMock()
+    printer = TicketPrinter(pdf_printer=PdfPrinter(), is_simulated=False, flyers=source)
+    (text,) = texts(await printer.pdf([ticket], "en"))
+    assert (text.count("evil. example"), text.count(link)) == (5, 0)
+    source.get.assert_not_called()
 
 
 def cpu_seconds() -> float:

@@ -3,7 +3,7 @@ import { expect, type Browser, type Page } from "@playwright/test";
 
 export const PASSWORD = "notteBuona24!";
 export type Role = "visitor" | "member" | "organization" | "platform";
-const USERNAMES = { member: "alice95", organization: "sunset", platform: "eventonight" };
+const USERNAMES = { member: "alice95", organization: "sunset", platform: "nightdesk" };
 
 /** Signs in as the role's demo user. Returns the user ID, or an empty string for a visitor. */
 export async function signIn(page: Page, role: Role): Promise<string> {

@@ -25,6 +25,7 @@ MEANINGS: Final = {
     "account-suspended": "An administrator has suspended the account.",
     "second-factor-required": "The caller must sign in with a second factor.",
     "otp-required": "The account requires a valid one-time code in `otp`.",
+    "reserved-name": "The name imitates the site or its staff.",
     "required-action": "The user must first complete an action on the account page.",
     # Account security
     "step-up-required": "The request needs a token from `POST /step-up` in `X-Step-Up-Token`.",

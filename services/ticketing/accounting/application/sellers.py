@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from msgspec.structs import replace
 
-from services.contracts import texts
+from services.contracts import phishing, texts
 from services.contracts.errors import ConflictError, ForbiddenError, UnavailableError
 from services.contracts.messages import VerificationRequested
 from services.contracts.roles import ORGANIZATION
@@ -69,6 +69,10 @@ class SellerUseCases:
             if await self.users.is_deleted(user_id):
                 raise ForbiddenError("the account has been deleted")
             stored = await self.sellers.get_or_create(user_id)
+            current = stored.details.legal_name if stored.details else ""
+            phishing.check_name(
+                "legalName", valid_details.legal_name, current=current, roles=caller.roles
+            )
             seller = replace(stored, details=valid_details)
             user = await self.users.get(user_id) or User()
             seller = seller.with_changes_submitted(user, self.clock()).with_link_keys(user)

@@ -75,7 +75,7 @@ class SellerController(Controller):
 
     @put(
         "/seller",
-        responses=documented(400, 401, 403, 503, codes={403: ["step-up-required"]}),
+        responses=documented(401, 503, codes={400: ["reserved-name"], 403: ["step-up-required"]}),
         summary="Update the seller's details",
         opt=team_permission(Permission.MANAGE_PAYOUTS),
         operation_id="updateSeller",

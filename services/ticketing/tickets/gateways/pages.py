@@ -11,6 +11,7 @@ import zxingcpp
 from PIL import Image
 
 from services.contracts.languages import language_or_default
+from services.contracts.phishing import without_links
 from services.ticketing.core.gateways.typesetter import Typesetter
 from services.ticketing.tickets.domain import PrintableTicket
 from services.ticketing.tickets.gateways.text import (
@@ -41,13 +42,14 @@ def render(
     """Return a PDF with a page for each ticket.
 
     If `is_simulated` is set, each page carries a notice that payments are simulated. Tickets that
-    were paid in test mode always carry the notice.
+    were paid in test mode always carry the notice. PDFs are attached to emails, so their texts have
+    no links.
     """
     language = language_or_default(language)
     labels = LABELS[language]
     has_notice = is_simulated or any(map(was_simulated, tickets))
     data = {
-        "title": f"{title(tickets[0])} - {labels['ticket']}",
+        "title": f"{without_links(title(tickets[0]))} - {labels['ticket']}",
         "language": language,
         "note": labels["simulated"] if has_notice else "",
         "labels": labels,
@@ -88,10 +90,10 @@ def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
         "gate": printable.gate_name,
     }
     return {
-        "title": title(printable),
+        "title": without_links(title(printable)),
         "position": labels["position"].format(number=number, count=len(order.tickets)),
-        "attendee": ticket.attendee_name,
-        "type": type_name(printable, language),
+        "attendee": without_links(ticket.attendee_name),
+        "type": without_links(type_name(printable, language)),
         "eventFacts": _labelled(event_facts, labels),
         "entryRule": entry_rule(printable, language),
         "orderFacts": _labelled(order_facts(printable, language), labels),
@@ -104,7 +106,7 @@ def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
 
 
 def _labelled(facts: Mapping[str, str], labels: Mapping[str, str]) -> list[tuple[str, str]]:
-    return [(labels[key], value) for key, value in facts.items() if value]
+    return [(labels[key], without_links(value)) for key, value in facts.items() if value]
 
 
 def _qr_code(url: str) -> str:

@@ -31,7 +31,8 @@ class TicketPrinter:
         Raises:
             TooManyRequestsError: the request waited too long for other PDFs to finish.
         """
-        poster = tickets[0].event.poster
+        # A flyer can show a link or a QR code, and a guest of the organizer did not ask for it.
+        poster = None if tickets[0].order.guest else tickets[0].event.poster
         flyer = await self.flyers.get(poster) if self.flyers and poster else None
 
         def render(typesetter: "Typesetter") -> bytes:

@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
+from services.contracts.phishing import without_links
 from services.users.application.moderation.models import Decision, Target
 from services.users.application.moderation.translations import TEXTS
 
@@ -36,7 +37,7 @@ class Statement:
             "statement.introduction",
             time=time_text(self.decision.decided_at),
             kind=self._text(f"target.{self.target.type}"),
-            title=self.decision.title or self.target.id,
+            title=without_links(self.decision.title or self.target.id),
         )
 
     def paragraphs(self) -> list[str]:

@@ -19,6 +19,7 @@ from services.contracts.messages import (
 )
 from services.contracts.moderation import NoticeEmail
 from services.contracts.personal_data import ExportLine, Item, Section
+from services.contracts.phishing import without_links
 from services.contracts.roles import ORGANIZATION
 from services.contracts.security import NoticeKind
 from services.contracts.teams import TeamRole
@@ -264,14 +265,14 @@ class SecurityNotices:
         users = await self.users.get_many(
             [notice.account_id, actor_id, notice.target_id or actor_id]
         )
-        names = {user_id: user.profile.name for user_id, user in users.items()}
+        names = {user_id: without_links(user.profile.name) for user_id, user in users.items()}
         deleted = TEXTS.translate(language, "deletedAccount")
         deadline = notice.objection_deadline
         values = {
             "account": names.get(notice.account_id, deleted),
             "actor": names.get(actor_id, deleted),
             "member": names.get(notice.target_id or "", deleted),
-            "target": notice.target_label or "",
+            "target": without_links(notice.target_label or ""),
             "time": time_text(notice.created_at),
             "deadline": time_text(deadline) if deadline else "",
         }
