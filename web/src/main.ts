@@ -1,6 +1,7 @@
 import { PiniaColada } from "@pinia/colada";
 import { createPinia } from "pinia";
-import { createApp } from "vue";
+import { createApp, watch } from "vue";
+import { networkLimitCount } from "@/api/client";
 import { configureApi } from "@/api/context";
 import App from "@/App.vue";
 import { t } from "@/kit/language";
@@ -56,6 +57,8 @@ configureApi({
   sendWithStepUp,
   showSaveError,
 });
+// The gateway can reject any request, including those whose page has no place for an error.
+watch(networkLimitCount, () => showToast(t("problem.networkLimit"), "bad"));
 void restoreSession();
 const app = createApp(App)
   .use(createPinia())

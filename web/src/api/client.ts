@@ -2,7 +2,7 @@
 import createClient from "openapi-fetch";
 import { ref } from "vue";
 import { apiContext } from "@/api/context";
-import { ApiError, readApiError, toApiError, TOKEN_UNAVAILABLE } from "@/api/errors";
+import { ApiError, NETWORK_LIMIT, readApiError, toApiError, TOKEN_UNAVAILABLE } from "@/api/errors";
 import { enqueue } from "@/api/queue";
 import { sendRequest } from "@/api/request";
 import type { paths as ChatPaths } from "@/api/types/chat";
@@ -23,6 +23,8 @@ export const users = client<UserPaths>("users");
 
 /** The number of requests that were denied because an account is suspended. */
 export const suspendedRequestCount = ref(0);
+/** The number of requests that the gateway's rate limits rejected. */
+export const networkLimitCount = ref(0);
 
 function client<Paths extends object>(service: string) {
   return createClient<Paths>({ baseUrl: `/api/${service}`, fetch: send });
@@ -55,6 +57,8 @@ async function send(request: Request): Promise<Response> {
   const response = await sendWithStepUp(request, (attempt) => sendForTeam(attempt, sendWithToken));
   if (response.status === 403 && (await readApiError(response)).code === "account-suspended")
     suspendedRequestCount.value += 1;
+  if (response.status === 429 && (await readApiError(response)).code === NETWORK_LIMIT)
+    networkLimitCount.value += 1;
   return response;
 }
 

@@ -1,5 +1,15 @@
 /** Code of the client-side 503 for a request that was rejected because no token was available. */
 export const TOKEN_UNAVAILABLE = "session-not-renewed";
+/** Code of the gateway's 429. Its limits apply to everyone who shares the IP address. */
+export const NETWORK_LIMIT = "network-limit";
+/** Code of the 400 for a name that imitates the site. */
+export const RESERVED_NAME = "reserved-name";
+
+/** The gateway and the legacy routes of the users service send plain text without a code. */
+const CODE_BY_TEXT: [RegExp, string][] = [
+  [/^(Too Many Requests|max connections reached)/, NETWORK_LIMIT],
+  [/^\w+: must not imitate /, RESERVED_NAME],
+];
 
 /** A failed API request, normalized across the error formats of all services. */
 export class ApiError extends Error {
@@ -48,7 +58,8 @@ export function toApiError(response: Response, body: unknown): ApiError {
   const retryAfter = Number(response.headers.get("Retry-After")) || 0;
   if (typeof body !== "object" || body === null) {
     const text = typeof body === "string" ? body : "";
-    return new ApiError(response.status, text, fieldOf(text), "", retryAfter);
+    const code = CODE_BY_TEXT.find(([pattern]) => pattern.test(text))?.[1];
+    return new ApiError(response.status, text, fieldOf(text), code, retryAfter);
   }
   const errorBody = body as ErrorBody;
   const text = errorBody.detail ?? errorBody.message ?? errorBody.error ?? "";

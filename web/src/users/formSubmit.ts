@@ -1,7 +1,8 @@
 /** Form submission with per-field errors. The first invalid field receives focus. */
 import { nextTick, ref, type Ref } from "vue";
-import { ApiError } from "@/api/errors";
+import { ApiError, RESERVED_NAME } from "@/api/errors";
 import { language, t } from "@/kit/language";
+import { rateLimitMessage } from "@/kit/rateLimit";
 import { moderationError } from "@/moderation/errors";
 
 /** Error messages by field name. The empty name holds the form-level error. */
@@ -66,14 +67,12 @@ function validationMessage({ validity }: HTMLInputElement): string {
 
 /** Converts an API error to messages for the user. */
 export function toFormErrors(error: ApiError): FormErrors {
-  const { status, message, field, retryAfter } = error;
+  const { status, message, field, code } = error;
   const restriction = moderationError(error);
   if (restriction) return { "": restriction };
-  if (status === 429) {
-    const minutes = retryAfter < 90 ? 0 : Math.ceil(retryAfter / 60);
-    return { "": t("users.tooManyAttempts", { minutes, seconds: retryAfter }) };
-  }
+  if (status === 429) return { "": rateLimitMessage(error) };
   const name = field.split(".").at(-1) ?? "";
+  if (code === RESERVED_NAME) return { [name]: t("users.reservedName") };
   // The API's validation messages exist only in English.
   const showServerMessage = message && language.value === "en";
   if (status === 400)

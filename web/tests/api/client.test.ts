@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
 import { sendRequest } from "@/api/request";
-import { fetchJson, suspendedRequestCount } from "@/api/client";
+import { fetchJson, networkLimitCount, suspendedRequestCount } from "@/api/client";
 import { configureTestApi } from "./context";
 
 const DRAFT_URL = "https://example.com/draft";
@@ -41,6 +41,17 @@ it.each([
   vi.stubGlobal("fetch", async () => Response.json({ code }, { status: 403 }));
   await expect(fetchJson(DRAFT_URL)).rejects.toThrow(code);
   expect(suspendedRequestCount.value).toBe(count);
+});
+
+it.each([
+  ["Too Many Requests", 1],
+  ["max connections reached: 600", 1],
+  ["too many mails; try again in 60 seconds", 0],
+])("counts a 429 with the text '%s' as %i rejections by the gateway", async (text, count) => {
+  networkLimitCount.value = 0;
+  vi.stubGlobal("fetch", async () => new Response(text, { status: 429 }));
+  await expect(fetchJson(DRAFT_URL)).rejects.toThrow(text);
+  expect(networkLimitCount.value).toBe(count);
 });
 
 it("fails a timed-out request with status 0", async () => {

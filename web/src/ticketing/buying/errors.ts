@@ -1,6 +1,7 @@
 /** Maps checkout errors to messages for the buyer. */
-import { ApiError } from "@/api/errors";
+import { ApiError, NETWORK_LIMIT } from "@/api/errors";
 import { t, type Key } from "@/kit/language";
+import { userId } from "@/users/session";
 
 const BY_CODE: Record<string, Key> = {
   "sold-out": "ticketing.justSoldOut",
@@ -20,6 +21,7 @@ const BY_CODE: Record<string, Key> = {
   "promo-code-resale": "codeEntry.resale",
   "promo-code-ticket-limit": "codeEntry.ticketLimit",
   "too-many-guesses": "codeEntry.tooManyGuesses",
+  [NETWORK_LIMIT]: "problem.networkLimit",
   "invalid-guest-token": "guestCheckout.tokenExpired",
 };
 const BY_STATUS: Record<number, Key> = {
@@ -34,6 +36,9 @@ export function checkoutErrorMessage(error: Error): string {
   if (!(error instanceof ApiError)) return t("problem.generic");
   if (error.code === "cool-down")
     return t("ticketing.coolDown", { minutes: Math.ceil(error.retryAfter / 60) });
+  // A visitor's invalid codes are counted by IP address, so others may have entered them.
+  if (error.code === "too-many-guesses" && !userId.value)
+    return t("codeEntry.tooManyNetworkGuesses");
   if (error.code === "buyer-limit") {
     const limit = /at most (\d+) for each buyer/.exec(error.message)?.[1];
     return (

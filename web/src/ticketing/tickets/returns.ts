@@ -4,6 +4,7 @@ import { computed } from "vue";
 import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
+import { rateLimitMessage } from "@/kit/rateLimit";
 import {
   fetchGuestReturnQuote,
   returnGuestTickets,
@@ -71,5 +72,6 @@ export function returnErrorMessage(error: Error): string {
   if (error.code === "amount-changed") return t("returns.amountChanged");
   if (isNotRefundable(error)) return t("returns.notRefundable");
   if (error.isOutcomeUnknown) return t("returns.unconfirmed");
+  if (error.status === 429) return rateLimitMessage(error);
   return t(error.status === 409 ? "orders.changedMeanwhile" : "problem.generic");
 }

@@ -4,6 +4,7 @@ import { useMutation } from "@pinia/colada";
 import { body, users } from "@/api/client";
 import { saveFile } from "@/kit/files";
 import { t } from "@/kit/language";
+import { rateLimitMessage } from "@/kit/rateLimit";
 import { showToast } from "@/kit/toasts";
 import { userId } from "@/users/session";
 
@@ -13,7 +14,7 @@ const { mutate, isLoading } = useMutation({
     return body<Blob>(users.GET("/{user_id}/export", { params, parseAs: "blob" }));
   },
   onSuccess: (archive) => saveFile(archive, "eventonight-export.zip"),
-  onError: () => showToast(t("users.exportFailed"), "bad"),
+  onError: (error) => showToast(rateLimitMessage(error) || t("users.exportFailed"), "bad"),
 });
 </script>
 

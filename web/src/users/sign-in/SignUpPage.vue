@@ -2,7 +2,7 @@
 /** The registration page for members and organizations. */
 import { ref, useTemplateRef } from "vue";
 import { useRoute, useRouter } from "vue-router";
-import type { ApiError } from "@/api/errors";
+import { RESERVED_NAME, type ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { language, t } from "@/kit/language";
@@ -44,7 +44,7 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
     return { username: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.alreadyRegistered") };
   }
   if (field === "email") return { email: t("users.invalidEmail") };
-  if (field === "username") return { username: t("users.badUsername") };
+  if (field === "username" && code !== RESERVED_NAME) return { username: t("users.badUsername") };
   if (field === "password") return { password: t("users.weakPassword") };
 }
 </script>

@@ -1,10 +1,11 @@
 /** Explains why the server rejected a change to the selling tools. */
 import { ApiError } from "@/api/errors";
 import { t, tOr } from "@/kit/language";
+import { rateLimitMessage } from "@/kit/rateLimit";
 import { moderationError } from "@/moderation/errors";
 
 export function errorText(error: unknown): string {
-  const fallback = t("problem.generic");
+  const fallback = rateLimitMessage(error) || t("problem.generic");
   if (!(error instanceof ApiError)) return fallback;
   if (error.status === 0) return t("problem.offlineRetry");
   if (error.status === 400) return tOr(`selling.invalid.${error.field}`, t("door.invalid.other"));
