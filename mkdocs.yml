@@ -143,6 +143,7 @@ nav:
           - Broker messages: api/events.asyncapi.md
       - Platform:
           - business-rules.md
+          - rate-limits.md
           - EvenToNight resource: crd.md
           - capability-levels.md
           - metrics.md
