@@ -32,6 +32,10 @@ HEADER_BYTES = 32_768
 # network error, so an attacker could otherwise open the breaker for all users.
 WITH_BODY = "HeaderRegexp(`Content-Length`, `[1-9]`)"
 
+# The door's routes: those of paired devices, and check-in with an account.
+DOOR_SERVICE = "ticketing"
+DOOR_PATHS = "/(door/|tickets/[^/]+/(verify|admission)$)"
+
 SECURITY_HEADERS = "security-headers"
 HSTS_SECONDS = 365 * 24 * 3600
 # Keycloak's pages link to the root of the auth host. This middleware redirects to the web app.
@@ -203,10 +207,18 @@ def _service_routers(service: str, backend: Service, name: str, on_main: str) ->
     )
     # Compress JSON responses. Images are already compressed.
     strip = [*(["compress"] if not kind and not backend.sockets else []), f"strip-{service}"]
-    return {
+    routers = {
         **_with_breaker(service, on_host, service, front),
         **_with_breaker(f"api-{service}", on_path, service, front, strip),
     }
+    if service == DOOR_SERVICE:
+        # Each router counts separately, so guests on a venue's Wi-Fi do not use up the limits of
+        # its scanners. Traefik prefers these routers because their rules are longer.
+        on_host += f" && PathRegexp(`^{DOOR_PATHS}`)"
+        on_path += f" && PathRegexp(`^/api/{service}{DOOR_PATHS}`)"
+        routers |= _with_breaker("door", on_host, service, front)
+        routers |= _with_breaker("api-door", on_path, service, front, strip)
+    return routers
 
 
 def _with_breaker(

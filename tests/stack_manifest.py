@@ -18,6 +18,8 @@ def write(folder: Path, checkout: Path = configuration.ROOT) -> Path:
     for field in ("payouts", "currencies"):
         # Benchmarks also run older checkouts, which do not have these fields.
         document["spec"]["payments"].pop(field, None)
+    # A test can exceed these limits quickly, even on a slow machine.
+    document["spec"]["gateway"] |= {"requestsPerSecond": 100, "burst": 200}
     manifest = folder / "manifest.yaml"
     manifest.write_text(yaml.safe_dump(document, sort_keys=False), encoding="utf-8")
     return manifest

@@ -311,8 +311,9 @@ s3:
 gateway:
   replicas: 2
   # Rate limit per client IP address and service route. Images get five times this limit.
-  requestsPerSecond: 100
-  burst: 200 # not below requestsPerSecond
+  # The defaults allow for 500 guests on a venue's Wi-Fi. See docs/rate-limits.md.
+  requestsPerSecond: 300
+  burst: 600 # not below requestsPerSecond
   # Expose Keycloak's admin console and master realm at auth.<host>.
   identityAdmin: false
   # IP addresses or CIDRs of proxies whose X-Forwarded-For header is trusted. If set, rate limits

@@ -155,7 +155,7 @@ INVALID_VALUES = [
     ({"secrets__rabbitmqCookie": "chat-rabbitmq"}, "secrets.rabbitmqCookie: chat-rabbitmq is"),
     ({"secrets__mail": "smtp"}, "set mail.host, and mail.encryption"),
     ({"mail__host": "smtp.example", "secrets__mail": "smtp"}, "set mail.host, and mail.encryption"),
-    ({"gateway__requestsPerSecond": 300}, "requestsPerSecond (300) is above gateway.burst (200)"),
+    ({"gateway__requestsPerSecond": 700}, "requestsPerSecond (700) is above gateway.burst (600)"),
     ({"monitoring__runbooks": "https://anna:secret@git.example/"}, "runbooks"),
     ({"gateway__service__nodePort": 30080}, "nodePort needs gateway.service.type NodePort"),
     ({"gateway__service__externalTrafficPolicy": "Local"}, "externalTrafficPolicy needs"),
@@ -333,8 +333,8 @@ def test_chart_gateway_config_matches_local_stack(dev: list[Object]) -> None:
             for s in manifest["services"]
         },
         extra_hosts=chart_files.EXTRA_HOSTS,
-        requests_per_second=100,
-        burst=200,
+        requests_per_second=300,
+        burst=600,
         identity=traefik.Identity("eventonight"),
     )
 

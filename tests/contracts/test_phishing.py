@@ -99,9 +99,10 @@ async def test_every_route_that_sets_a_name_rejects_an_imitation(backend: Backen
     club = await backend.register(ORGANIZATION)
     account: dict[str, Any] = {"email": "a@example.com", "password": PASSWORD, "role": "member"}
     profile = {"accountDTO": {"darkMode": False, "language": "en"}, "profileDTO": {"name": name}}
+    headers = random_ip_header() | {"Origin": backend.servers.url("users")}
     responses = [
-        await backend.users("POST", "/register", json=account | names, headers=random_ip_header())
-        for names in ({"username": name}, {"username": "anna", "name": name})
+        await backend.users("POST", path, json=account | {field: name}, headers=headers)
+        for path, field in (("/register", "username"), ("/session/registration", "name"))
     ]
     responses += [
         await backend.users("PUT", f"/{club.id}", json=profile, headers=club.auth),

@@ -61,17 +61,25 @@ class Gateway:
     """Traefik as the stack starts it, on a port of its own."""
 
     def __init__(
-        self, folder: Path, upstream: str, *, pages: str = "", identity_admin: bool = False
+        self,
+        folder: Path,
+        upstream: str,
+        *,
+        pages: str = "",
+        identity_admin: bool = False,
+        burst: int = 100_000,
     ) -> None:
         with socket.create_server(("127.0.0.1", 0)) as listener:
             self.port: int = listener.getsockname()[1]
         document = traefik.dynamic(
             hosts=[HOST, ALIAS],
-            services=dict.fromkeys(("users", "events", "media"), traefik.Service(upstream))
+            services=dict.fromkeys(
+                ("users", "events", "media", "ticketing"), traefik.Service(upstream)
+            )
             | {"pages": traefik.Service(pages or upstream, ["host"])},
             extra_hosts=dict.fromkeys(("auth", "mail"), traefik.ExtraHost(upstream)),
-            requests_per_second=100_000,
-            burst=100_000,
+            requests_per_second=burst,
+            burst=burst,
             identity=traefik.Identity("eventonight", identity_admin),
         )
         self._file = folder / f"gateway-{identity_admin}.yaml"
@@ -368,3 +376,17 @@ def test_gateway_without_permission_for_socket_filter_still_starts(
     monkeypatch.setattr(socket_activation, "exec_with_socket", start)
     socket_activation.main("web", "127.0.0.1:0", "/", "traefik")
     assert listening == [1]
+
+
+@pytest.mark.system
+def test_guests_who_reach_the_rate_limit_do_not_block_the_door(
+    tmp_path: Path, upstream: str
+) -> None:
+    gateway = Gateway(tmp_path, upstream, burst=2)
+    with gateway.running():
+        gateway.statuses_until(200)
+        for host, prefix in ((HOST, "/api/ticketing"), (f"ticketing.{HOST}", "")):
+            checkouts = (gateway.post(f"{prefix}/checkout-sessions", host) for _ in range(200))
+            assert 429 in checkouts
+            assert gateway.post(f"{prefix}/door/scans", host) == 200
+            assert gateway.post(f"{prefix}/tickets/t/verify", host) == 200

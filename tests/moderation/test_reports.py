@@ -158,7 +158,7 @@ async def test_reports_are_limited_by_ip_address_account_and_recipient(
         receipt = body_of(await report(backend, "profile", user.id, email=email))
         assert await notice_count(backend, f"receipt-{receipt['id']}") == emails
     address = {"X-Forwarded-For": f"2001:db8:{user.id[:4]}:{user.id[4:8]}::1"}
-    for limit, headers in (("REPORTS_PER_ACCOUNT", user.auth), ("REPORTS_PER_IP", address)):
+    for limit, headers in (("REPORTS_PER_REPORTER", user.auth), ("REPORTS_PER_IP", address)):
         monkeypatch.setattr(throttle, limit, 1)
         responses = [await report(backend, "profile", user.id, headers) for _ in range(2)]
         assert [response.status_code for response in responses] == [201, 429]

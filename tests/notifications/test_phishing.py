@@ -18,6 +18,8 @@ METADATA = {
     "eventId": "e",
     "creatorId": "club",
     "outcome": "issued",
+    "amount": 1,
+    "currency": "EUR",
     "quantity": 1,
     "text": "Hello",
 }

@@ -473,6 +473,11 @@ class Counters:
         self._counts[key] = count + 1, expires_at
         return count + 1, expires_at - self._clock()
 
+    async def count(self, key: str) -> tuple[int, timedelta]:
+        now = self._clock()
+        count, expires_at = self._counts.get(key, (0, now))
+        return (count, expires_at - now) if expires_at > now else (0, timedelta(0))
+
     async def blocked_for(self, keys: list[str]) -> timedelta:
         now = self._clock()
         return max(self._blocked_until.get(key, now) - now for key in keys)

@@ -6,7 +6,6 @@ from client import PASSWORD, picture, random_ip_header
 from scene import Call, RouteCase, Scene, json_request, request
 from teams.steps import invite, join, verified
 
-json_request("users POST /password/forgotten", email="no@example.com")
 json_request(
     "users PUT /{user_id}",
     accountDTO={"darkMode": True, "language": "it", "interests": ["Party"]},
@@ -245,3 +244,8 @@ async def _decide(_: Scene, route_case: RouteCase) -> Call:
 async def _resolve(_: Scene, route_case: RouteCase) -> Call:
     body = {"version": 1, "outcome": "reversed", "explanation": "A mistake."}
     return Call(route_case.path.format(case_id="x", decision_id="x"), {"json": body})
+
+
+@request("users POST /password/forgotten")
+async def _request_reset(_: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path, {"json": {"email": f"{uuid.uuid4().hex}@example.com"}})

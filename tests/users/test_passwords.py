@@ -273,7 +273,8 @@ async def test_account_console_cannot_change_email_name_or_locale(
 async def test_reset_emails_are_limited_without_revealing_accounts(product: Client) -> None:
     person = await product.register()
     await eventually(lambda: product.mails(person.email))
-    emails = [person.email, person.email.upper(), "nobody@example.com"] * 4
+    unknown = f"{uuid.uuid4().hex}@example.com"
+    emails = [person.email, unknown] * MAILS_PER_RECIPIENT + [person.email.upper(), unknown]
     responses = [
         await product.users(
             "POST",
@@ -283,8 +284,8 @@ async def test_reset_emails_are_limited_without_revealing_accounts(product: Clie
         )
         for email in emails
     ]
-    assert [item.status_code for item in responses] == [202] * len(emails)
-    assert len({item.content for item in responses}) == 1
+    assert [item.status_code for item in responses] == [202] * (len(emails) - 2) + [429, 429]
+    assert len({item.content for item in responses[:-2]}) == 1
 
     async def resets() -> int:
         return len(await product.mails(person.email)) - 1
@@ -302,7 +303,8 @@ async def test_too_many_reset_requests_from_one_ip_return_429(product: Client) -
         email = (await product.register()).email if known else "nobody@example.com"
         body = {"email": email}
         for _ in range(0 if known else MAILS_PER_IP):
-            await product.users("POST", "/password/forgotten", json=body, headers=headers)
+            other = {"email": f"{uuid.uuid4().hex}@example.com"}
+            await product.users("POST", "/password/forgotten", json=other, headers=headers)
         response = await product.users("POST", "/password/forgotten", json=body, headers=headers)
         assert response.status_code == 429
         assert 0 < int(response.headers["Retry-After"]) <= 3600

@@ -61,8 +61,8 @@ from services.users.application.sign_in import SignInUseCases
 from services.users.application.throttle import (
     ACCOUNT_AND_IP_LIMIT,
     MAILS_PER_IP,
+    MAILS_PER_MAILBOX,
     MAILS_PER_RECIPIENT,
-    REGISTRATIONS_PER_IP,
     Throttle,
 )
 from services.users.application.use_cases import UseCases
@@ -891,12 +891,18 @@ async def sent_resets(context: Context) -> list[tuple[str, str]]:
     return context.keycloak.mails
 
 
-async def test_password_reset_silently_skips_unknown_and_rate_limited_recipients(
+async def test_password_reset_limit_is_the_same_with_and_without_an_account(
     context: Context,
 ) -> None:
     await context.register()
-    for email in ["nobody@example.com", *["Anna@example.com"] * (MAILS_PER_RECIPIENT + 1)]:
-        await context.passwords.request_reset(email, ADDRESS)
+    errors = set()
+    for email in ("nobody@example.com", "Anna@example.com"):
+        for _ in range(MAILS_PER_RECIPIENT):
+            await context.passwords.request_reset(email, ADDRESS)
+        with pytest.raises(TooManyRequestsError) as error:
+            await context.passwords.request_reset(email, ADDRESS)
+        errors.add((error.value.message, error.value.retry_after))
+    assert len(errors) == 1
     assert await sent_resets(context) == [("reset", "anna@example.com")] * MAILS_PER_RECIPIENT
 
 
@@ -1018,15 +1024,17 @@ async def test_user_created_sends_verification_email_if_enabled(*, verify: bool)
 
 
 async def test_every_account_from_one_ip_gets_its_email_until_registration_is_rejected(
-    context: Context,
+    context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for number in range(REGISTRATIONS_PER_IP):
+    limit = MAILS_PER_IP + 1
+    monkeypatch.setattr("services.users.application.throttle.REGISTRATIONS_PER_IP", limit)
+    for number in range(limit):
         await context.register(f"u{number}")
     with pytest.raises(TooManyRequestsError, match="too many sign-ups"):
         await context.register("late")
     for sent in list(context.outbox.sent):
         await handle(context, sent.message)
-    assert len(context.keycloak.mails) == REGISTRATIONS_PER_IP
+    assert len(context.keycloak.mails) == limit
     context.clock.advance(hours=1)
     await context.register("late")
 
@@ -1079,3 +1087,19 @@ async def test_new_export_deletes_previous_unread_archive(context: Context) -> N
     for _ in range(2):
         await context.exports.create_archive(caller, id_of(caller))
     assert [item.closed for item in context.archives] == [True, False]
+
+
+async def test_registration_is_rejected_if_the_mailbox_cannot_get_its_email(
+    context: Context,
+) -> None:
+    async def register(number: int) -> None:
+        email = f"victim+{number}@example.com"
+        registration = domain.registration(f"u{number}", email, PASSWORD, MEMBER)
+        user, _ = await context.sign_in.register(registration, Device(str(number)))
+        await context.passwords.send_initial_verification(user.id)
+
+    for number in range(MAILS_PER_MAILBOX):
+        await register(number)
+    with pytest.raises(TooManyRequestsError, match="too many mails"):
+        await register(MAILS_PER_MAILBOX)
+    assert len(context.keycloak.mails) == len(context.keycloak.accounts)

@@ -2787,13 +2787,13 @@ spec:
                     type: integer
                     minimum: 1
                     maximum: 100000
-                    default: 100
+                    default: 300
                   burst:
                     description: Maximum burst of requests per client.
                     type: integer
                     minimum: 1
                     maximum: 100000
-                    default: 200
+                    default: 600
                   identityAdmin:
                     description: Expose Keycloak's admin console and master realm publicly.
                     type: boolean

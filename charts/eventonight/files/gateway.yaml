@@ -328,6 +328,58 @@ dynamic:
         - retry
         - compress
         - strip-ticketing
+      door:
+        rule: Host(`ticketing.@HOST@`) && !PathRegexp(`(?i)^(/|%2F)+(internal|metrics)((/|%2F)|$)`) && PathRegexp(`^/(door/|tickets/[^/]+/(verify|admission)$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
+        service: ticketing
+        entryPoints:
+        - web
+        middlewares:
+        - security-headers
+        - cors
+        - limit
+        - in-flight
+        - breaker-ticketing
+        - retry
+      door-bodies:
+        rule: Host(`ticketing.@HOST@`) && !PathRegexp(`(?i)^(/|%2F)+(internal|metrics)((/|%2F)|$)`) && PathRegexp(`^/(door/|tickets/[^/]+/(verify|admission)$)`) && HeaderRegexp(`Content-Length`, `[1-9]`)
+        service: ticketing
+        entryPoints:
+        - web
+        middlewares:
+        - security-headers
+        - cors
+        - limit
+        - in-flight
+        - retry
+      api-door:
+        rule: Host(`@HOST@`) && PathRegexp(`^/api/ticketing(/|$)`) && !PathRegexp(`(?i)^/api/ticketing(/|%2F)+(internal|metrics)((/|%2F)|$)`) && PathRegexp(`^/api/ticketing/(door/|tickets/[^/]+/(verify|admission)$)`)
+          && !HeaderRegexp(`Content-Length`, `[1-9]`)
+        service: ticketing
+        entryPoints:
+        - web
+        middlewares:
+        - security-headers
+        - cors
+        - limit
+        - in-flight
+        - breaker-ticketing
+        - retry
+        - compress
+        - strip-ticketing
+      api-door-bodies:
+        rule: Host(`@HOST@`) && PathRegexp(`^/api/ticketing(/|$)`) && !PathRegexp(`(?i)^/api/ticketing(/|%2F)+(internal|metrics)((/|%2F)|$)`) && PathRegexp(`^/api/ticketing/(door/|tickets/[^/]+/(verify|admission)$)`)
+          && HeaderRegexp(`Content-Length`, `[1-9]`)
+        service: ticketing
+        entryPoints:
+        - web
+        middlewares:
+        - security-headers
+        - cors
+        - limit
+        - in-flight
+        - retry
+        - compress
+        - strip-ticketing
       notifications:
         rule: Host(`notifications.@HOST@`) && !PathRegexp(`(?i)^(/|%2F)+(internal|metrics)((/|%2F)|$)`) && !HeaderRegexp(`Content-Length`, `[1-9]`)
         service: notifications

@@ -327,7 +327,7 @@ RULES: tuple[Rule, ...] = (
         path="spec.gateway",
         cel="self.requestsPerSecond <= self.burst",
         message="requestsPerSecond must not be above burst",
-        check=lambda node: node.get("requestsPerSecond", 100) <= node.get("burst", 200),
+        check=lambda node: node.get("requestsPerSecond", 300) <= node.get("burst", 600),
     ),
     _ca_needs_tls("spec.messaging.connection", {"url": "amqps://", "managementURL": "https://"}),
     _ca_needs_tls("spec.identity.keycloak", {"url": "https://"}),

@@ -72,10 +72,10 @@ class Gateway(Camel, frozen=True, kw_only=True, rename="camel"):
             le=100_000,
             description="Average requests per second allowed per client IP address.",
         ),
-    ] = 100
+    ] = 300
     burst: Annotated[
         int, Meta(ge=1, le=100_000, description="Maximum burst of requests per client.")
-    ] = 200
+    ] = 600
     identity_admin: Annotated[
         bool,
         Meta(description="Expose Keycloak's admin console and master realm publicly."),

@@ -37,8 +37,8 @@ Scope = Literal["mailbox", "sender", "client", "network"]
 SEND_LIMITS: Final[Mapping[Scope, Mapping[timedelta, int]]] = {
     "mailbox": {HOUR: 6},
     "sender": {HOUR: 4, DAY: 8},
-    "client": {HOUR: 200, DAY: 1_000},
-    "network": {HOUR: 1_000, DAY: 3_000},
+    "client": {HOUR: 1_000, DAY: 2_000},
+    "network": {HOUR: 2_000, DAY: 4_000},
 }
 NETWORK_PREFIX: Final = 48
 # The installation's limit per clock hour. Confirmed codes do not count, so a rush stays below it.

@@ -8,6 +8,7 @@ from services.contracts import texts
 from services.contracts.errors import (
     InvalidError,
     NotFoundError,
+    TooManyRequestsError,
     UnavailableError,
 )
 from services.kit.identity.verifier import Identity
@@ -25,11 +26,9 @@ from services.users.application.models import (
 from services.users.application.ports import Accounts, ResetRequests, Users
 from services.users.application.security.step_up import StepUp
 from services.users.application.throttle import (
-    HOUR,
     RESET,
     VERIFICATION,
     Throttle,
-    too_many_mails,
 )
 from services.users.domain import User
 
@@ -141,14 +140,13 @@ class PasswordUseCases:
         """
         caller.check_self(user_id)
         recipient = domain.sign_in_name((await self._user(user_id)).account.email)
-        if not await self._throttle.consume_mail_quota(VERIFICATION, recipient, ip_address):
-            raise too_many_mails(HOUR)
+        await self._throttle.consume_mail_quota(VERIFICATION, recipient, ip_address)
         await self._accounts.send_verification(caller.subject)
 
     async def send_initial_verification(self, user_id: str) -> None:
         """Send a new account's verification email, if enabled and the account still exists.
 
-        Nothing is sent if the recipient's hourly email quota is used up.
+        Registration has checked the recipient's quota. Only concurrent requests can use it up.
         """
         if not self._verify_new_accounts:
             return
@@ -156,7 +154,10 @@ class PasswordUseCases:
         if record is None:
             return
         recipient = domain.sign_in_name(record.email)
-        if not await self._throttle.consume_mail_quota(VERIFICATION, recipient):
+        try:
+            await self._throttle.consume_mail_quota(VERIFICATION, recipient)
+        except TooManyRequestsError:
+            log.info("verification email skipped: recipient's quota used up", user_id=user_id)
             return
         try:
             await self._accounts.send_verification(record.subject)
@@ -175,20 +176,20 @@ class PasswordUseCases:
                 await self._accounts.set_locale(user_id, user.account.language)
 
     async def request_reset(self, email: str, ip_address: str) -> None:
-        """Queue a password reset email, unless the recipient's hourly email quota is used up.
+        """Queue a password reset email.
 
         The account is looked up later, so the response does not reveal whether it exists.
 
         Raises:
             InvalidError: the email address is blank, too long or contains invalid characters.
-            TooManyRequestsError: the caller's IP address requested too many emails.
+            TooManyRequestsError: the recipient or the caller's IP address has reached its limit.
             UnavailableError: the queue is full.
         """
         recipient = domain.sign_in_name(texts.plain("email", email, domain.MAX_NAME))
         if await self._reset_requests.count() >= MAX_WAITING:
             raise UnavailableError("too many mails are waiting")
-        if await self._throttle.consume_mail_quota(RESET, recipient, ip_address):
-            await self._reset_requests.add(recipient)
+        await self._throttle.consume_mail_quota(RESET, recipient, ip_address)
+        await self._reset_requests.add(recipient)
 
     async def send_resets(self) -> None:
         """Send queued password reset emails with several concurrent workers, until cancelled."""

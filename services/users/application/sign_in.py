@@ -62,11 +62,12 @@ class SignInUseCases:
 
         Raises:
             InvalidError: the username or email is taken, or the password violates the policy.
-            TooManyRequestsError: too many password checks are queued, or the IP address has
-                registered too often.
+            TooManyRequestsError: too many password checks are queued, the IP address has
+                registered too often, or the email address has had too many verification emails.
             UnavailableError: Keycloak is unreachable, or the new account could not be signed in.
         """
-        await self.throttle.consume_registration_quota(device.address)
+        recipient = domain.sign_in_name(registration.email)
+        await self.throttle.consume_registration_quota(device.address, recipient)
         async with self.throttle.slot(device.address):
             user, tokens = await self._create_locked(registration, device)
             if tokens is None:

@@ -21,13 +21,14 @@ VERIFICATION = "verification"
 RESET = "reset"
 EMAIL_CHANGE = "email-change"
 MAILS_PER_RECIPIENT = 3
-# The hourly limits per IP address allow for a venue's Wi-Fi, which hundreds of guests share.
-MAILS_PER_IP = 200
-REGISTRATIONS_PER_IP = 600
+MAILS_PER_MAILBOX = 10
 INVITATIONS_PER_DAY = 100
-REPORTS_PER_IP = 30
-REPORTS_PER_ACCOUNT = 10
+REPORTS_PER_REPORTER = 10
 RECEIPTS_PER_DAY = 5
+# The hourly limits per IP address allow for 500 guests on a venue's Wi-Fi (docs/rate-limits.md).
+MAILS_PER_IP = 500
+REGISTRATIONS_PER_IP = 1_500
+REPORTS_PER_IP = 500
 
 
 class Limit(msgspec.Struct, frozen=True):
@@ -53,7 +54,7 @@ ACCOUNT_AND_IP_LIMIT: Final = Limit(5, timedelta(seconds=10), timedelta(minutes=
 ACCOUNT_LIMIT: Final = Limit(50, timedelta(seconds=30), timedelta(minutes=5), HOUR)
 # The per-IP limit is high because guests at a venue share one address. It still stops password
 # spraying across many accounts.
-IP_LIMIT: Final = Limit(300, timedelta(seconds=30), timedelta(minutes=5), HOUR, is_fixed=True)
+IP_LIMIT: Final = Limit(1_000, timedelta(seconds=30), timedelta(minutes=5), HOUR, is_fixed=True)
 
 
 class Counters(Protocol):
@@ -61,6 +62,10 @@ class Counters(Protocol):
 
     async def increment(self, key: str, window: timedelta) -> tuple[int, timedelta]:
         """Increment a counter, and return its value and the time left in its window."""
+        ...
+
+    async def count(self, key: str) -> tuple[int, timedelta]:
+        """Return a counter's value and the time left in its window, without incrementing it."""
         ...
 
     async def blocked_for(self, keys: list[str]) -> timedelta:
@@ -135,18 +140,32 @@ class Throttle:
         await self._counters.reset(pair)
         await self._counters.add_known_address(account, pair)
 
-    async def consume_mail_quota(self, kind: str, recipient: str, ip_address: str = "") -> bool:
-        """Count an email against the hourly quotas. Return whether the recipient may get it.
+    async def check_mail_quota(self, kind: str, recipient: str) -> None:
+        """Raise `TooManyRequestsError` if a recipient may get no more emails of a kind for now."""
+        for key, limit in _mail_limits(kind, recipient).items():
+            count, time_left = await self._counters.count(key)
+            if count >= limit:
+                raise _limit_error("mails", time_left)
+
+    async def consume_mail_quota(self, kind: str, recipient: str, ip_address: str = "") -> None:
+        """Count an email against the hourly quotas, whether or not the recipient has an account.
 
         Raises:
-            TooManyRequestsError: the IP address has requested too many emails.
+            TooManyRequestsError: the recipient or the IP address has reached its limit.
         """
-        if ip_address:
-            count, time_left = await self._counters.increment(_key("mails-from", ip_address), HOUR)
-            if count > MAILS_PER_IP:
-                raise too_many_mails(time_left)
-        count, _ = await self._counters.increment(_key("mails-to", kind, recipient), HOUR)
-        return count <= MAILS_PER_RECIPIENT
+        # A request that one quota rejects must not use up the other, which other people need.
+        await self.check_mail_quota(kind, recipient)
+        limits = {_key("mails-from", kind, ip_address): MAILS_PER_IP} if ip_address else {}
+        await self._consume("mails", limits | _mail_limits(kind, recipient))
+
+    async def _consume(
+        self, subject: str, limits: Mapping[str, int], window: timedelta = HOUR
+    ) -> None:
+        """Increment the counters in order, and raise a 429 error at the first that is exceeded."""
+        for key, limit in limits.items():
+            count, time_left = await self._counters.increment(key, window)
+            if count > limit:
+                raise _limit_error(subject, time_left)
 
     async def restore_mail_quota(self, kind: str, recipient: str) -> bool:
         """Restore the recipient's email quota after a failed send. Return whether to retry."""
@@ -162,62 +181,72 @@ class Throttle:
             TooManyRequestsError: the organization has sent too many invitations to this address
                 within an hour, or in total within a day.
         """
-        for key, window, limit in (
-            (_key("invitations-to", organization_id, email), HOUR, MAILS_PER_RECIPIENT),
-            (_key("invitations-from", organization_id), timedelta(days=1), INVITATIONS_PER_DAY),
-        ):
-            count, time_left = await self._counters.increment(key, window)
-            if count > limit:
-                raise too_many_mails(time_left)
+        to_mailbox = _key("invitations-to", organization_id, _mailbox(email))
+        await self._consume("mails", {to_mailbox: MAILS_PER_RECIPIENT})
+        in_total = _key("invitations-from", organization_id)
+        await self._consume("mails", {in_total: INVITATIONS_PER_DAY}, timedelta(days=1))
 
-    async def consume_report_quota(self, ip_address: str, user_id: str | None) -> None:
-        """Count a report against the hourly quotas of its IP address and account.
+    async def consume_report_quota(
+        self, ip_address: str, user_id: str | None, email: str | None
+    ) -> None:
+        """Count a report against the hourly quotas of its reporter and IP address.
+
+        Visitors and signed-in users have separate quotas per IP address.
 
         Raises:
             TooManyRequestsError: a quota is exceeded.
         """
-        limits = {_key("reports-by", user_id): REPORTS_PER_ACCOUNT} if user_id else {}
-        limits[_key("reports-from", ip_address)] = REPORTS_PER_IP
-        for key, limit in limits.items():
-            count, time_left = await self._counters.increment(key, HOUR)
-            if count > limit:
-                seconds = max(math.ceil(time_left.total_seconds()), 1)
-                message = f"too many reports; try again in {seconds} seconds"
-                raise TooManyRequestsError(message, retry_after=seconds)
+        limits = {}
+        if user_id:
+            limits[_key("reports-by", user_id)] = REPORTS_PER_REPORTER
+        elif email:
+            # Anyone can enter any email address, so it counts only together with the IP address.
+            limits[_key("reports-by", _mailbox(email), ip_address)] = REPORTS_PER_REPORTER
+        group = "accounts" if user_id else "visitors"
+        limits[_key("reports-from", group, ip_address)] = REPORTS_PER_IP
+        await self._consume("reports", limits)
 
     async def consume_receipt_quota(self, email: str) -> bool:
         """Count a report against its address's daily quota. Return whether to send its emails."""
-        local_part, _, host = email.lower().rpartition("@")
-        # Many providers deliver all variants with dots and `+tags` to the same mailbox.
-        mailbox = local_part.partition("+")[0].replace(".", "")
-        key = _key("receipts-to", mailbox, host)
+        key = _key("receipts-to", _mailbox(email))
         count, _time_left = await self._counters.increment(key, timedelta(days=1))
         return count <= RECEIPTS_PER_DAY
 
-    async def consume_registration_quota(self, ip_address: str) -> None:
+    async def consume_registration_quota(self, ip_address: str, email: str) -> None:
         """Count an attempt to register. Each new account sends a verification email.
 
         Raises:
-            TooManyRequestsError: the IP address has made too many attempts within an hour.
+            TooManyRequestsError: the IP address has made too many attempts within an hour, or the
+                verification email could not be sent because of the recipient's quota.
         """
-        key = _key("new-accounts-from", ip_address)
-        count, time_left = await self._counters.increment(key, HOUR)
-        if count > REGISTRATIONS_PER_IP:
-            seconds = max(math.ceil(time_left.total_seconds()), 1)
-            message = f"too many sign-ups from this network; try again in {seconds} seconds"
-            raise TooManyRequestsError(message, retry_after=seconds)
+        await self.check_mail_quota(VERIFICATION, email)
+        limits = {_key("new-accounts-from", ip_address): REGISTRATIONS_PER_IP}
+        await self._consume("sign-ups from this network", limits)
 
     async def delete_known_addresses(self, account: str) -> None:
         """Delete the IP addresses from which an account has signed in."""
         await self._counters.delete_known_addresses(account)
 
 
-def too_many_mails(time_left: timedelta) -> TooManyRequestsError:
-    """Build the 429 error for an exceeded email quota."""
+def _mail_limits(kind: str, recipient: str) -> dict[str, int]:
+    limits = {_key("mails-to", kind, recipient): MAILS_PER_RECIPIENT}
+    # Resets count only by exact address. Otherwise, requests for a variant that has no account
+    # would use up the owner's quota without sending the owner a link.
+    if kind != RESET:
+        limits[_key("mails-to-mailbox", kind, _mailbox(recipient))] = MAILS_PER_MAILBOX
+    return limits
+
+
+def _mailbox(email: str) -> str:
+    """Return an address without the dots and the "+tag" that many mail providers ignore."""
+    local_part, _, host = email.lower().rpartition("@")
+    return f"{local_part.partition('+')[0].replace('.', '')}@{host}"
+
+
+def _limit_error(subject: str, time_left: timedelta) -> TooManyRequestsError:
     seconds = max(math.ceil(time_left.total_seconds()), 1)
-    return TooManyRequestsError(
-        f"too many mails; try again in {seconds} seconds", retry_after=seconds
-    )
+    message = f"too many {subject}; try again in {seconds} seconds"
+    return TooManyRequestsError(message, retry_after=seconds)
 
 
 def _key(*parts: str) -> str:

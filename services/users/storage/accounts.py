@@ -311,6 +311,14 @@ class MongoCounters:
         counted = row or {}
         return counted["count"], timedelta(milliseconds=counted["left"])
 
+    async def count(self, key: str) -> tuple[int, timedelta]:
+        """Return a counter's value and the time left in its window, without incrementing it."""
+        fields = {"count": 1, "left": {"$subtract": ["$expiresAt", "$$NOW"]}}
+        row = await self._rows.find_one({"_id": key}, fields)
+        if row is None or row["left"] <= 0:
+            return 0, timedelta(0)
+        return row["count"], timedelta(milliseconds=row["left"])
+
     async def blocked_for(self, keys: list[str]) -> timedelta:
         """Return how long sign-in stays blocked by any of these failure counters, or zero."""
         blocked = {"_id": {"$in": keys}, "$expr": {"$gt": ["$blockedUntil", "$$NOW"]}}

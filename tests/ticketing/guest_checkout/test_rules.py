@@ -107,3 +107,8 @@ def test_buyer_is_needed_until_event_and_money_are_settled(
 ) -> None:
     event = Event(date=date) if date else None
     assert guest_buyers.needs_buyer(order, event, NOW) is is_needed
+
+
+def test_each_of_500_guests_on_one_network_can_request_two_codes() -> None:
+    earlier = [NOW] * 999
+    guest_buyers.check_send_limits({"client": earlier, "network": earlier}, NOW)

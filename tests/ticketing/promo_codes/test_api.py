@@ -10,7 +10,7 @@ import pytest
 
 from client import eventually, random_ip_header
 from in_process.backend import Backend
-from services.ticketing.promo_codes.application.lookup import GUESSES_PER_IP_ADDRESS
+from services.ticketing.promo_codes.application import lookup
 from ticketing.order_management.test_api import Sale
 
 
@@ -97,17 +97,22 @@ async def test_all_unusable_codes_get_same_error_on_every_route(sale: Promotion)
     assert errors == {(409, "invalid-promo-code", "code: is not valid")}
 
 
-async def test_guesses_from_one_ip_address_block_valid_code(sale: Promotion) -> None:
+async def test_guesses_from_one_ip_address_block_valid_code(
+    sale: Promotion, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(lookup, "GUESSES_PER_IP_ADDRESS", 4)
     await sale.add("valid", percentOff=5)
     address = random_ip_header()
     tickets = f"{sale.type_id}:1"
-    for number in range(GUESSES_PER_IP_ADDRESS // 2):
+    for number in range(2):
         await sale.visit("promo-code", address, code=f"A{number}")
         await sale.visit("quote", address, tickets=tickets, code=f"B{number}")
     assert (await sale.visit("promo-code", address, code="valid")).status_code == 429
     assert (await sale.visit("quote", address, tickets=tickets, code="valid")).status_code == 429
     assert (await sale.visit("quote", address, tickets=tickets)).status_code == 200
     assert (await sale.visit("promo-code", code="valid")).status_code == 200
+    signed_in = address | sale.backend.unregistered_member().auth
+    assert (await sale.visit("promo-code", signed_in, code="valid")).status_code == 200
 
 
 async def test_hidden_type_needs_code_that_names_it(sale: Promotion) -> None:

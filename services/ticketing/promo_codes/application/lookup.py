@@ -17,8 +17,8 @@ from services.ticketing.promo_codes.storage import MongoFailedGuesses, MongoProm
 
 GUESS_WINDOW = timedelta(minutes=15)
 GUESSES_PER_ACCOUNT = 10
-# Higher, because the customers of a mobile carrier share IP addresses.
-GUESSES_PER_IP_ADDRESS = 30
+# Allows for the typing errors of 500 guests who share a venue's Wi-Fi.
+GUESSES_PER_IP_ADDRESS = 200
 INVALID_CODES = Counter(
     "eventonight_invalid_promo_codes_total",
     "Promo codes that buyers entered and that were unknown, disabled, expired or used up.",

@@ -109,12 +109,12 @@ class Reporting:
         Raises:
             InvalidError, UnauthenticatedError: see `Submission.validate`.
             NotFoundError: the target does not exist or is hidden.
-            TooManyRequestsError: the IP address or the account has sent too many reports.
+            TooManyRequestsError: the IP address or the reporter has sent too many reports.
             UnavailableError: the service that owns the target is unreachable.
         """
         user = await self.users.get(visitor.user_id) if visitor and visitor.user_id else None
         reporter = submission.validate(user.id if user else None)
-        await self.throttle.consume_report_quota(ip_address, reporter.user_id)
+        await self.throttle.consume_report_quota(ip_address, reporter.user_id, reporter.email)
         snapshot = await self.snapshots.take_visible(submission.target, reporter.user_id)
         target = Target(submission.target.type, snapshot.target_id)
         case = await self.cases.get(target.case_id)

@@ -29,7 +29,7 @@ from services.users.application.profiles import check_session
 from services.users.application.security.email_updates import EMAIL_CHANGES, EmailUpdates
 from services.users.application.security.models import UNDO_PERIOD, EmailChange
 from services.users.application.security.notices import TEXTS
-from services.users.application.throttle import EMAIL_CHANGE, HOUR, Throttle, too_many_mails
+from services.users.application.throttle import EMAIL_CHANGE, Throttle
 
 # The ID of a confirmation email is `email-change:<change ID>`.
 CONFIRMATION_PREFIX: Final = "email-change"
@@ -75,9 +75,8 @@ class EmailChanges:
             raise InvalidError("email: is already your address", field="email")
         caller.check_step_up()
         # Count by account as well, so that one account cannot send emails to many strangers.
-        for key, sender in ((user_id, ip_address), (email, "")):
-            if not await self.throttle.consume_mail_quota(EMAIL_CHANGE, key, sender):
-                raise too_many_mails(HOUR)
+        await self.throttle.consume_mail_quota(EMAIL_CHANGE, user_id, ip_address)
+        await self.throttle.consume_mail_quota(EMAIL_CHANGE, email)
         async with self.intents.hold(EMAIL, user_id):
             await self.transaction(lambda: self._store_request(user_id, email))
         EMAIL_CHANGES.labels("requested").inc()
