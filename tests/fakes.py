@@ -9,7 +9,15 @@ import asyncio
 import hashlib
 import itertools
 from collections import UserDict, defaultdict
-from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Mapping, Sequence
+from collections.abc import (
+    AsyncIterator,
+    Awaitable,
+    Callable,
+    Collection,
+    Mapping,
+    MutableMapping,
+    Sequence,
+)
 from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -403,7 +411,9 @@ class Restrictions:
     """Moderation measures that take effect immediately."""
 
     def __init__(self, database: Database | None = None) -> None:
-        self._stored: dict[str, tuple[int, Restriction]] = Table(database) if database else {}
+        self._stored: MutableMapping[str, tuple[int, Restriction]] = (
+            Table(database) if database else {}
+        )
 
     @property
     def active(self) -> ActiveRestrictions:

@@ -67,15 +67,19 @@ async def _by_participants(scene: Scene, route_case: RouteCase) -> Call:
 
 
 @request("chat PUT /users/{user_id}/conversations/{conversation_id}/messages/{message_id}/picture")
-@request("chat GET /users/{user_id}/conversations/{conversation_id}/messages/{message_id}/picture")
 async def _picture(scene: Scene, route_case: RouteCase) -> Call:
     sent = await _change(scene, route_case)
-    path = f"{sent.path}/picture"
-    files = {"picture": ("p.jpg", picture())}
-    if route_case.method == "GET":
-        attached = await scene.client.chat("PUT", path, headers=scene.owner.auth, files=files)
-        assert attached.status_code == 200, attached.text
-    return Call(path, {"files": files})
+    return Call(f"{sent.path}/picture", {"files": {"picture": ("p.jpg", picture())}})
+
+
+@request("chat GET /users/{user_id}/conversations/{conversation_id}/messages/{message_id}/picture")
+async def _attached_picture(scene: Scene, route_case: RouteCase) -> Call:
+    upload = await _picture(scene, route_case)
+    attached = await scene.client.chat(
+        "PUT", upload.path, headers=scene.owner.auth, **upload.options
+    )
+    assert attached.status_code == 200, attached.text
+    return Call(upload.path)
 
 
 @request("chat GET /internal/snapshots/{target_id}")

@@ -263,7 +263,7 @@ async def test_chat_edit_and_delete_update_stored_notifications(context: Context
     assert isinstance(stored, Notifications)
     texts = [row.metadata.get("message") for row in stored.rows.values()]
     assert texts == ["Buonasera"] * 4
-    await context.consume(MessageDeleted(**about))
+    await context.consume(MessageDeleted(**about, retains_picture=False))
     await context.consume(CHAT_MESSAGE)  # Simulates a replay from the dead-letter queue.
     assert {row.type for row in stored.rows.values()} == {"message-deleted"}
     events = [push.event for push in context.sockets.of("club")]

@@ -127,7 +127,7 @@ class TransactionalEmails:
             TargetType.PROFILE: event.creator_id,
         }
         hidden = [await is_hidden(self.restrictions, *target) for target in targets.items()]
-        return any(hidden) != (outcome == HIDDEN)
+        return any(hidden) != bool(outcome == HIDDEN)
 
     async def _send(self, mailer: Mailer, notification: Notification, event: Event | None) -> bool:
         metadata = notification.metadata
