@@ -40,12 +40,19 @@ SECURITY_HEADERS = "security-headers"
 HSTS_SECONDS = 365 * 24 * 3600
 # Keycloak's pages link to the root of the auth host. This middleware redirects to the web app.
 HOME = "home"
-# Matches the Keycloak requests that can check a password or send an email.
-FORMS = "Method(`POST`) && PathRegexp(`/(login-actions/|protocol/openid-connect/token)`)"
-# Traefik resets a client's burst after one idle period. An attacker who pauses between bursts
-# therefore gets at most 120 password attempts per hour.
-FORMS_BURST = 20
-FORMS_PERIOD = "10m"
+# The only paths of the realm that the gateway exposes (docs/adr/0093-second-factors.md).
+REALM_PAGES = (
+    r"\.well-known/openid-configuration",
+    "protocol/openid-connect/(auth|certs)",
+    "login-actions/(action-token|restart|detached-info)",
+)
+REALM_FORMS = "login-actions/(authenticate|required-action)"
+# The users service applies its sign-in limits to each request for one of `REALM_FORMS`.
+FORM_GUARD = "form-guard"
+FORM_GUARD_SERVICE = "users"
+FORM_GUARD_PATH = "/internal/sign-in-forms"
+# A passkey's registration is the largest form.
+FORM_BYTES = 65_536
 
 Document = dict[str, Any]
 
@@ -153,7 +160,7 @@ def dynamic(
     return {
         "http": {
             "routers": _routers(hosts, services, extra_hosts, identity),
-            "middlewares": middlewares | _rewrites(services, extra_hosts),
+            "middlewares": middlewares | _rewrites(services, extra_hosts) | _form_guard(services),
             "services": {key: _load_balancer(key, backend) for key, backend in services.items()}
             | {key: _upstream(backend.url) for key, backend in extra_hosts.items()},
             "serversTransports": {"default": {"forwardingTimeouts": _timeouts()}},
@@ -262,14 +269,21 @@ def _frontend_routers(
 
 def _identity_routers(rule: str, subdomain: str, identity: Identity) -> Document:
     """Return the routers for Keycloak."""
-    public_rule = rule + _public_keycloak_paths(identity.realm)
+    realm = f"/realms/{re.escape(identity.realm)}"
+    # Path parameters, percent-encoding and backslashes are rejected, because Keycloak could
+    # interpret them differently from Traefik.
+    pages = rf"^({realm}/({'|'.join(REALM_PAGES)})|/resources/[^;%\\]*)$"
     admin = {f"{subdomain}-admin": _admin_router(rule, subdomain)} if identity.admin else {}
     return admin | {
         f"{subdomain}-root": _router(f"{rule} && Path(`/`)", subdomain, ["limit", HOME]),
         f"{subdomain}-forms": _router(
-            f"{public_rule} && {FORMS}", subdomain, ["cors", "limit-forms"]
+            f"{rule} && PathRegexp(`^{realm}/{REALM_FORMS}$`)",
+            subdomain,
+            ["limit", "original-uri", FORM_GUARD],
         ),
-        subdomain: _router(public_rule, subdomain, ["cors", "limit"]),
+        subdomain: _router(
+            f"{rule} && Method(`GET`) && PathRegexp(`{pages}`)", subdomain, ["cors", "limit"]
+        ),
     }
 
 
@@ -284,13 +298,24 @@ def _icon_router(hosts: Sequence[str], frontend: str) -> Document:
     return _router(rule, frontend, ["limit"]) | {"priority": TOP_PRIORITY}
 
 
-def _public_keycloak_paths(realm: str) -> str:
-    """Return a rule suffix that matches only Keycloak's application realm and static resources.
-
-    Path parameters, percent-encoding and backslashes are rejected, because Keycloak could interpret
-    them differently from Traefik.
-    """
-    return rf" && PathRegexp(`^/(realms/{re.escape(realm)}|resources)(/[^;%\\]*)?$`)"
+def _form_guard(services: Mapping[str, Service]) -> Document:
+    """Return the middlewares that let the users service reject a request to Keycloak's forms."""
+    if FORM_GUARD_SERVICE not in services:
+        return {}  # Traefik disables a router whose middleware is missing.
+    guard = {
+        "address": services[FORM_GUARD_SERVICE].url + FORM_GUARD_PATH,
+        # This keeps the client's IP address. The entry point removes it for untrusted proxies.
+        "trustForwardHeader": True,
+        "authRequestHeaders": ["Accept-Language", "Content-Type", "Content-Encoding"],
+        "forwardBody": True,
+        "maxBodySize": FORM_BYTES,
+        "maxResponseBodySize": FORM_BYTES,
+    }
+    return {
+        # A trusted proxy passes on a client's header, which would replace the request's own URI.
+        "original-uri": {"headers": {"customRequestHeaders": {"X-Forwarded-Uri": ""}}},
+        FORM_GUARD: {"forwardAuth": guard},
+    }
 
 
 def _admin_router(host: str, service: str) -> Document:
@@ -324,7 +349,6 @@ def _middlewares(services: Collection[str], average: int, burst: int) -> Documen
         "limit-uploads": {
             "rateLimit": {"average": average * UPLOADS_FACTOR, "burst": burst * UPLOADS_FACTOR}
         },
-        "limit-forms": {"rateLimit": {"average": 1, "period": FORMS_PERIOD, "burst": FORMS_BURST}},
         "in-flight": _in_flight_limit(burst),
         "in-flight-uploads": _in_flight_limit(burst * UPLOADS_FACTOR),
         "retry": {"retry": {"attempts": 3, "initialInterval": "100ms"}},

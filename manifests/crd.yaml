@@ -4449,8 +4449,8 @@ spec:
                         type: boolean
                         default: false
                       resetPasswordAllowed:
-                        description: Enable Keycloak's own password reset page, which has no rate limit.
-                          The users service always offers a rate-limited password reset.
+                        description: Enable Keycloak's own password reset page, which the bundled gateway
+                          does not expose. The users service always offers a rate-limited password reset.
                         type: boolean
                         default: false
                       verifyEmail:
@@ -4682,7 +4682,7 @@ spec:
                           default: []
                           x-kubernetes-list-type: set
                         redirectURIs:
-                          description: Allowed OAuth redirect URIs.
+                          description: Allowed OAuth redirect URIs. A path is relative to realm.applicationURL.
                           type: array
                           items:
                             type: string
@@ -4706,7 +4706,7 @@ spec:
                     - clientId
                   administrators:
                     description: Email addresses of the platform's administrators. An account gets the
-                      admin role once its address is verified and it has OTP. Removal revokes it.
+                      admin role while its address is verified and it has a second factor.
                     type: array
                     items:
                       type: string

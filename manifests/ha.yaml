@@ -546,7 +546,6 @@ spec:
       name: eventonight
       applicationURL: https://eventonight.example/
       loginTheme: eventonight
-      accountTheme: eventonight
       mail:
         host: smtp.eventonight.example
         port: 587
@@ -558,9 +557,10 @@ spec:
     - clientId: users-service
       secretRef: {name: users-client}
       directAccessGrants: true
+      redirectURIs: [/authorization]
       backchannelLogoutURL: http://notifications:9060/backchannel-logout
       serviceAccountRoles: [service]
-      realmManagementRoles: [manage-users, view-users, query-users, view-realm]
+      realmManagementRoles: [manage-users, view-users, query-users, view-realm, view-events]
     - clientId: events-service
       secretRef: {name: events-client}
       serviceAccountRoles: [service]

@@ -536,7 +536,6 @@ spec:
       name: eventonight
       applicationURL: http://localhost:8080/
       loginTheme: eventonight
-      accountTheme: eventonight
       passwordPolicy: length(8) and maxLength(255) and notUsername and notEmail and passwordBlacklist(common.txt)
       mail:
         host: 127.0.0.1
@@ -549,9 +548,10 @@ spec:
     - clientId: users-service
       secretRef: {name: users-client}
       directAccessGrants: true
+      redirectURIs: [/authorization]
       backchannelLogoutURL: http://127.0.0.1:9060/backchannel-logout
       serviceAccountRoles: [service]
-      realmManagementRoles: [manage-users, view-users, query-users, view-realm]
+      realmManagementRoles: [manage-users, view-users, query-users, view-realm, view-events]
     - clientId: events-service
       secretRef: {name: events-client}
       serviceAccountRoles: [service]

@@ -23,6 +23,7 @@ from services.users.gateways.keycloak import Keycloak
 from services.users.storage.accounts import MongoCounters, MongoReceipts, MongoUsers
 from services.users.storage.email_changes import MongoEmailChanges
 from services.users.storage.security_notices import MongoSecurityNotices
+from services.users.storage.sign_in_records import MongoSignInRecords
 from services.users.storage.teams import MongoTeams
 
 
@@ -48,8 +49,11 @@ async def delete(settings: Settings, name: str) -> str | None:
             receipts=Receipts(MongoReceipts(database), expected),
             throttle=Throttle(MongoCounters(database)),
             teams=MongoTeams(database),
-            security=MongoSecurityNotices(database),
-            email_changes=MongoEmailChanges(database),
+            security=[
+                MongoSecurityNotices(database),
+                MongoSignInRecords(database),
+                MongoEmailChanges(database),
+            ],
             moderation=build_account_lifecycle(context, settings, keycloak, moderation_key),
             outbox=context.outbox,
             intents=context.intents,

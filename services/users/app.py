@@ -34,10 +34,14 @@ from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
 from services.users.application.restore import AccountRecovery
+from services.users.application.security.credential_changes import CredentialChanges
 from services.users.application.security.deletion_requests import DeletionRequests
 from services.users.application.security.email_changes import EmailChanges
 from services.users.application.security.email_updates import EmailUpdates
+from services.users.application.security.form_guard import FormGuard
 from services.users.application.security.notices import SecurityNotices
+from services.users.application.security.second_factors import SecondFactors
+from services.users.application.security.sessions import Sessions
 from services.users.application.security.step_up import StepUp
 from services.users.application.security.team_policy import TeamPolicy
 from services.users.application.sign_in import SignInUseCases
@@ -49,7 +53,12 @@ from services.users.gateways.export_archive import ZipArchive
 from services.users.gateways.keycloak import Keycloak
 from services.users.gateways.operations import BrokerQueues, HttpServiceProbes
 from services.users.gateways.personal_data_sources import HttpPeers
-from services.users.http.api import API, ModerationDependencies, RouteDependencies
+from services.users.http.api import (
+    API,
+    ModerationDependencies,
+    RouteDependencies,
+    SignInDependencies,
+)
 from services.users.storage.accounts import (
     COLLECTION,
     INDEXES,
@@ -70,6 +79,7 @@ from services.users.storage.moderation import (
     MongoReports,
 )
 from services.users.storage.security_notices import NOTICE_INDEXES, MongoSecurityNotices
+from services.users.storage.sign_in_records import SIGN_IN_INDEXES, MongoSignInRecords
 from services.users.storage.teams import TEAM_INDEXES, MongoTeams
 
 MODERATION_KEY = "moderation"
@@ -104,6 +114,7 @@ def build(settings: Settings) -> Service:
     )
     use_cases = _build_use_cases(context, settings, keycloak, teams, lifecycle)
     email_changes = _build_email_changes(context, keycloak, lifecycle, use_cases.email_updates)
+    sign_in = _build_sign_in(context, keycloak, use_cases)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, use_cases),
@@ -117,6 +128,7 @@ def build(settings: Settings) -> Service:
                 use_cases,
                 email_changes=email_changes,
             ),
+            **sign_in,
             step_up=use_cases.step_up,
             security_notices=use_cases.security_notices,
             audit_log=use_cases.audit_log,
@@ -144,7 +156,8 @@ def build(settings: Settings) -> Service:
         checks={"keycloak": keycloak.ping},
         prepare=[moderation_key.prepare],
         jobs={
-            **use_cases.passwords.jobs,
+            "reset mails": use_cases.passwords.send_resets,
+            "credential changes": sign_in["credential_changes"].run,
             "scheduled deletions": use_cases.deletion_requests.run,
             "measure expiry": moderation_jobs.run_expiry,
             "moderation backlog": moderation_jobs.run_monitor,
@@ -157,6 +170,7 @@ def build(settings: Settings) -> Service:
             **AUDIT_INDEXES,
             **NOTICE_INDEXES,
             **EMAIL_CHANGE_INDEXES,
+            **SIGN_IN_INDEXES,
         },
         memberships=teams,
         recovery_handlers=use_cases.recovery_handlers(),
@@ -286,6 +300,25 @@ def _build_email_changes(
     )
 
 
+def _build_sign_in(
+    context: PictureContext, keycloak: Keycloak, use_cases: UseCases
+) -> SignInDependencies:
+    records = MongoSignInRecords(context.database)
+    return SignInDependencies(
+        second_factors=SecondFactors(
+            accounts=keycloak,
+            intents=context.intents,
+            outbox=context.outbox,
+            transaction=context.database.transaction,
+        ),
+        login_sessions=Sessions(accounts=keycloak, records=records),
+        form_guard=FormGuard(
+            users=MongoUsers(context.database), records=records, throttle=use_cases.sign_in.throttle
+        ),
+        credential_changes=CredentialChanges(accounts=keycloak, notices=use_cases.security_notices),
+    )
+
+
 def _build_invitations(context: PictureContext, contacts: Contacts) -> InvitationUseCases:
     return InvitationUseCases(
         teams=MongoTeams(context.database),
@@ -376,6 +409,7 @@ def _build_use_cases(
         transaction=database.transaction,
         urls=urls,
         throttle=throttle,
+        records=MongoSignInRecords(database),
     )
     step_up = StepUp(users=users, accounts=keycloak, throttle=throttle)
     passwords = PasswordUseCases(
@@ -385,6 +419,8 @@ def _build_use_cases(
         throttle=throttle,
         step_up=step_up,
         reset_requests=reset_requests,
+        outbox=context.outbox,
+        transaction=database.transaction,
         verify_new_accounts=settings.send_verification,
     )
     profile_deletion = ProfileDeletion(
@@ -395,8 +431,7 @@ def _build_use_cases(
         receipts=receipts,
         throttle=throttle,
         teams=MongoTeams(database),
-        security=MongoSecurityNotices(database),
-        email_changes=email_changes,
+        security=[MongoSecurityNotices(database), MongoSignInRecords(database), email_changes],
         moderation=moderation,
     )
     account_deletion = AccountDeletion(
@@ -446,7 +481,7 @@ def _build_use_cases(
         users=users,
         accounts=keycloak,
         teams=teams,
-        security=security_notices,
+        security=[security_notices, MongoSignInRecords(database)],
         moderation=moderation,
         peers=peers,
         archive=ZipArchive,

@@ -178,7 +178,7 @@ def test_all_gateway_responses_have_security_headers(tmp_path: Path, upstream: s
                 (HOST, "/api/users/x"),
                 (HOST, "/api/none"),
                 (f"media.{HOST}", "/x"),
-                (f"auth.{HOST}", "/realms/eventonight"),
+                (f"auth.{HOST}", "/resources/x"),
                 (f"auth.{HOST}", "/admin"),
                 ("elsewhere.test", "/"),
             ):
@@ -212,9 +212,30 @@ def test_keycloak_admin_paths_are_blocked(default_gateway: Gateway, path: str) -
     assert status in {400, 404}, body
 
 
+CLOSED_REALM_PATHS = [
+    *(
+        "account",
+        "account/credentials",
+        "clients-registrations/default",
+        "device",
+        "broker/x/login",
+    ),
+    *("protocol/openid-connect/token", "protocol/openid-connect/userinfo", "protocol/saml"),
+    *("login-actions/reset-credentials", "login-actions/registration"),
+    *("login-actions/authenticate/", "login-actions/authenticate;x"),
+]
+
+
+@pytest.mark.system
+@pytest.mark.parametrize("path", CLOSED_REALM_PATHS)
+def test_unused_realm_paths_are_blocked(default_gateway: Gateway, path: str) -> None:
+    path = f"/realms/eventonight/{path}"
+    assert default_gateway.get(path, f"auth.{HOST}")[0] == 404
+    assert default_gateway.post(path, f"auth.{HOST}") == 404
+
+
 PUBLIC_PATHS = [
-    "/realms/eventonight",
-    "/realms/eventonight/account",
+    "/realms/eventonight/login-actions/authenticate?tab_id=1",
     "/realms/eventonight/.well-known/openid-configuration",
     "/realms/eventonight/protocol/openid-connect/auth?redirect_uri=http%3A%2F%2Fx%2Fadmin",
     "/realms/eventonight/login-actions/action-token?key=a.b.c",
@@ -288,7 +309,7 @@ def test_realm_name_is_escaped_in_route_regex() -> None:
         )
         return str(document["http"]["routers"]["auth"]["rule"])
 
-    assert r"realms/a\.b|resources" in rule("a.b")
+    assert r"/realms/a\.b/" in rule("a.b")
 
 
 def test_gateway_idle_timeout_is_shorter_than_service_timeout() -> None:
@@ -319,17 +340,6 @@ def test_cors_allows_all_methods_of_notifications_service() -> None:
     headers = document["http"]["middlewares"]["cors-credentials"]["headers"]
     methods = {route.method for route in routes.of("notifications", routes.app("notifications"))}
     assert {"DELETE", "PUT"} <= methods <= set(headers["accessControlAllowMethods"])
-
-
-@pytest.mark.system
-def test_keycloak_login_rate_limit_persists_after_short_pause(default_gateway: Gateway) -> None:
-    def guesses() -> list[int]:
-        path = "/realms/eventonight/login-actions/authenticate"
-        return [default_gateway.post(path, f"auth.{HOST}") for _ in range(traefik.FORMS_BURST + 5)]
-
-    assert guesses() == [200] * traefik.FORMS_BURST + [429] * 5
-    time.sleep(5)
-    assert set(guesses()) == {429}
 
 
 @pytest.mark.system

@@ -1,16 +1,14 @@
 """Real-time notifications on the running stack, directly and through the gateway."""
 
-import asyncio
 from collections.abc import AsyncIterator
 from typing import NamedTuple
 
 import pytest
 
-from client import PASSWORD, Client, Person, eventually, random_ip_header
-from hostile.keycloak_admin import Keycloak
+from client import PASSWORD, Client, Person, eventually
 from in_process.backend import Backend
 from realtime_client import RealtimeClient, connected_client
-from services.kit.storage.mongo import Mongo
+from security.keycloak_pages import reset_password
 
 ORIGIN = "http://app.example:3000"
 
@@ -164,27 +162,7 @@ async def test_sockets_close_when_their_login_session_ends(
 async def test_password_reset_closes_sockets_of_earlier_sessions(
     product: Client, users: ConnectedUsers
 ) -> None:
-    person = users.member
-    # Password times have whole seconds, so a password set in the request's second counts as reset.
-    await asyncio.sleep(1)
-    body = {"email": users.member.email}
-    response = await product.users(
-        "POST", "/password/forgotten", json=body, headers=random_ip_header()
-    )
-    assert response.status_code == 202, response.text
-    mongo = Mongo(product.servers.environment("users")["MONGO_URL"], service="test")
-    keycloak = Keycloak(product, product.http)
-    path = "eventonight/users"
-    (account,) = await keycloak.call("GET", f"{path}?exact=true&email={person.email}")
-
-    async def is_reset_pending() -> bool:
-        return await mongo["pending_password_resets"].find_one({"_id": account["id"]}) is not None
-
-    await eventually(is_reset_pending)
-    await mongo.close()
-    # Reset the password as Keycloak's form does when "sign out other devices" is unchecked.
-    new = {"type": "password", "value": "third-horse-9!", "temporary": False}
-    await keycloak.call("PUT", f"{path}/{account['id']}/reset-password", new)
+    await reset_password(product, users.member, "third-horse-9!")
     await eventually(lambda: _refused(users.member_socket))
     assert users.organizer_socket.connect_error is None
 

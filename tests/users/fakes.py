@@ -29,7 +29,12 @@ from services.users.application.models import (
     Tokens,
 )
 from services.users.application.receipts import Receipt, Report
-from services.users.application.security.models import EmailChange, SecondFactor
+from services.users.application.security.models import (
+    CredentialChange,
+    EmailChange,
+    LoginSession,
+    SecondFactor,
+)
 from services.users.application.team_models import Member
 from services.users.application.throttle import Limit
 from services.users.domain import Registration, User, sign_in_name
@@ -77,16 +82,6 @@ class NoTeams:
             yield line
 
 
-class NoNotices:
-    """Stands in for the security notices. tests/security covers them on MongoDB."""
-
-    async def erase(self, user_id: str) -> None:
-        pass
-
-    def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        return NoTeams().export(user_id)
-
-
 class NoEmailChanges:
     """Stands in for the changes of email address. tests/security covers them on MongoDB."""
 
@@ -132,7 +127,6 @@ class Users:
     def __init__(self, database: Database) -> None:
         self._rows: Table[User] = Table(database)
         self._password_changes: Table[PasswordChange] = Table(database)
-        self._resets: Table[int] = Table(database)
         self._handles: Table[bool] = Table(database)
 
     async def get(self, user_id: str) -> User | None:
@@ -172,16 +166,6 @@ class Users:
 
     async def password_change(self, user_id: str) -> PasswordChange | None:
         return self._password_changes.get(user_id)
-
-    async def add_pending_reset(self, subject: str, since: int, seconds: int) -> None:
-        del seconds
-        self._resets.setdefault(subject, since)
-
-    async def pending_resets(self) -> Mapping[str, int]:
-        return dict(self._resets)
-
-    async def remove_pending_reset(self, subject: str) -> None:
-        self._resets.pop(subject, None)
 
     async def remove(self, user_id: str) -> bool:
         self._password_changes.pop(user_id, None)
@@ -239,6 +223,7 @@ class Accounts(Remote):
         self.role_members: dict[str, list[str]] = {}
         self.mails: list[tuple[str, str]] = []
         self.devices: list[Device | None] = []
+        self.changes: list[CredentialChange] = []
         self.locked = False
 
     def _now(self) -> int:
@@ -331,8 +316,15 @@ class Accounts(Remote):
         await self._wrote()
 
     async def sign_in(
-        self, username: str, password: str, otp: str = "", device: Device | None = None
+        self,
+        username: str,
+        password: str,
+        otp: str = "",
+        device: Device | None = None,
+        *,
+        skips_passkey: bool = False,
     ) -> Tokens:
+        del skips_passkey  # tests/security covers passkeys on Keycloak.
         await self._called()
         self.devices.append(device)
         name = sign_in_name(username)
@@ -378,10 +370,9 @@ class Accounts(Remote):
             raise InvalidError("refreshToken: invalid or expired", field="refreshToken")
         return self._tokens(self.accounts[identity.subject], identity.session, issued_at)
 
-    async def sign_out(self, token: str, *, account_page: bool = False) -> None:
-        del account_page  # The fake has no account console.
+    async def sign_out(self, token: str, *, keep: str = "") -> None:
         await self._called()
-        if token in self._issued:
+        if token in self._issued and self._issued[token][0].session != keep:
             identity = self._issued[token][0]
             if await self.has_session(identity.subject, identity.session):
                 self.accounts[identity.subject].sessions.remove(identity.session)
@@ -401,6 +392,31 @@ class Accounts(Remote):
             factor for factor in account.second_factors if factor.id != credential_id
         ]
         await self._wrote()
+
+    def authorization_url(self, *_: str | None) -> str:
+        return "http://auth.test/"
+
+    async def redeem_code(self, *_: str) -> Tokens:
+        raise UnauthenticatedError("code: the fake has no sign-in page", field="code")
+
+    async def credential_changes(self, since: datetime) -> AsyncIterator[CredentialChange]:
+        await self._called()
+        for change in self.changes:
+            if change.occurred_at >= since:
+                yield change
+
+    async def sessions(self, subject: str) -> list[LoginSession]:
+        await self._called()
+        now = self._clock()
+        return [
+            LoginSession(id=session, ip_address="", started_at=now, used_at=now)
+            for session in self.accounts[subject].sessions
+        ]
+
+    async def revoke_session(self, session: str) -> None:
+        await self._called()
+        for account in self.accounts.values():
+            account.sessions = [active for active in account.sessions if active != session]
 
     async def has_session(self, subject: str, session: str) -> bool:
         await self._called()

@@ -75,6 +75,29 @@ async def _renew_session(scene: Scene, _: RouteCase) -> Call:
     return _browser_call(scene, "/session", scene.owner.refresh)
 
 
+@request("users POST /session/authorization")
+async def _start_authorization(scene: Scene, route_case: RouteCase) -> Call:
+    return _browser_call(scene, route_case.path, language="it")
+
+
+@request("users PUT /session/authorization")
+async def _complete_authorization(scene: Scene, route_case: RouteCase) -> Call:
+    return _browser_call(scene, route_case.path, code="x")
+
+
+@request("users DELETE /security/second-factors/{factor_id}")
+@request("users DELETE /security/sessions/{session_id}")
+async def _unknown_credential(_: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(factor_id="x", session_id="x"))
+
+
+@request("users DELETE /security/sessions")
+async def _end_other_sessions(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(
+        route_case.path, caller=await scene.client.register() if route_case.allowed else None
+    )
+
+
 @request("users DELETE /session")
 async def _end_session(scene: Scene, route_case: RouteCase) -> Call:
     """Delete a new session, so that the owner's main session stays active."""

@@ -10,6 +10,7 @@ import pytest
 from client import PASSWORD, Client, Person, eventually, random_ip_header
 from eventonight_operator.systems.keycloak.texts import HEADING, LOCALES, PAGE_TEXTS, texts
 from hostile.keycloak_admin import Keycloak
+from security.keycloak_pages import Browser
 
 # A phrase from the verification email, by language.
 PHRASES = {
@@ -102,22 +103,7 @@ async def test_first_mail_is_in_the_language_of_the_registration(
 async def test_keycloak_pages_use_informal_pronouns(product: Client, language: str) -> None:
     overrides = texts(language, None)
     assert [text for text in overrides.values() if re.search(FORMAL[language], text)] == []
-    path = f"/resources/eventonight/account/{language}"
-    account = (await product.gateway("GET", path, host="auth")).json()
-    served = {entry["key"]: entry["value"] for entry in account}
-    assert served.items() >= PAGE_TEXTS[language].items()
-    site = product.servers.setup.paths.host
-    sign_in = {
-        "client_id": "account-console",
-        "response_type": "code",
-        "scope": "openid",
-        "code_challenge_method": "S256",
-        "code_challenge": "x" * 43,
-        "redirect_uri": f"http://auth.{site}/realms/eventonight/account/",
-    }
-    options: dict[str, Any] = {"params": sign_in, "headers": {"Accept-Language": language}}
-    path = "/realms/eventonight/protocol/openid-connect/auth"
-    page = await product.gateway("GET", path, host="auth", **options)
+    page = await Browser(product).start(language=language)
     assert PAGE_TEXTS[language]["loginAccountTitle"] in page.text
 
 

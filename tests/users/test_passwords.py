@@ -2,10 +2,8 @@
 
 import asyncio
 import dataclasses
-import hmac
 import json
 import re
-import time
 import unicodedata
 import uuid
 from collections.abc import AsyncIterator
@@ -18,6 +16,7 @@ from client import PASSWORD, Client, Person, eventually, random_ip_header
 from eventonight_operator.runtime import ca_bundles
 from hostile import forgeries
 from hostile.keycloak_admin import Keycloak
+from security.keycloak_pages import one_time_code
 from services.users import domain
 from services.users.application.throttle import MAILS_PER_IP, MAILS_PER_RECIPIENT
 from services.users.gateways.keycloak import MAX_INDIVIDUAL_REVOCATIONS
@@ -123,7 +122,7 @@ async def test_password_set_directly_in_keycloak_invalidates_refresh_tokens(
     assert await refresh(product, (await sign_in(product, person.username))["refreshToken"]) == 200
 
 
-async def test_sign_in_with_required_action_returns_403_with_account_url(
+async def test_sign_in_with_required_action_returns_403(
     product: Client, keycloak: Keycloak
 ) -> None:
     person = await product.register()
@@ -135,7 +134,7 @@ async def test_sign_in_with_required_action_returns_403_with_account_url(
         body = {"username": person.username, "password": NEW_PASSWORD}
         response = await product.users("POST", "/login", json=body)
         assert response.status_code == 403, response.text
-        assert "/realms/eventonight/account" in response.text
+        assert "complete the account setup" in response.text
 
 
 async def with_second_factor(keycloak: Keycloak, secret: str) -> str:
@@ -159,15 +158,6 @@ async def with_second_factor(keycloak: Keycloak, secret: str) -> str:
     role = await keycloak.call("GET", f"{REALM}/roles/member")
     await keycloak.call("POST", f"{REALM}/users/{row['id']}/role-mappings/realm", [role])
     return name
-
-
-def one_time_code(secret: str) -> str:
-    """Return the current TOTP code (RFC 6238)."""
-    counter = int(time.time() // 30).to_bytes(8, "big")
-    digest = hmac.digest(secret.encode(), counter, "sha1")
-    start = digest[-1] & 15
-    number = int.from_bytes(digest[start : start + 4], "big") & 0x7FFFFFFF
-    return f"{number % 1_000_000:06}"
 
 
 async def test_account_with_a_second_factor_signs_in_with_its_code(
@@ -246,28 +236,6 @@ async def test_profile_email_syncs_from_keycloak_on_sign_in_and_refresh(
     await set_keycloak_email(addresses[1])
     assert await refresh(product, person.refresh) == 200
     assert await profile_names() == (addresses[1], person.username)
-
-
-async def test_account_console_cannot_change_email_name_or_locale(
-    product: Client, keycloak: Keycloak
-) -> None:
-    person = await product.register()
-    login = await keycloak.add_client(
-        REALM, directAccessGrantsEnabled=True, serviceAccountsEnabled=False
-    )
-    form = {**login, "grant_type": "password", "username": person.username, "password": PASSWORD}
-    token = (await keycloak.token(REALM, **form))["access_token"]
-    url = f"{keycloak.base}/realms/{REALM}/account"
-    headers = {"Authorization": f"Bearer {token}", "Accept": "application/json"}
-    before = (await product.http.get(url, headers=headers)).json()
-    for field in ("email", "username", "firstName", "lastName"):
-        body = {**before, field: f"x{uuid.uuid4().hex[:8]}@example.com"}
-        await product.http.post(url, json=body, headers=headers)
-        after = (await product.http.get(url, headers=headers)).json()
-        assert after.get(field) == before.get(field), field
-    body = {**before, "attributes": {**before.get("attributes", {}), "locale": ["de"]}}
-    await product.http.post(url, json=body, headers=headers)
-    assert (await account(keycloak, person.username))["attributes"]["locale"] == ["en"]
 
 
 async def test_reset_emails_are_limited_without_revealing_accounts(product: Client) -> None:

@@ -33,13 +33,12 @@ from services.users.application.throttle import (
 )
 from services.users.gateways.keycloak import Keycloak
 from services.users.storage import accounts as storage
-from services.users.storage.accounts import MongoCounters, MongoUsers
+from services.users.storage.accounts import MongoCounters
 
 Body = dict[str, str]
 FORMS: Final = ("NFC", "NFD", "NFKC", "NFKD")
 OWNER_IP = "198.51.100.7"
 ATTACKER_IP = "203.0.113.9"
-FIREFOX = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0"
 
 
 def registration_body(**fields: str) -> Body:
@@ -139,7 +138,7 @@ async def sign_in(product: Client, name: str, password: str, address: str) -> ht
     ("address", "noted"),
     [("192.168.7.7", "192.168.7.7"), ("fec0:0:7:8::/64", "fec0:0:7:8::")],
 )
-async def test_keycloak_session_records_client_ip_and_user_agent(
+async def test_keycloak_session_records_client_ip(
     with_realm: Servers, address: str, noted: str
 ) -> None:
     environment = with_realm.environment("users")
@@ -147,22 +146,18 @@ async def test_keycloak_session_records_client_ip_and_user_agent(
     login = ConfidentialClient(environment["CLIENT_ID"], environment["CLIENT_SECRET"])
     base = environment["KEYCLOAK_URL"]
     realm = environment["KEYCLOAK_REALM"]
-    browsers = set()
-
-    async def note(request: httpx.Request) -> None:
-        browsers.add(request.headers["User-Agent"])
-
-    async with httpx.AsyncClient(event_hooks={"request": [note]}) as http:
+    async with httpx.AsyncClient() as http:
         tokens = ServiceTokens(f"{base}/realms/{realm}", login, http)
         issuer = "https://auth.test"  # Client IPs are forwarded only for an HTTPS issuer.
-        accounts = Keycloak(base, realm, issuer=issuer, login=login, tokens=tokens, client=http)
+        accounts = Keycloak(
+            base, realm, issuer=issuer, redirect_uri="", login=login, tokens=tokens, client=http
+        )
         subject = await accounts.create(
             domain.registration(name, f"{name}@example.com", PASSWORD, "member"), name
         )
-        await accounts.sign_in(name, PASSWORD, device=Device(address, FIREFOX))
+        await accounts.sign_in(name, PASSWORD, device=Device(address))
         [session] = (await accounts.export(subject))["sessions"]
     assert session["address"] == noted
-    assert FIREFOX in browsers
 
 
 async def test_sign_in_succeeds_after_failures_below_threshold(product: Client) -> None:
@@ -298,13 +293,6 @@ async def test_shared_ip_limit_uses_fixed_window_and_exempts_known_users(
         pass
     with pytest.raises(TooManyRequestsError):
         await throttle.attempt("stranger", OWNER_IP).__aenter__()
-
-
-async def test_second_reset_email_preserves_earliest_send_time(database: Mongo) -> None:
-    users = MongoUsers(database)
-    for since in (1_000, 2_000):
-        await users.add_pending_reset("subject", since, 600)
-    assert await users.pending_resets() == {"subject": 1_000}
 
 
 async def test_claimed_reset_request_is_reclaimed_after_timeout_until_expiry(

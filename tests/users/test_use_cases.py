@@ -1,7 +1,6 @@
 """Tests of the users service's use cases with fakes: errors, messages and crash recovery."""
 
 import asyncio
-import time
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime
 from typing import Any
@@ -49,7 +48,7 @@ from services.users.application.mail_recipients import Contacts
 from services.users.application.models import AVATAR, AccountRecord, Device, Tokens
 from services.users.application.password_check_queue import MAX_CHECKS_PER_IP
 from services.users.application.passwords import MAX_WAITING, PasswordUseCases
-from services.users.application.ports import DueDeletions, EmailChangeStore, Teams
+from services.users.application.ports import DueDeletions, EmailChangeStore, SignInRecords, Teams
 from services.users.application.profiles import Change, ProfileUseCases, PublicUrls
 from services.users.application.receipts import MAX_KINDS, RECEIPT_RETENTION
 from services.users.application.receipts import Receipts as ReceiptUseCases
@@ -73,7 +72,6 @@ from users.fakes import (
     KeycloakAccount,
     NoEmailChanges,
     NoModeration,
-    NoNotices,
     NoTeams,
     Peers,
     Receipts,
@@ -111,7 +109,7 @@ class Context:
             users=self.users,
             accounts=self.keycloak,
             teams=NoTeams(),
-            security=NoNotices(),
+            security=[],
             peers=self.peers,
             archive=self._archive,
             read_audit=ReadAudit(outbox=self.outbox, transaction=transaction),
@@ -136,6 +134,7 @@ class Context:
             transaction=transaction,
             urls=urls,
             throttle=throttle,
+            records=Mock(SignInRecords),
         )
         self.step_up = StepUp(users=self.users, accounts=self.keycloak, throttle=throttle)
         self.passwords = PasswordUseCases(
@@ -145,6 +144,8 @@ class Context:
             throttle=throttle,
             step_up=self.step_up,
             reset_requests=ResetRequests(),
+            outbox=self.outbox,
+            transaction=transaction,
             verify_new_accounts=verify_new_accounts,
         )
         self.profile_deletion = ProfileDeletion(
@@ -156,8 +157,7 @@ class Context:
             receipts=self.receipts,
             throttle=throttle,
             teams=NoTeams(),
-            security=NoNotices(),
-            email_changes=NoEmailChanges(),
+            security=[],
         )
         self.deletion = AccountDeletion(
             moderation=NoModeration(),
@@ -904,23 +904,6 @@ async def test_password_reset_limit_is_the_same_with_and_without_an_account(
         errors.add((error.value.message, error.value.retry_after))
     assert len(errors) == 1
     assert await sent_resets(context) == [("reset", "anna@example.com")] * MAILS_PER_RECIPIENT
-
-
-@pytest.mark.parametrize("answers_too_late", [False, True])
-async def test_completed_password_reset_revokes_older_sessions(
-    context: Context, *, answers_too_late: bool
-) -> None:
-    await context.register()
-    context.keycloak.loses_responses = answers_too_late
-    (subject,) = context.keycloak.accounts
-    account = context.keycloak.accounts[subject]
-    await context.passwords.request_reset("anna@example.com", ADDRESS)
-    await sent_resets(context)
-    await context.passwords.poll_resets_once()
-    assert account.sessions
-    account.changed_at = int(time.time()) + 1
-    await context.passwords.poll_resets_once()
-    assert account.sessions == []
 
 
 async def test_password_reset_requests_are_limited_per_ip(context: Context) -> None:

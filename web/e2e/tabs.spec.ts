@@ -141,24 +141,6 @@ test("a long word causes no horizontal scrolling on a phone", async () => {
   }
 });
 
-test("the Keycloak account page links to the app and is signed out with the app", async () => {
-  await secondTab.goto("/en/settings/security");
-  await secondTab.getByRole("link", { name: "Manage account security" }).click();
-  await secondTab.locator("#username").fill(`organization-tabs-${runId}`);
-  await secondTab.locator("#password").fill(PASSWORD);
-  await secondTab.keyboard.press("Enter");
-  const logo = secondTab.getByRole("banner").getByRole("link");
-  await expect(logo).toBeVisible();
-  await expect(secondTab).toHaveTitle("EvenToNight");
-  const accountPage = secondTab.url();
-  await logo.click();
-  await secondTab.getByRole("button", { name: "Your account" }).click();
-  await secondTab.getByRole("button", { name: "Sign out" }).click();
-  await expect(secondTab.getByRole("link", { name: "Sign in" }).first()).toBeVisible();
-  await secondTab.goto(accountPage);
-  await expect(secondTab.locator("#password")).toBeVisible();
-});
-
 test("a draft preview is hidden when its owner signs out", async ({ browser }) => {
   const page = await signUp(browser, "Organization", `draft-${runId}`);
   await page.getByRole("link", { name: "Create your first event" }).click();

@@ -269,6 +269,12 @@ export const pages: RouteRecordRaw[] = [
     meta: forAccount,
   },
   { path: "sign-in", name: "signIn", component: () => import("@/users/sign-in/SignInPage.vue") },
+  {
+    path: "authorization",
+    name: "authorization",
+    component: () => import("@/users/security/AuthorizationPage.vue"),
+    meta: { uninterrupted: true },
+  },
   { path: "sign-up", name: "signUp", component: () => import("@/users/sign-in/SignUpPage.vue") },
   {
     path: "forgotten-password",

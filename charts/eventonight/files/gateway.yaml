@@ -442,16 +442,17 @@ dynamic:
         - limit
         - home
       auth-forms:
-        rule: Host(`auth.@HOST@`) && PathRegexp(`^/(realms/@REALM@|resources)(/[^;%\\]*)?$`) && Method(`POST`) && PathRegexp(`/(login-actions/|protocol/openid-connect/token)`)
+        rule: Host(`auth.@HOST@`) && PathRegexp(`^/realms/@REALM@/login-actions/(authenticate|required-action)$`)
         service: auth
         entryPoints:
         - web
         middlewares:
         - security-headers
-        - cors
-        - limit-forms
+        - limit
+        - original-uri
+        - form-guard
       auth:
-        rule: Host(`auth.@HOST@`) && PathRegexp(`^/(realms/@REALM@|resources)(/[^;%\\]*)?$`)
+        rule: Host(`auth.@HOST@`) && Method(`GET`) && PathRegexp(`^(/realms/@REALM@/(\.well-known/openid-configuration|protocol/openid-connect/(auth|certs)|login-actions/(action-token|restart|detached-info))|/resources/[^;%\\]*)$`)
         service: auth
         entryPoints:
         - web
@@ -546,11 +547,6 @@ dynamic:
         rateLimit:
           average: 5
           burst: 5
-      limit-forms:
-        rateLimit:
-          average: 1
-          period: 10m
-          burst: 20
       in-flight:
         inFlightReq:
           amount: 1
@@ -649,6 +645,21 @@ dynamic:
       prefix-payments:
         addPrefix:
           prefix: /pay
+      original-uri:
+        headers:
+          customRequestHeaders:
+            X-Forwarded-Uri: ''
+      form-guard:
+        forwardAuth:
+          address: http://users:9000/internal/sign-in-forms
+          trustForwardHeader: true
+          authRequestHeaders:
+          - Accept-Language
+          - Content-Type
+          - Content-Encoding
+          forwardBody: true
+          maxBodySize: 65536
+          maxResponseBodySize: 65536
     services:
       users:
         loadBalancer:

@@ -544,6 +544,8 @@ identity:
     secretRef:
       name: users-client
     directAccessGrants: true
+    redirectURIs:
+    - /authorization
     backchannelLogoutURL: http://notifications:9060/backchannel-logout
     serviceAccountRoles:
     - service
@@ -552,6 +554,7 @@ identity:
     - view-users
     - query-users
     - view-realm
+    - view-events
   - clientId: events-service
     secretRef:
       name: events-client

@@ -20,14 +20,12 @@
 {{- $_ := set $http.services.payments.loadBalancer "servers" (list (dict "url" .Values.payments.url)) }}
 {{- end }}
 {{- /*
-Limits in the generated file are multipliers of the Helm values, unless they have a period.
+Limits in the generated file are multipliers of the Helm values.
 */}}
 {{- range $http.middlewares }}
 {{- with .rateLimit }}
-{{- if not .period }}
 {{- $_ := set . "average" (mul .average $v.requestsPerSecond) }}
 {{- $_ := set . "burst" (mul .burst $v.burst) }}
-{{- end }}
 {{- end }}
 {{- with .inFlightReq }}
 {{- $_ := set . "amount" (mul .amount $v.burst) }}

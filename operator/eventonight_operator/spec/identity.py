@@ -157,8 +157,8 @@ class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
     reset_password_allowed: Annotated[
         bool,
         Meta(
-            description="Enable Keycloak's own password reset page, which has no rate limit. The "
-            "users service always offers a rate-limited password reset."
+            description="Enable Keycloak's own password reset page, which the bundled gateway does "
+            "not expose. The users service always offers a rate-limited password reset."
         ),
     ] = False
     verify_email: Annotated[
@@ -228,7 +228,11 @@ class Client(Camel, frozen=True, kw_only=True, rename="camel"):
         Meta(max_length=16, description="realm-management roles of the client's service account."),
     ] = field(default_factory=list)
     redirect_uris: Annotated[
-        list[RedirectUri], Meta(max_length=16, description="Allowed OAuth redirect URIs.")
+        list[RedirectUri],
+        Meta(
+            max_length=16,
+            description="Allowed OAuth redirect URIs. A path is relative to realm.applicationURL.",
+        ),
     ] = field(name="redirectURIs", default_factory=list)
     backchannel_logout_url: (
         Annotated[
@@ -260,7 +264,7 @@ class Identity(Camel, frozen=True, kw_only=True, rename="camel"):
             Meta(
                 max_length=MAX_ADMINISTRATORS,
                 description="Email addresses of the platform's administrators. An account gets the "
-                "admin role once its address is verified and it has OTP. Removal revokes it.",
+                "admin role while its address is verified and it has a second factor.",
             ),
         ]
         | None

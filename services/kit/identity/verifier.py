@@ -22,6 +22,8 @@ MAX_CACHED_TOKENS = 10_000
 TOKEN_BYTES = 8_192
 ALGORITHM = "RS256"
 LEEWAY_SECONDS = 5.0
+# The `amr` values for a one-time or recovery code, and for a passkey.
+SECOND_FACTOR_METHODS = frozenset({"otp", "pop"})
 # The event type that identifies a logout token (OpenID Connect Back-Channel Logout 1.0, 2.4).
 LOGOUT_EVENT = "http://schemas.openid.net/event/backchannel-logout"
 
@@ -151,7 +153,7 @@ class Identity(msgspec.Struct, frozen=True):
         if ADMIN not in self.roles or self.user_id is None:
             raise ForbiddenError("administrators only")
         if not self.has_second_factor:
-            message = "set up two-factor authentication, then sign in again with a one-time code"
+            message = "set up two-factor authentication, then sign in again with it"
             raise ForbiddenError(message, code="second-factor-required")
 
     def as_user(self) -> str:
@@ -330,7 +332,7 @@ class TokenVerifier:
             claims.sid,
             claims.iat,
             claims.email_verified,
-            has_second_factor="otp" in claims.amr,
+            has_second_factor=not SECOND_FACTOR_METHODS.isdisjoint(claims.amr),
             email=claims.email,
         )
 

@@ -1,6 +1,6 @@
 """Deletes an account: first the profile in MongoDB, then the Keycloak account."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -27,8 +27,7 @@ class ProfileDeletion:
     receipts: Receipts
     throttle: Throttle
     teams: TeamData
-    security: SecurityData
-    email_changes: SecurityData
+    security: Sequence[SecurityData]
     moderation: ModerationData
 
     async def delete_profile(self, user_id: str, subject: str = "") -> str:
@@ -52,8 +51,8 @@ class ProfileDeletion:
             for member in await self.teams.memberships(user_id):
                 await record_departure(self.outbox, member)
             await self.teams.erase(user_id, user.account.email)
-            await self.security.erase(user_id)
-            await self.email_changes.erase(user_id)
+            for data in self.security:
+                await data.erase(user_id)
             await self.moderation.erase(user)
             await self.throttle.delete_known_addresses(user_id)
             await self.intents.open(REMOVAL, user_id, account=subject)

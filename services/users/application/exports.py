@@ -81,10 +81,10 @@ class TeamExport(Protocol):
 
 
 class SecurityExport(Protocol):
-    """The source of a user's security notices."""
+    """The source of a user's security notices or sign-in records."""
 
     def export(self, user_id: str) -> AsyncIterator[ExportLine]:
-        """Yield the notices that a user was sent."""
+        """Yield one section with its items."""
         ...
 
 
@@ -97,7 +97,7 @@ class Exports:
         users: Users,
         accounts: Accounts,
         teams: TeamExport,
-        security: SecurityExport,
+        security: Sequence[SecurityExport],
         moderation: ModerationData,
         peers: Peers,
         archive: Callable[[], Archive],
@@ -216,8 +216,9 @@ class Exports:
         verified_email = record.email if record and record.is_verified else None
         async for line in self._teams.export(user_id, verified_email):
             yield line
-        async for line in self._security.export(user_id):
-            yield line
+        for source in self._security:
+            async for line in source.export(user_id):
+                yield line
         if user is not None:
             async for line in self._moderation.export(user_id):
                 yield line

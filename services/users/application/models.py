@@ -28,12 +28,14 @@ class Claims(msgspec.Struct, frozen=True, kw_only=True):
         session: Keycloak's session ID.
         username: the username in lower case.
         email: the account's email address.
+        methods: the second factors of the sign-in (``amr``).
     """
 
     subject: str = msgspec.field(name="sub")
     session: str = msgspec.field(name="sid", default="")
     username: str = msgspec.field(name="preferred_username", default="")
     email: str = ""
+    methods: tuple[str, ...] = msgspec.field(name="amr", default=())
 
 
 class Tokens(msgspec.Struct, frozen=True):
@@ -59,7 +61,7 @@ class Tokens(msgspec.Struct, frozen=True):
 
 
 class Device(msgspec.Struct, frozen=True):
-    """The IP address and browser of a sign-in, which Keycloak shows in the user's session list."""
+    """The IP address and browser of a sign-in, for the user's list of sessions."""
 
     address: str
     user_agent: str = ""

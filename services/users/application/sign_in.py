@@ -1,8 +1,9 @@
 """Registration, sign-in, token refresh and sign-out, with recovery after crashes."""
 
+import secrets
 import uuid
 from collections.abc import AsyncIterator, Mapping
-from contextlib import AsyncExitStack, asynccontextmanager
+from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -14,8 +15,10 @@ from services.contracts.errors import (
     UnauthenticatedError,
     UnavailableError,
 )
+from services.contracts.languages import language_or_default
 from services.contracts.messages import UserCreated, UserUpdated
 from services.kit.identity.verifier import Identity
+from services.kit.runtime import security_log
 from services.kit.storage.ports import Intents, Outbox, Transaction
 from services.users import domain
 from services.users.application.models import (
@@ -30,14 +33,17 @@ from services.users.application.ports import (
     Accounts,
     ModerationData,
     NameReservations,
+    SignInRecords,
     Users,
     Verifier,
 )
 from services.users.application.profiles import PublicUrls
-from services.users.application.throttle import Throttle
+from services.users.application.security.models import AddedFactor
+from services.users.application.throttle import Throttle, unknown_account
 from services.users.domain import Registration, User
 
 TAKEN = "the username or the e-mail address is taken"
+VERIFIER_BYTES = 32
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,6 +58,7 @@ class SignInUseCases:
     transaction: Transaction
     urls: PublicUrls
     throttle: Throttle
+    records: SignInRecords
     moderation: ModerationData
     reservations: NameReservations
 
@@ -72,7 +79,7 @@ class SignInUseCases:
             user, tokens = await self._create_locked(registration, device)
             if tokens is None:
                 tokens = await self._sign_in_new_account(registration, device)
-        await self.throttle.record_success(user.id, device.address)
+        await self._record_sign_in(user.id, tokens, device)
         return user, tokens
 
     async def _create_locked(
@@ -201,13 +208,49 @@ class SignInUseCases:
         domain.line("password", password, domain.MAX_NAME)
         name = domain.sign_in_name(username)
         existing = await self.users.find_by_sign_in_name(name)
-        async with self.throttle.attempt(existing.id if existing else name, device.address):
+        async with self.throttle.attempt(
+            existing.id if existing else unknown_account(name), device.address
+        ):
             code = domain.one_time_code(otp)
             tokens = await self.accounts.sign_in(username, password, code, device)
+        return await self._signed_in(tokens, device)
+
+    def start_authorization(
+        self, language: str, username: str, added_factor: AddedFactor | None
+    ) -> tuple[str, str]:
+        """Return the URL of Keycloak's sign-in page, and the PKCE verifier for its code.
+
+        Args:
+            language: the language of Keycloak's pages.
+            username: the name to fill in, or an empty string.
+            added_factor: the second factor that the user sets up after signing in.
+        """
+        verifier = secrets.token_urlsafe(VERIFIER_BYTES)
+        language = language_or_default(language)
+        return self.accounts.authorization_url(verifier, language, username, added_factor), verifier
+
+    async def complete_authorization(
+        self, code: str, verifier: str, device: Device
+    ) -> tuple[User, Tokens]:
+        """Sign in the user who has returned from Keycloak's sign-in page.
+
+        Raises:
+            UnauthenticatedError: the code is invalid, used, or was issued to another browser.
+            NotFoundError: the Keycloak account does not belong to this application.
+            UnavailableError: Keycloak is unreachable.
+        """
+        return await self._signed_in(await self.accounts.redeem_code(code, verifier), device)
+
+    async def _record_sign_in(self, user_id: str, tokens: Tokens, device: Device) -> None:
+        await self.throttle.record_success(user_id, device.address)
+        await self.records.set_user_agent(tokens.claims.session, user_id, device.user_agent)
+        security_log.event("signed in", account_id=user_id, methods=tokens.claims.methods)
+
+    async def _signed_in(self, tokens: Tokens, device: Device) -> tuple[User, Tokens]:
         identity = await self.verifier.verify(tokens.access)
         if identity.user_id is None:
             raise NotFoundError("the account has no profile here")
-        await self.throttle.record_success(identity.user_id, device.address)
+        await self._record_sign_in(identity.user_id, tokens, device)
         user = await self.users.get(identity.user_id)
         if user is not None and user.role in identity.roles:
             return await self._signed_in_user(user, tokens), tokens
@@ -345,12 +388,20 @@ class SignInUseCases:
 
         return await self.transaction(work)
 
-    async def logout(self, token: str, *, account_page: bool = False) -> None:
-        """Revoke the login session that a refresh token belongs to.
+    async def logout(self, token: str) -> None:
+        """Revoke the login session that a refresh token belongs to."""
+        await self.accounts.sign_out(_refresh_token(token))
 
-        With `account_page`, also sign the user out of Keycloak's account console.
+    async def replace_session(self, old_token: str, new_tokens: Tokens) -> None:
+        """Revoke a browser's previous session after a new sign-in, if that is possible.
+
+        Keycloak continues a session if the same browser signs in on its page again.
         """
-        await self.accounts.sign_out(_refresh_token(token), account_page=account_page)
+        with suppress(InvalidError, UnavailableError):
+            if old_token:
+                await self.accounts.sign_out(
+                    _refresh_token(old_token), keep=new_tokens.claims.session
+                )
 
 
 def _already_registered(message: str) -> InvalidError:

@@ -15,11 +15,13 @@ from typing import Final, Protocol
 import msgspec
 
 from services.contracts.errors import TooManyRequestsError, UnauthenticatedError
+from services.kit.runtime import security_log
 from services.users.application.password_check_queue import PasswordCheckQueue
 
 VERIFICATION = "verification"
 RESET = "reset"
 EMAIL_CHANGE = "email-change"
+UNKNOWN_PREFIX = "unknown:"
 MAILS_PER_RECIPIENT = 3
 MAILS_PER_MAILBOX = 10
 INVITATIONS_PER_DAY = 100
@@ -112,27 +114,37 @@ class Throttle:
             TooManyRequestsError: the IP address or account is blocked, or no slot became free.
                 Neither counts as a failure.
         """
-        pair = _key("pair", account, ip_address)
         async with self.slot(ip_address):
-            limits = {pair: ACCOUNT_AND_IP_LIMIT}
-            if not await self._counters.is_known_address(pair):
-                limits |= {
-                    _key("account", account): ACCOUNT_LIMIT,
-                    _key("address", ip_address): IP_LIMIT,
-                }
-            await self._check(list(limits))
+            limits = await self._admit(account, ip_address)
             try:
                 yield
-            except UnauthenticatedError:
+            except UnauthenticatedError as error:
+                _log("sign-in failed", account, code=error.code)
                 await self._counters.add_failure(limits)
                 raise
 
-    async def _check(self, keys: list[str]) -> None:
-        seconds = math.ceil((await self._counters.blocked_for(keys)).total_seconds())
+    async def count_as_failure(self, account: str, ip_address: str) -> None:
+        """Count an attempt whose outcome is unknown. Raises like `attempt`."""
+        async with self.slot(ip_address):
+            await self._counters.add_failure(await self._admit(account, ip_address))
+        _log("sign-in form submitted", account)
+
+    async def _admit(self, account: str, ip_address: str) -> dict[str, Limit]:
+        """Return the limits that apply to an attempt, unless one of them blocks it."""
+        pair = _key("pair", account, ip_address)
+        limits = {pair: ACCOUNT_AND_IP_LIMIT}
+        if not await self._counters.is_known_address(pair):
+            limits |= {
+                _key("account", account): ACCOUNT_LIMIT,
+                _key("address", ip_address): IP_LIMIT,
+            }
+        seconds = math.ceil((await self._counters.blocked_for(list(limits))).total_seconds())
         if seconds > 0:
+            _log("sign-in throttled", account)
             raise TooManyRequestsError(
                 f"too many wrong passwords; try again in {seconds} seconds", retry_after=seconds
             )
+        return limits
 
     async def record_success(self, account: str, ip_address: str) -> None:
         """Reset the failure count for an account and IP address, and mark the address as known."""
@@ -226,6 +238,19 @@ class Throttle:
     async def delete_known_addresses(self, account: str) -> None:
         """Delete the IP addresses from which an account has signed in."""
         await self._counters.delete_known_addresses(account)
+
+
+def unknown_account(name: str) -> str:
+    """Return the key under which failures are counted for a name that no account has.
+
+    The name is hashed, because users sometimes type their password into its field.
+    """
+    return UNKNOWN_PREFIX + _key(name)
+
+
+def _log(event: str, account: str, **fields: object) -> None:
+    account_id = None if account.startswith(UNKNOWN_PREFIX) else account
+    security_log.event(event, account_id=account_id, **fields)
 
 
 def _mail_limits(kind: str, recipient: str) -> dict[str, int]:

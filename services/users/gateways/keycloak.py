@@ -4,11 +4,13 @@ import asyncio
 import base64
 import contextlib
 import copy
+import hashlib
 import itertools
-from collections.abc import AsyncIterator, Awaitable
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from datetime import UTC, datetime
+from functools import partial
 from typing import Any, Self, TypeVar
-from urllib.parse import quote
+from urllib.parse import quote, urlencode
 
 import httpx
 import msgspec
@@ -40,7 +42,14 @@ from services.users.application.models import (
     Device,
     Tokens,
 )
-from services.users.application.security.models import SECOND_FACTOR_TYPES, SecondFactor
+from services.users.application.security.models import (
+    AUTHENTICATOR,
+    SECOND_FACTOR_TYPES,
+    AddedFactor,
+    CredentialChange,
+    LoginSession,
+    SecondFactor,
+)
 from services.users.domain import Registration, User, password_forms, sign_in_name
 from services.users.gateways import keycloak_export
 
@@ -53,7 +62,14 @@ VERIFICATION_SECONDS = 86_400
 MAX_INDIVIDUAL_REVOCATIONS = 30
 MAX_CONCURRENT_REVOCATIONS = 10
 PROFILE_FIELDS = ("username", "email", "firstName", "lastName")
-ACCOUNT_CONSOLE_CLIENT = "account-console"
+# Each further authenticator costs a password check. Keycloak's sign-in page offers all of them.
+MAX_TRIED_AUTHENTICATORS = 5
+# Keycloak's application-initiated action for each second factor.
+ACTIONS: Mapping[AddedFactor, str] = {
+    "authenticator": "CONFIGURE_TOTP",
+    "passkey": "webauthn-register",
+    "recovery-codes": "CONFIGURE_RECOVERY_AUTHN_CODES",
+}
 # Readable messages, by field, for errors that Keycloak reports only as an internal code.
 FIELD_ERROR_MESSAGES = {"email": "expected an address like name@example.com"}
 # Prefix of Keycloak's error codes for password policy violations.
@@ -70,7 +86,8 @@ class Keycloak:
     Args:
         base: Keycloak's in-cluster URL.
         realm: the realm name.
-        issuer: the realm's public URL, used to link to the account console.
+        issuer: the realm's public URL.
+        redirect_uri: the page of the web app to which Keycloak's sign-in page returns.
         login: credentials of this service's confidential client.
         tokens: provides service tokens for the admin API.
         client: HTTP client.
@@ -82,6 +99,7 @@ class Keycloak:
         realm: str,
         *,
         issuer: str,
+        redirect_uri: str,
         login: ConfidentialClient,
         tokens: ServiceTokens,
         client: httpx.AsyncClient,
@@ -98,7 +116,8 @@ class Keycloak:
         self._admin = KeycloakAdmin(url, realm_name=realm, **options)
         self._admin.connection.async_s = _authenticated(client, tokens)
         self._path = f"admin/realms/{realm}"
-        self._account_page = f"{issuer.rstrip('/')}/account"
+        self._sign_in_page = f"{issuer.rstrip('/')}/protocol/openid-connect/auth"
+        self._redirect_uri = redirect_uri
         self._client_id = login.client_id
         self._roles: dict[str, dict[str, Any]] = {}
         self._is_provisioned = False
@@ -110,6 +129,7 @@ class Keycloak:
             settings.keycloak_url,
             settings.keycloak_realm,
             issuer=settings.token_issuer,
+            redirect_uri=f"{settings.public_scheme}://{settings.host}/authorization",
             login=context.login,
             tokens=context.tokens,
             client=context.client,
@@ -253,58 +273,99 @@ class Keycloak:
         await _submit(self._admin.a_set_user_password(subject, password, temporary=False))
 
     async def sign_in(
-        self, username: str, password: str, otp: str = "", device: Device | None = None
+        self,
+        username: str,
+        password: str,
+        otp: str = "",
+        device: Device | None = None,
+        *,
+        skips_passkey: bool = False,
     ) -> Tokens:
         """Exchange a password and an optional one-time code for tokens.
 
+        Keycloak's password grant ignores passkeys, so this method rejects the accounts that
+        depend on one, unless `skips_passkey` is set.
+
         Raises:
             UnauthenticatedError: the credentials are wrong, or the account is locked or disabled.
-                The code is ``otp-required`` if a one-time code is missing, whatever the password.
+                The code is ``otp-required`` or ``passkey-required`` if a second factor is missing,
+                whatever the password.
             ForbiddenError: the account has a required action, such as replacing a temporary
                 password.
         """
         name = sign_in_name(username)
-        headers = self._headers(device) if device else {}
+        grant = partial(self._password_grant, name, password, otp, self._headers(device))
+        tokens = await grant()
+        if tokens is None:
+            return await self._retry_or_reject(name, otp, grant, skips_passkey=skips_passkey)
+        if not skips_passkey and _needs_passkey(await self.second_factors(tokens.claims.subject)):
+            await self.sign_out(tokens.refresh)
+            raise _passkey_error()
+        return tokens
+
+    async def _password_grant(
+        self, name: str, password: str, otp: str, headers: dict[str, str]
+    ) -> Tokens | None:
         for form in password_forms(password):
+            fields = {
+                "grant_type": "password",
+                "scope": "openid",
+                "username": name,
+                "password": form,
+            }
             try:
-                return _tokens(await _call(self._token(name, form, otp, headers), 400, 401))
+                call = self._token(fields | ({"otp": otp} if otp else {}), headers)
+                return _tokens(await _call(call, 400, 401))
             except KeycloakError as error:
                 if _error_message(error) == REQUIRED_ACTION:
-                    message = f"complete the account setup first, at {self._account_page}"
+                    message = "complete the account setup first, on the web app's sign-in page"
                     raise ForbiddenError(message, code="required-action") from error
-        raise await self._sign_in_error(name, otp)
+        return None
 
-    async def _sign_in_error(self, name: str, otp: str) -> UnauthenticatedError:
+    async def _retry_or_reject(
+        self,
+        name: str,
+        otp: str,
+        grant: Callable[[], Awaitable[Tokens | None]],
+        *,
+        skips_passkey: bool,
+    ) -> Tokens:
+        """Try a rejected code on the other authenticators, or raise the error for the account."""
         wrong = "wrong username or password"
-        if otp:
-            return UnauthenticatedError(f"{wrong}, or a wrong or used one-time code")
         try:
-            if not await self._has_otp(name):
-                return UnauthenticatedError(wrong)
-        except UnavailableError:  # Report a failed sign-in, so that the throttle counts it.
-            return UnauthenticatedError(f"{wrong}, or a one-time code is missing")
-        message = "this account also requires a one-time code"
-        return UnauthenticatedError(message, code="otp-required", field="otp")
+            subject = await self._find_subject(name)
+            factors = await self.second_factors(subject) if subject else []
+            authenticators = [factor for factor in factors if factor.type == AUTHENTICATOR]
+            # The password grant checks a code only against the first authenticator.
+            for authenticator in authenticators[1:MAX_TRIED_AUTHENTICATORS] if otp else ():
+                path = f"{self._path}/users/{subject}/credentials/{authenticator.id}/moveToFirst"
+                await _call_or_none(_read(self._admin.connection.a_raw_post(path, "")))
+                if tokens := await grant():
+                    return tokens
+        except (
+            UnavailableError
+        ) as error:  # Report a failed sign-in, so that the throttle counts it.
+            raise UnauthenticatedError(f"{wrong}, or a second factor is missing") from error
+        if _needs_passkey(factors) and not skips_passkey:
+            raise _passkey_error()
+        if otp:
+            raise UnauthenticatedError(f"{wrong}, or a wrong or used one-time code")
+        if authenticators:
+            message = "this account also requires a one-time code"
+            raise UnauthenticatedError(message, code="otp-required", field="otp")
+        raise UnauthenticatedError(wrong)
 
-    def _headers(self, device: Device) -> dict[str, str]:
-        """Return headers that make Keycloak record the user's browser and IP for the session."""
-        headers = {"User-Agent": device.user_agent}
+    def _headers(self, device: Device | None) -> dict[str, str]:
+        """Return the header that makes Keycloak record the user's IP address for the session."""
         # Over plain HTTP, Keycloak rejects sign-ins from public IP addresses.
-        if self._account_page.startswith("https:"):
-            # IPv6 clients are identified by their /64 network, so remove the prefix length.
-            headers["X-Forwarded-For"] = device.address.partition("/")[0]
-        return headers
+        if device is None or not self._sign_in_page.startswith("https:"):
+            return {}
+        # IPv6 clients are identified by their /64 network, so remove the prefix length.
+        return {"X-Forwarded-For": device.address.partition("/")[0]}
 
-    async def _token(self, name: str, password: str, otp: str, headers: dict[str, str]) -> Any:
+    async def _token(self, fields: dict[str, str], headers: dict[str, str]) -> Any:
         """Request tokens directly, since python-keycloak shares headers between all requests."""
-        form = {
-            "grant_type": "password",
-            "client_id": self._client_id,
-            "scope": "openid",
-            "username": name,
-            "password": password,
-            **({"otp": otp} if otp else {}),
-        }
+        form = {"client_id": self._client_id, **fields}
         try:
             response = await self._client.post(
                 self._tokens_url, data=form, headers=headers, timeout=CALL_SECONDS
@@ -313,14 +374,48 @@ class Keycloak:
             raise KeycloakConnectionError("token request failed") from error
         return raise_error_from_response(response, KeycloakPostError)
 
-    async def _has_otp(self, name: str) -> bool:
-        # A name with "@" can be a username or an email address, so check both.
-        for kind in ("username", "email") if "@" in name else ("username",):
-            for row in await _call(self._admin.a_get_users({"exact": True, kind: name})):
-                credentials = await _call(self._admin.a_get_credentials(row["id"]))
-                if any(entry["type"] == "otp" for entry in credentials):
-                    return True
-        return False
+    async def _find_subject(self, name: str) -> str | None:
+        # Keycloak reads a name with "@" as an email address first, and then as a username.
+        for kind in ("email", "username") if "@" in name else ("username",):
+            if rows := await _call(self._admin.a_get_users({"exact": True, kind: name})):
+                return str(rows[0]["id"])
+        return None
+
+    def authorization_url(
+        self, verifier: str, language: str, username: str, added_factor: AddedFactor | None
+    ) -> str:
+        """Return the URL of Keycloak's sign-in page, for the code flow with PKCE (RFC 7636)."""
+        digest = hashlib.sha256(verifier.encode()).digest()
+        query = {
+            "client_id": self._client_id,
+            "redirect_uri": self._redirect_uri,
+            "response_type": "code",
+            "response_mode": "fragment",  # This keeps the code out of access logs.
+            "scope": "openid",
+            "code_challenge": base64.urlsafe_b64encode(digest).decode().rstrip("="),
+            "code_challenge_method": "S256",
+            "ui_locales": language,
+            **({"login_hint": username} if username else {}),
+            **({"kc_action": ACTIONS[added_factor]} if added_factor else {}),
+        }
+        return f"{self._sign_in_page}?{urlencode(query)}"
+
+    async def redeem_code(self, code: str, verifier: str) -> Tokens:
+        """Exchange an authorization code for tokens.
+
+        Raises:
+            UnauthenticatedError: the code is invalid or used, or does not match the verifier.
+        """
+        fields = {
+            "grant_type": "authorization_code",
+            "code": code,
+            "code_verifier": verifier,
+            "redirect_uri": self._redirect_uri,
+        }
+        try:
+            return _tokens(await _call(self._token(fields, {}), 400, 401))
+        except KeycloakError as error:
+            raise UnauthenticatedError("code: invalid, expired or used", field="code") from error
 
     async def refresh(self, token: str) -> Tokens:
         """Exchange a refresh token for new tokens.
@@ -336,22 +431,11 @@ class Keycloak:
         issued_at = _payload(token, _Issued).iat
         return msgspec.structs.replace(tokens, previous_issued_at=issued_at, step_up="")
 
-    async def sign_out(self, token: str, *, account_page: bool = False) -> None:
-        """Revoke a refresh token's session. An invalid token is ignored.
-
-        With `account_page`, also revoke the user's Keycloak account console sessions.
-        """
-        with contextlib.suppress(KeycloakError):
-            await _call(self._openid.a_logout(token), 400)
-            if not account_page:
-                return
-            # Keycloak has just accepted the token, so its claims can be trusted.
-            subject = _payload(token, Claims).subject
-            rows = await _call_or_none(self._admin.a_get_sessions(subject)) or ()
-            await self._revoke(
-                subject,
-                [row["id"] for row in rows if ACCOUNT_CONSOLE_CLIENT in row["clients"].values()],
-            )
+    async def sign_out(self, token: str, *, keep: str = "") -> None:
+        """Revoke a refresh token's session, unless its ID is `keep`. Ignore an invalid token."""
+        with contextlib.suppress(KeycloakError, IndexError, ValueError):
+            if not keep or _payload(token, Claims).session != keep:
+                await _call(self._openid.a_logout(token), 400)
 
     async def password_changed_at(self, subject: str) -> int:
         """Return when an account's password was set, in epoch seconds, or 0 if it has none."""
@@ -368,10 +452,37 @@ class Keycloak:
         """Delete one of an account's credentials, if it exists."""
         await _call_or_none(self._admin.a_delete_credential(subject, credential_id))
 
+    async def credential_changes(self, since: datetime) -> AsyncIterator[CredentialChange]:
+        """Yield the credentials that users have set on Keycloak's pages, oldest first."""
+        for first in itertools.count(step=PAGE_SIZE):
+            query = {
+                "type": "UPDATE_CREDENTIAL",
+                "dateFrom": int(since.timestamp() * 1000),
+                "direction": "asc",
+                "first": first,
+                "max": PAGE_SIZE,
+            }
+            rows = await _call(self._admin.a_get_events(query))
+            for row in rows:
+                yield _credential_change(row)
+            if len(rows) < PAGE_SIZE:
+                return
+
+    async def sessions(self, subject: str) -> list[LoginSession]:
+        """Return an account's active sessions."""
+        return [
+            LoginSession(
+                id=row["id"],
+                ip_address=row.get("ipAddress", ""),
+                started_at=_time(row["start"]),
+                used_at=_time(row["lastAccess"]),
+            )
+            for row in await _call_or_none(self._admin.a_get_sessions(subject)) or ()
+        ]
+
     async def has_session(self, subject: str, session: str) -> bool:
         """Return whether a login session of the account is still active."""
-        rows = await _call_or_none(self._admin.a_get_sessions(subject))
-        return session in {row["id"] for row in rows or ()}
+        return any(active.id == session for active in await self.sessions(subject))
 
     async def revoke_sessions(
         self, subject: str, *, keep: str = "", until: int | None = None
@@ -396,12 +507,13 @@ class Keycloak:
             return
         for start in range(0, len(sessions), MAX_CONCURRENT_REVOCATIONS):
             calls = (
-                self._revoke_session(session)
+                self.revoke_session(session)
                 for session in sessions[start : start + MAX_CONCURRENT_REVOCATIONS]
             )
             await asyncio.gather(*calls)
 
-    async def _revoke_session(self, session: str) -> None:
+    async def revoke_session(self, session: str) -> None:
+        """Revoke one session, if it is active."""
         call = self._admin.connection.a_raw_delete(f"{self._path}/sessions/{session}")
         await _call_or_none(_read(call))
 
@@ -584,9 +696,35 @@ def _second_factor(row: dict[str, Any]) -> SecondFactor:
         id=row["id"],
         type=row["type"],
         label=row.get("userLabel") or "",
-        created_at=datetime.fromtimestamp(row.get("createdDate", 0) / 1000, UTC),
+        created_at=_time(row.get("createdDate", 0)),
         remaining=details.get("remainingCodes"),
     )
+
+
+def _needs_passkey(factors: Sequence[SecondFactor]) -> bool:
+    """Return whether an account has a second factor, but none that the password grant checks."""
+    return bool(factors) and all(factor.type != AUTHENTICATOR for factor in factors)
+
+
+def _passkey_error() -> UnauthenticatedError:
+    message = "this account also requires a passkey; sign in with the web app"
+    return UnauthenticatedError(message, code="passkey-required")
+
+
+def _credential_change(row: dict[str, Any]) -> CredentialChange:
+    details = row.get("details") or {}
+    return CredentialChange(
+        id=row["id"],
+        subject=row["userId"],
+        # The session starts after the change, with the ID of the authentication.
+        session=row.get("sessionId") or details.get("code_id", ""),
+        type=details.get("credential_type", ""),
+        occurred_at=_time(row["time"]),
+    )
+
+
+def _time(milliseconds: int) -> datetime:
+    return datetime.fromtimestamp(milliseconds / 1000, UTC)
 
 
 def _error_body(error: KeycloakError) -> dict[str, Any]:

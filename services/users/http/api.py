@@ -23,9 +23,13 @@ from services.users.application.operations import Operations
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases, PublicUrls
 from services.users.application.receipts import Receipts
+from services.users.application.security.credential_changes import CredentialChanges
 from services.users.application.security.deletion_requests import DeletionRequests
 from services.users.application.security.email_changes import EmailChanges
+from services.users.application.security.form_guard import FormGuard
 from services.users.application.security.notices import SecurityNotices
+from services.users.application.security.second_factors import SecondFactors
+from services.users.application.security.sessions import Sessions
 from services.users.application.security.step_up import StepUp
 from services.users.application.security.team_policy import TeamPolicy
 from services.users.application.sign_in import SignInUseCases
@@ -44,7 +48,9 @@ from services.users.http.moderation.controllers import (
 from services.users.http.moderation.parameters import MODERATION_PARAMETERS
 from services.users.http.operations import OperationsController
 from services.users.http.personal_data import PrivacyController, get_contact
+from services.users.http.security.account import AccountSecurityController
 from services.users.http.security.email_changes import EmailChangeController
+from services.users.http.security.form_guard import guard_sign_in_form
 from services.users.http.security.notices import SecurityNoticeController
 from services.users.http.security.step_up import create_step_up_token
 from services.users.http.security.team_policy import TeamPolicyController
@@ -64,6 +70,10 @@ PARAMETERS: Parameters = {
     "invitation_id": described(
         "The invitation's ID.", "8d4f6b12-0c3e-4a7d-b5f9-1e2c3d4a5b6c", format="id"
     ),
+    "factor_id": described(
+        "The second factor's ID.", "2e8b6c0d-1e2f-4a4b-9c7a-1c9e0b5d3f4a", format="id"
+    ),
+    "session_id": described("The session's ID.", "Zk3vQ8nT1xLw5RbH7mYc2dPa", format="id"),
     "notice_id": described(
         "The security notice's ID.", "7a1c9e0b5d3f4a2e8b6c0d1e2f3a4b5c", format="id"
     ),
@@ -96,6 +106,8 @@ API = Api(
         SessionController,
         BrowserSessionController,
         create_step_up_token,
+        guard_sign_in_form,
+        AccountSecurityController,
         SecurityNoticeController,
         UserController,
         EmailChangeController,
@@ -129,7 +141,16 @@ class ModerationDependencies(TypedDict):
     deciding: Deciding
 
 
-class RouteDependencies(ModerationDependencies):
+class SignInDependencies(TypedDict):
+    """The use cases of the routes for second factors, sessions and Keycloak's forms."""
+
+    second_factors: SecondFactors
+    login_sessions: Sessions
+    form_guard: FormGuard
+    credential_changes: CredentialChanges
+
+
+class RouteDependencies(ModerationDependencies, SignInDependencies):
     """The objects that Litestar injects into route handlers, by argument name."""
 
     profiles: ProfileUseCases

@@ -75,7 +75,10 @@ class SessionController(Controller):
             404,
             429,
             503,
-            codes={401: ["deletion-scheduled", "otp-required"], 403: ["required-action"]},
+            codes={
+                401: ["deletion-scheduled", "otp-required", "passkey-required"],
+                403: ["required-action"],
+            },
         ),
         operation_id="signIn",
         legacy=True,

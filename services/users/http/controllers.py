@@ -214,7 +214,11 @@ class UserController(Controller):
         status_code=204,
         security=BEARER,
         responses=documented(
-            401, 404, 429, 503, codes={400: ["otp-required"], 403: ["required-action"]}
+            401,
+            404,
+            429,
+            503,
+            codes={400: ["otp-required"], 403: ["required-action", "step-up-required"]},
         ),
         opt=ALLOWS_SUSPENDED,
         operation_id="changePassword",

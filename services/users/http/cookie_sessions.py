@@ -29,6 +29,9 @@ from services.users.application.sign_in import SignInUseCases
 from services.users.domain import User
 from services.users.http.authentication import DEVICE, parse_registration
 from services.users.http.schemas import (
+    AuthorizationCode,
+    AuthorizationRequest,
+    AuthorizationView,
     BrowserRegistrationRequest,
     LoginRequest,
     SessionView,
@@ -36,6 +39,9 @@ from services.users.http.schemas import (
 )
 
 COOKIE: Final = "eventonight_session"
+VERIFIER_COOKIE: Final = "eventonight_authorization"
+# Keycloak ends an unfinished sign-in after this time.
+AUTHORIZATION_SECONDS: Final = 1_800
 _PREFIX = re.compile(r"(/[a-z]+)*")
 
 
@@ -50,11 +56,11 @@ def check_same_origin(connection: AnyConnection, _: BaseRouteHandler) -> None:
         raise ForbiddenError("Origin: must match this host")
 
 
-def _cookie(request: AnyRequest, token: str, *, seconds: int) -> Cookie:
-    """Build the session cookie, scoped to the session routes under the gateway's path prefix."""
+def _cookie(request: AnyRequest, token: str, *, seconds: int, name: str = COOKIE) -> Cookie:
+    """Build a cookie that is scoped to the session routes under the gateway's path prefix."""
     prefix = request.headers.get("x-forwarded-prefix", "")
     return Cookie(
-        COOKIE,
+        name,
         value=token,
         path=f"{prefix if _PREFIX.fullmatch(prefix) else ''}/session",
         max_age=seconds,
@@ -90,7 +96,10 @@ class BrowserSessionController(Controller):
             404,
             429,
             503,
-            codes={401: ["deletion-scheduled", "otp-required"], 403: ["required-action"]},
+            codes={
+                401: ["deletion-scheduled", "otp-required", "passkey-required"],
+                403: ["required-action"],
+            },
         ),
         operation_id="createBrowserSession",
         summary="Create a browser session",
@@ -105,7 +114,53 @@ class BrowserSessionController(Controller):
     ) -> Response[SessionView]:
         """Sign in and return the user and an access token. The refresh token is a cookie."""
         user, tokens = await sign_in.login(data.username, data.password, device, data.otp)
+        await sign_in.replace_session(cookie(request, COOKIE) or "", tokens)
         return _with_cookie(request, profiles, user, tokens)
+
+    @post(
+        "/authorization",
+        status_code=200,
+        responses=documented(400, 403),
+        operation_id="startAuthorization",
+        summary="Start a sign-in on Keycloak's page",
+    )
+    async def start_authorization(
+        self,
+        request: AnyRequest,
+        data: JSONBody[AuthorizationRequest],
+        sign_in: NamedDependency[SignInUseCases],
+    ) -> Response[AuthorizationView]:
+        """Return the page that accepts passkeys and recovery codes, and adds second factors.
+
+        The page always asks for all credentials. It returns to `/authorization#code=...`.
+        """
+        url, verifier = sign_in.start_authorization(data.language, data.username, data.add)
+        pending = _cookie(request, verifier, seconds=AUTHORIZATION_SECONDS, name=VERIFIER_COOKIE)
+        return Response(AuthorizationView(url), cookies=[pending])
+
+    @put(
+        "/authorization",
+        responses=documented(400, 401, 403, 404, 503),
+        operation_id="completeAuthorization",
+        summary="Complete a sign-in on Keycloak's page",
+    )
+    async def complete_authorization(
+        self,
+        request: AnyRequest,
+        data: JSONBody[AuthorizationCode],
+        profiles: NamedDependency[ProfileUseCases],
+        sign_in: NamedDependency[SignInUseCases],
+        device: NamedDependency[Device],
+    ) -> Response[SessionView]:
+        """Exchange the code for a browser session. Only the browser that started can do so."""
+        verifier = cookie(request, VERIFIER_COOKIE)
+        if not verifier:
+            raise UnauthenticatedError("this browser has not started a sign-in")
+        user, tokens = await sign_in.complete_authorization(data.code, verifier, device)
+        await sign_in.replace_session(cookie(request, COOKIE) or "", tokens)
+        response = _with_cookie(request, profiles, user, tokens)
+        response.set_cookie(_cookie(request, "", seconds=0, name=VERIFIER_COOKIE))
+        return response
 
     @post(
         "/registration",
@@ -157,11 +212,11 @@ class BrowserSessionController(Controller):
     async def sign_out(
         self, request: AnyRequest, sign_in: NamedDependency[SignInUseCases]
     ) -> Response[None]:
-        """Sign out: revoke this session and any Keycloak account console sessions."""
+        """Revoke the session and delete its cookie."""
         # A malformed token has no session to revoke.
         with suppress(InvalidError):
             if token := cookie(request, COOKIE):
-                await sign_in.logout(token, account_page=True)
+                await sign_in.logout(token)
         return Response(None, cookies=[_cookie(request, "", seconds=0)])
 
 

@@ -6,13 +6,14 @@ import msgspec
 from litestar.datastructures import UploadFile
 from msgspec import Meta
 
-from services.contracts.languages import LANGUAGES
+from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
 from services.contracts.messages import RetainedData
 from services.kit.http.schemas import Input, PageView, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
 from services.users.application.models import Tokens
 from services.users.application.profiles import ProfileUseCases
 from services.users.application.receipts import Receipt
+from services.users.application.security.models import AddedFactor
 from services.users.domain import (
     GENDERS,
     MAX_BIO,
@@ -154,6 +155,32 @@ class LoginRequest(Input, frozen=True):
     username: Annotated[str, about("Username or email address.", "alice95@example.com")]
     password: Annotated[str, about("The account's password.", PASSWORD)]
     otp: Annotated[str, OTP] = ""
+
+
+class AuthorizationRequest(Input, frozen=True):
+    """Options of a sign-in on Keycloak's page."""
+
+    language: Annotated[str, LANGUAGE] = DEFAULT_LANGUAGE
+    username: Annotated[
+        str, about("The name to fill in.", "alice95"), Meta(max_length=MAX_NAME)
+    ] = ""
+    add: Annotated[
+        AddedFactor | None, about("The second factor to set up afterwards.", "passkey")
+    ] = None
+
+
+class AuthorizationView(View, frozen=True):
+    """The page on which the user signs in."""
+
+    url: Annotated[str, about("URL of Keycloak's sign-in page.")]
+
+
+class AuthorizationCode(Input, frozen=True):
+    """The result of a sign-in on Keycloak's page."""
+
+    code: Annotated[
+        str, about("The `code` from the URL fragment.", "6f1d0c.8a2b4e"), Meta(max_length=MAX_NAME)
+    ]
 
 
 class RegistrationRequest(Input, frozen=True):

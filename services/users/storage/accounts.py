@@ -34,8 +34,6 @@ ERASURE_LOG = "recovery_erasures"
 COUNTERS = "rate_counters"
 KNOWN_IP_ADDRESSES = "known_ip_addresses"
 KNOWN_IP_RETENTION = timedelta(days=90)
-PENDING_RESETS = "pending_password_resets"
-MAX_RESETS = 200
 SCAN_BATCH = 1_000
 RESET_REQUESTS = "reset_requests"
 # How long other workers skip a password reset email that is being sent. This must outlast the
@@ -55,7 +53,6 @@ INDEXES: Indexes = {
         IndexModel("subject", name="subject"),
         IndexModel("expiresAt", expireAfterSeconds=0, name="expiresAt"),
     ],
-    PENDING_RESETS: [IndexModel("expiresAt", expireAfterSeconds=0, name="expiresAt")],
     RESET_REQUESTS: [
         IndexModel("dueAt"),
         IndexModel("expiresAt", expireAfterSeconds=0, name="expiresAt"),
@@ -69,11 +66,10 @@ INDEXES: Indexes = {
 
 
 class MongoUsers:
-    """Stores user profiles and pending password resets."""
+    """Stores user profiles."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
-        self._resets = database[PENDING_RESETS]
         self._handles = database[RESERVED_HANDLES]
 
     async def get(self, user_id: str) -> User | None:
@@ -131,26 +127,6 @@ class MongoUsers:
         row = await self._rows.find_one({"_id": user_id}, {"passwordChange": 1})
         change = (row or {}).get("passwordChange")
         return None if change is None else msgspec.convert(change, PasswordChange)
-
-    async def add_pending_reset(self, subject: str, since: int, seconds: int) -> None:
-        """Record that a reset link was sent at `since` (epoch seconds), valid for `seconds`."""
-        until = utc_now() + timedelta(seconds=seconds)
-        # Use the earliest time, so that a second email cannot hide a reset through the first link.
-        change = {"$min": {"since": since}, "$set": {"expiresAt": until}}
-        await self._resets.update_one({"_id": subject}, change, upsert=True)
-
-    async def pending_resets(self) -> Mapping[str, int]:
-        """Return when each unused password reset link was sent (epoch seconds), by Keycloak ID.
-
-        The result is a random sample if more than `MAX_RESETS` accounts have such a link.
-        """
-        waiting: Document = {"$match": {"expiresAt": {"$gt": utc_now()}}}
-        rows = await self._resets.aggregate([waiting, {"$sample": {"size": MAX_RESETS}}])
-        return {row["_id"]: row["since"] async for row in rows}
-
-    async def remove_pending_reset(self, subject: str) -> None:
-        """Delete an account's pending password reset."""
-        await self._resets.delete_one({"_id": subject})
 
     async def remove(self, user_id: str) -> bool:
         """Delete a user's profile and return whether it existed."""

@@ -139,6 +139,17 @@ async def test_support_role_follows_its_own_list(realm: Realm) -> None:
     }
 
 
+async def test_administrator_without_a_second_factor_loses_the_role(realm: Realm) -> None:
+    name = await realm.create_user(verified=True)
+    await asyncio.to_thread(verify_and_enroll, realm.setup, name)
+    assert f"create {name}" in await realm.reconcile(name)
+    path = f"users/{realm.user_ids[name]}/credentials"
+    for credential in await realm.admin.read(path):
+        if credential["type"] == "otp":
+            await realm.admin.call("DELETE", f"{path}/{credential['id']}")
+    assert f"delete {name}" in await realm.reconcile(name)
+
+
 async def test_amr_has_otp_only_after_checked_code_and_survives_refresh(realm: Realm) -> None:
     name = await realm.create_user(verified=False)
     unchecked = await realm.sign_in(name, otp=one_time_code())
@@ -175,9 +186,9 @@ async def test_changed_authenticator_references_are_repaired(realm: Realm) -> No
         for execution in await admin.read("authentication/flows/direct%20grant/executions")
     }
     path = f"authentication/executions/{executions['direct-grant-validate-password']['id']}/config"
-    await admin.call("POST", path, {"alias": "forged", "config": second_factor.OTP_REFERENCE})
+    await admin.call("POST", path, {"alias": "forged", "config": {second_factor.VALUE: "otp"}})
     path = (
-        f"authentication/config/{executions[second_factor.OTP_EXECUTION]['authenticationConfig']}"
+        f"authentication/config/{executions['direct-grant-validate-otp']['authenticationConfig']}"
     )
     await admin.call("PUT", path, {"alias": "short", "config": {second_factor.VALUE: "otp"}})
     assert await realm.reconcile() >= {

@@ -318,6 +318,7 @@ CHANGES = [
         "update required-action TERMS_AND_CONDITIONS (defaultAction: True",
     ),
     (enabled_action("UPDATE_EMAIL"), "update required-action UPDATE_EMAIL (enabled: True"),
+    (enabled_action("delete_credential"), "update required-action delete_credential (enabled"),
     (enabled_action("delete_account"), "update required-action delete_account (enabled: True"),
     (account_field(enabled=False), "update client-account users-service (enabled: False"),
     (
@@ -330,7 +331,6 @@ CHANGES = [
         composite("default-roles-eventonight"),
         "delete composite default-roles-eventonight/realm-management:realm-admin",
     ),
-    (composite("offline_access"), "delete composite offline_access/realm-management:realm-admin"),
     (client_field(implicitFlowEnabled=True), f"{CLIENT} (implicitFlowEnabled: True"),
     (client_field(standardFlowEnabled=True), f"{CLIENT} (standardFlowEnabled: True"),
     (client_field(directAccessGrantsEnabled=True), f"{CLIENT} (directAccessGrantsEnabled: True"),

@@ -11,7 +11,7 @@ import { enqueue } from "@/api/queue";
 import { body, sendRequest } from "@/api/request";
 import type { components, paths } from "@/api/types/users";
 import { clearUserItems, setUserItem, getUserItem } from "@/kit/userStorage";
-import { openChallenge, setStepUpToken } from "@/users/stepUp";
+import { openChallenge, setStepUpToken, shareStepUpToken } from "@/users/stepUp";
 
 export type Session = components["schemas"]["SessionView"];
 export type Registration = components["schemas"]["BrowserRegistrationRequest"];
@@ -61,7 +61,9 @@ export const isPlatformAdmin = computed(() =>
 export const isAdministrator = computed(() =>
   Boolean(claims.value.realm_access?.roles?.includes("admin")),
 );
-export const hasSecondFactor = computed(() => Boolean(claims.value.amr?.includes("otp")));
+export const hasSecondFactor = computed(() =>
+  Boolean(claims.value.amr?.some((method) => ["otp", "pop"].includes(method))),
+);
 export const hasVerifiedEmail = computed(() => Boolean(claims.value.email_verified));
 
 /** Registers a listener for the end of the session, by expiry or by a sign-out in any tab. */
@@ -126,6 +128,17 @@ async function restoreOnce(): Promise<void> {
 export async function signIn(credentials: Credentials): Promise<void> {
   await finishSignOut();
   setSession(await body(api.POST("/session", { body: credentials })), true);
+}
+
+/**
+ * Signs in the user who has returned from Keycloak's page.
+ * @throws {ApiError} 401 if the code is invalid, or if this browser did not start the sign-in.
+ */
+export async function completeAuthorization(code: string): Promise<void> {
+  await finishSignOut();
+  const newSession = await body(api.PUT("/session/authorization", { body: { code } }));
+  setSession(newSession, true);
+  shareStepUpToken(newSession.stepUpToken ?? "");
 }
 
 /**

@@ -19,6 +19,7 @@ const LIFETIME_MS = 9 * 60_000;
 
 /** The challenge that `StepUpDialog` shows, with the function that ends it. */
 export const openChallenge = shallowRef<{ type: Challenge; end: (isMet: boolean) => void }>();
+const tabs = new BroadcastChannel("step-up");
 let outcome: Promise<boolean> | undefined;
 
 function storedToken(): StoredToken | undefined {
@@ -86,3 +87,14 @@ function withToken(request: Request, token: string): Request {
   if (token) request.headers.set(HEADER, token);
   return request;
 }
+
+/** Passes a token to the tab that opened this window, and whose dialog is waiting for it. */
+export function shareStepUpToken(token: string): void {
+  tabs.postMessage(token);
+}
+
+tabs.onmessage = ({ data }: MessageEvent<string>) => {
+  if (openChallenge.value?.type !== "step-up") return;
+  setStepUpToken(data, true);
+  openChallenge.value.end(true);
+};

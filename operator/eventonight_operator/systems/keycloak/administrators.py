@@ -1,11 +1,11 @@
 """Grants the staff roles to the accounts that ``spec.identity`` lists, and to no others.
 
 ``administrators`` get the role ``admin``, and ``supportAgents`` get the role ``support``.
-Anyone can register with any email address, so only a verified address counts. The role is granted
-only after the account has an OTP credential.
+Anyone can register with any email address, so only a verified address counts. An account has the
+role only while it has an authenticator or a passkey.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any, Final
 
 from eventonight_operator.engine.plan import Action, Fields, Key, Objects
@@ -19,6 +19,7 @@ KINDS: Final = {ADMIN_ROLE: "administrator", SUPPORT_ROLE: "support-agent"}
 INHERITANCE_KINDS: Final = {role: f"{kind}-inheritance" for role, kind in KINDS.items()}
 # A full page always contains holders to revoke, and the next pass reads the remaining ones.
 PAGE_SIZE: Final = 4 * MAX_ADMINISTRATORS
+SECOND_FACTOR_TYPES: Final = ("otp", "webauthn")
 
 Row = Mapping[str, Any]
 
@@ -47,13 +48,19 @@ async def observe(
             "id": user["id"],
             "role": role["name"],
             "hasRole": user["id"] in holder_ids,
-            "hasOtp": bool(user.get("totp")),
-            "isEntitled": user.get("email") in emails and bool(user.get("emailVerified")),
+            "isEntitled": await _is_entitled(admin, user, emails),
         }
         for user in users
         if user["username"] not in service_accounts
     }
     return accounts | await _inheritances(admin, role, composites)
+
+
+async def _is_entitled(admin: Admin, user: Row, emails: Collection[str]) -> bool:
+    if user.get("email") not in emails or not user.get("emailVerified"):
+        return False
+    credentials = await admin.read(f"users/{user['id']}/credentials")
+    return any(credential["type"] in SECOND_FACTOR_TYPES for credential in credentials)
 
 
 async def _inheritances(admin: Admin, role: Row, composites: Iterable[Row]) -> dict[Key, Fields]:
@@ -83,7 +90,7 @@ def plan(observed: Objects) -> Iterator[Action]:
             is_account and fields["hasRole"] and not fields["isEntitled"]
         ):
             yield Action(NAME, "delete", kind, name, (), fields, revokes=True)
-        elif is_account and fields["isEntitled"] and fields["hasOtp"] and not fields["hasRole"]:
+        elif is_account and fields["isEntitled"] and not fields["hasRole"]:
             yield Action(NAME, "create", kind, name, (), fields)
 
 

@@ -84,6 +84,7 @@ class Changes:
         body = nested_realm(action.fields)
         if action.verb == "create":
             await self._admin.a_create_realm({"realm": self._spec.realm.name, **body})
+            await self._empty_default_role()
             return
         body[ATTRIBUTES] = await self._attributes(action.fields) | body[ATTRIBUTES]
         try:
@@ -93,6 +94,12 @@ class Changes:
             if error.reason == "InvalidReference" and body.pop("passwordPolicy", None):
                 await self._admin.a_update_realm(self._name, body)
             raise
+
+    async def _empty_default_role(self) -> None:
+        """Remove the roles that a new realm gives to every user. Later passes repair any drift."""
+        role_id = (await self._admin.a_get_realm(self._name))["defaultRole"]["id"]
+        path = f"roles-by-id/{role_id}/composites"
+        await self._admin.call("DELETE", path, await self._admin.read(path))
 
     async def _attributes(self, changed: Fields) -> dict[str, object]:
         """Return the realm attributes to preserve, because a PUT replaces all of them."""

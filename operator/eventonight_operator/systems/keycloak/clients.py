@@ -66,6 +66,8 @@ def desired_fields(client: Client, application_url: str | None) -> Fields:
         **DEFAULTS,
         "attributes": {LOGOUT_URL: logout_url} if logout_url else {},
         "baseUrl": application_url or "",
+        # Keycloak resolves relative redirect URIs against the root URL.
+        "rootUrl": (application_url or "").rstrip("/") if client.redirect_uris else "",
         "enabled": True,
         "publicClient": False,
         "protocol": "openid-connect",

@@ -1,4 +1,4 @@
-"""Restores the requirements of the executions (steps) in Keycloak's built-in login flows.
+"""Sets the requirements of the executions (steps) in Keycloak's built-in login flows.
 
 A realm administrator cannot remove an execution from a built-in flow but can disable it. Executions
 are named ``flow/subflow/execution``.
@@ -15,9 +15,16 @@ KIND: Final = "execution"
 FORM: Final = "registration/registration form"
 SECOND_FACTOR: Final = "browser/Browser - Conditional 2FA"
 SECOND_FACTOR_OF_GRANT: Final = "direct grant/Direct Grant - Conditional OTP"
-# Default requirement of each authentication step in a new realm.
+# The requirements that differ from Keycloak's defaults (docs/adr/0093-second-factors.md).
+CHANGED: Final[Mapping[str, str]] = {
+    # Without single sign-on, a browser that is left open cannot add a second factor.
+    "browser/auth-cookie": "DISABLED",
+    f"{SECOND_FACTOR}/webauthn-authenticator": "ALTERNATIVE",
+    f"{SECOND_FACTOR}/auth-recovery-authn-code-form": "ALTERNATIVE",
+}
+# The requirement of each authentication step.
 REQUIREMENTS: Final[Mapping[str, str]] = {
-    "browser/auth-cookie": "ALTERNATIVE",
+    **CHANGED,
     "browser/forms": "ALTERNATIVE",
     "browser/forms/auth-username-password-form": "REQUIRED",
     "browser/forms/Browser - Conditional 2FA": "CONDITIONAL",
@@ -45,8 +52,6 @@ REQUIREMENTS: Final[Mapping[str, str]] = {
 OPTIONAL_STEPS: Final[Mapping[str, str]] = {
     "browser/auth-spnego": "DISABLED",
     "browser/identity-provider-redirector": "ALTERNATIVE",
-    f"{SECOND_FACTOR}/webauthn-authenticator": "DISABLED",
-    f"{SECOND_FACTOR}/auth-recovery-authn-code-form": "DISABLED",
     f"{FORM}/registration-recaptcha-action": "DISABLED",
     f"{FORM}/registration-terms-and-conditions": "DISABLED",
     "clients/client-jwt": "ALTERNATIVE",
@@ -77,7 +82,7 @@ def needed(observed: Objects) -> dict[Key, Fields]:
 
 
 async def restore_requirement(admin: Admin, action: Action) -> None:
-    """Restore the default requirement of an authentication step."""
+    """Set the requirement of an authentication step."""
     flow = action.name.partition("/")[0]
     async for name, step in _steps(admin, flow):
         if name == action.name:

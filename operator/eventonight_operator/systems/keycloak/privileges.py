@@ -26,12 +26,8 @@ LOGIN_SOURCES = {
 GENERATED = "-generated"
 FEDERATION = "org.keycloak.storage.UserStorageProvider"
 KEY_PROVIDER = "org.keycloak.keys.KeyProvider"
-DEFAULT_ROLES = frozenset(
-    {"offline_access", "uma_authorization", "account:view-profile", "account:manage-account"}
-)
 # Roles that Keycloak's built-in composite roles include by default.
 BUILT_IN_COMPOSITES = {
-    "account:manage-account": frozenset({"account:manage-account-links"}),
     "realm-management:view-clients": frozenset({"realm-management:query-clients"}),
     "realm-management:view-users": frozenset(
         {"realm-management:query-groups", "realm-management:query-users"}
@@ -62,20 +58,15 @@ class PrivilegeReader:
         """Return the realm's roles and all objects that grant undeclared privileges."""
         roles = await self._admin.a_get_realm_roles()
         objects: dict[Key, Fields] = {("role", role["name"]): {} for role in roles}
-        expected = {default_role["name"]: DEFAULT_ROLES, **BUILT_IN_COMPOSITES}
+        # The default role includes nothing. With Keycloak's defaults, every access token could use
+        # the account API, and every user could obtain an offline token, which outlives a sign-out.
         managed = {default_role["name"], *self._spec.roles}
         for role in roles:
             if role["name"] in managed:
-                objects |= await self._composites(role, role["name"], expected)
+                objects |= await self._composites(role, role["name"], BUILT_IN_COMPOSITES)
         for group in await self._admin.read("default-groups"):
             objects["default-group", group["path"]] = {"path": f"default-groups/{group['id']}"}
-        others = [
-            role
-            for role in roles
-            if role["composite"]
-            and role["name"] not in managed
-            and role["name"] not in DEFAULT_ROLES
-        ]
+        others = [role for role in roles if role["composite"] and role["name"] not in managed]
         objects |= await role_holders.find_in_realm(self._admin, self._spec, self._clients, others)
         for role in roles:
             if role["name"] in administrators.KINDS and role["name"] in managed:

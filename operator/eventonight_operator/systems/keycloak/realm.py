@@ -63,14 +63,20 @@ NESTED = {
 }
 # Mapper fields that do not belong in its `config` object.
 NOT_SETTINGS = ("protocolMapper", "path")
-# These actions would change an email address or delete an account without notifying services.
-BYPASSING_ACTIONS = ("UPDATE_EMAIL", "delete_account")
+# A user can request any enabled action. These would change an account without notifying services.
+BYPASSING_ACTIONS = ("UPDATE_EMAIL", "delete_account", "delete_credential")
+# After a user's first authenticator, Keycloak also shows a set of recovery codes.
+WITH_RECOVERY_CODES = {"add-recovery-codes": "true"}
 AS_IN_SECRET = "as in its Secret"  # noqa: S105 - A placeholder, not a password.
 
 
 def desired(spec: Identity) -> Objects:
     """Return the desired Keycloak objects in creation order."""
     objects: dict[Key, Fields] = {("realm", spec.realm.name): _realm_fields(spec.realm)}
+    objects |= {
+        (executions.KIND, name): {"requirement": requirement}
+        for name, requirement in executions.CHANGED.items()
+    }
     objects |= {("role", role): {} for role in spec.roles}
     objects["scope", SCOPE] = {"protocol": "openid-connect"}
     objects["claim", "user_id"] = _user_id_claim()
@@ -83,9 +89,16 @@ def desired(spec: Identity) -> Objects:
     objects["required-action", "CONFIGURE_TOTP"] = {
         "enabled": True,
         "defaultAction": spec.realm.otp_required,
+        "config": WITH_RECOVERY_CODES,
+    }
+    objects |= {
+        ("required-action", alias): {"enabled": False, "defaultAction": False}
+        for alias in BYPASSING_ACTIONS
     }
     for alias, enabled in (
         ("UPDATE_PASSWORD", True),
+        ("CONFIGURE_RECOVERY_AUTHN_CODES", True),
+        ("webauthn-register", True),
         ("VERIFY_EMAIL", True),
         ("VERIFY_PROFILE", False),
     ):
@@ -173,8 +186,6 @@ def with_needed(spec: Identity, desired: Objects, observed: Objects) -> Objects:
             needed[kind, name] = {"enabled": True, "attributes": {}}
         elif kind == "lost-scope":
             needed["realm-scope", name] = {"protocol": "openid-connect"}
-        elif kind == "required-action" and name in BYPASSING_ACTIONS:
-            needed[kind, name] = {"enabled": False, "defaultAction": False}
         elif kind == "required-action" and (kind, name) not in desired:
             # A default required action would add an undeclared step for every new user.
             needed[kind, name] = {"defaultAction": False}

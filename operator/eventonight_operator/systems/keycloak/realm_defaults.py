@@ -1,4 +1,4 @@
-"""Security-relevant realm settings that are pinned to Keycloak's defaults.
+"""Security-relevant realm settings that are pinned, most of them to Keycloak's defaults.
 
 The spec does not expose these settings. This module also defines the user profile attributes and
 their permissions.
@@ -56,6 +56,19 @@ ONE_TIME_PASSWORDS: Final[Mapping[str, Any]] = {
     "otpPolicyLookAheadWindow": 1,
     "otpPolicyCodeReusable": False,
 }
+PASSKEYS: Final[Mapping[str, Any]] = {
+    "webAuthnPolicyRpEntityName": "EvenToNight",
+    # Keycloak resets the whole policy unless a request names the algorithms.
+    "webAuthnPolicySignatureAlgorithms": ["ES256", "RS256"],
+    "webAuthnPolicyRpId": "",
+    "webAuthnPolicyExtraOrigins": [],
+}
+# The users service reads these events to notify an account and to end its other sessions.
+EVENTS: Final[Mapping[str, Any]] = {
+    "eventsEnabled": True,
+    "enabledEventTypes": ["UPDATE_CREDENTIAL"],
+    "eventsExpiration": 259_200,
+}
 # Older Keycloak versions reject these settings, so they are sent only if the realm has them.
 NEWER: Final[Mapping[str, Any]] = {
     "adminPermissionsEnabled": False,
@@ -65,11 +78,18 @@ NEWER: Final[Mapping[str, Any]] = {
     "maxTemporaryLockouts": 0,
     "maxSecondaryAuthFailures": 0,
 }
-DEFAULTS: Final[Mapping[str, Any]] = {**SIGN_IN, **TOKENS, **ONE_TIME_PASSWORDS, **NEWER}
+DEFAULTS: Final[Mapping[str, Any]] = {
+    **SIGN_IN,
+    **TOKENS,
+    **ONE_TIME_PASSWORDS,
+    **PASSKEYS,
+    **EVENTS,
+    **NEWER,
+}
 
 
 ADMIN_ONLY = {"view": ["admin"], "edit": ["admin"]}
-# Users edit their data in the application, not in Keycloak's account console.
+# Users edit their data in the application, not on Keycloak's pages.
 READ_ONLY = {"view": ["admin", "user"], "edit": ["admin"]}
 
 # Controls undeclared user attributes. Keycloak omits the setting when they are disabled.

@@ -23,11 +23,7 @@ def _load(directory: str) -> dict[str, Any]:
 
 
 def _page_texts(translations: Mapping[str, str]) -> dict[str, str]:
-    """Convert apostrophes to typographic ones, which are safe on every page.
-
-    Login pages treat braces and apostrophes as Java MessageFormat syntax, but account pages do not.
-    Texts that both use must therefore also avoid braces.
-    """
+    """Convert apostrophes to typographic ones, since Java MessageFormat treats them as syntax."""
     return {
         key: text.replace("'", "\N{RIGHT SINGLE QUOTATION MARK}")
         for key, text in translations.items()

@@ -25,8 +25,9 @@ MEANINGS: Final = {
     "account-suspended": "An administrator has suspended the account.",
     "second-factor-required": "The caller must sign in with a second factor.",
     "otp-required": "The account requires a valid one-time code in `otp`.",
+    "passkey-required": "The account's second factor works only on Keycloak's sign-in page.",
     "reserved-name": "The name imitates the site or its staff.",
-    "required-action": "The user must first complete an action on the account page.",
+    "required-action": "The user must first complete an action on Keycloak's sign-in page.",
     # Account security
     "step-up-required": "The request needs a token from `POST /step-up` in `X-Step-Up-Token`.",
     "deletion-scheduled": "The account awaits its deletion, which a link in an email cancels.",

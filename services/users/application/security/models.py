@@ -1,7 +1,7 @@
 """Data classes of account security."""
 
 from datetime import datetime, timedelta
-from typing import Final
+from typing import Final, Literal
 
 import msgspec
 
@@ -12,6 +12,10 @@ AUTHENTICATOR: Final = "otp"
 PASSKEY: Final = "webauthn"
 RECOVERY_CODES: Final = "recovery-authn-codes"
 SECOND_FACTOR_TYPES: Final = (AUTHENTICATOR, PASSKEY, RECOVERY_CODES)
+# The error code for an account whose second factor only Keycloak's sign-in page can check.
+PASSKEY_REQUIRED: Final = "passkey-required"
+
+AddedFactor = Literal["authenticator", "passkey", "recovery-codes"]
 
 # How long the link in an email can undo a change of address or cancel an account's deletion.
 UNDO_PERIOD: Final = timedelta(days=7)
@@ -95,3 +99,29 @@ class EmailChange(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     def is_undoable(self) -> bool:
         """Whether the old address can still recover the account."""
         return self.old_email is not None and not self.is_undone
+
+
+class LoginSession(msgspec.Struct, frozen=True, kw_only=True):
+    """A Keycloak session. `used_at` is the time of its last token refresh."""
+
+    id: str
+    ip_address: str
+    started_at: datetime
+    used_at: datetime
+
+
+class CredentialChange(msgspec.Struct, frozen=True, kw_only=True):
+    """A credential that a user has set on one of Keycloak's pages.
+
+    Args:
+        id: the ID of Keycloak's event.
+        subject: Keycloak's account ID.
+        session: the session in which the change was made.
+        type: ``password``, or one of `SECOND_FACTOR_TYPES`.
+    """
+
+    id: str
+    subject: str
+    session: str
+    type: str
+    occurred_at: datetime

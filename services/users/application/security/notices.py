@@ -84,6 +84,10 @@ class SecurityNotices:
         """Create the notice that a message requests. Idempotent."""
         await self.transaction(lambda: self.create(request, message_id))
 
+    async def exists(self, notice_id: str) -> bool:
+        """Return whether a notice has been created."""
+        return await self.store.get(notice_id) is not None
+
     async def create(
         self, request: SecurityNoticeRequested, notice_id: str, *, email: str | None = None
     ) -> None:

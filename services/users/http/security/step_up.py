@@ -36,7 +36,9 @@ class StepUpView(View, frozen=True, kw_only=True):
     security=BEARER,
     opt=ALLOWS_SUSPENDED,
     dependencies=CLIENT_ADDRESS,
-    responses=documented(404, 429, 503, codes={400: ["otp-required"], 403: ["required-action"]}),
+    responses=documented(
+        404, 429, 503, codes={400: ["otp-required", "passkey-required"], 403: ["required-action"]}
+    ),
     tags=["security"],
     operation_id="createStepUpToken",
     summary="Create a step-up token",

@@ -1,12 +1,14 @@
 <script setup lang="ts">
 /** Exchanges the password, and the second factor if there is one, for a step-up token. */
-import { ref, useTemplateRef } from "vue";
+import { computed, ref, useTemplateRef } from "vue";
+import { useRouter } from "vue-router";
 import { body, users } from "@/api/client";
 import type { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
 import OtpField from "@/users/OtpField.vue";
 import PasswordField from "@/users/PasswordField.vue";
+import { useSecondFactors } from "@/users/security/secondFactors";
 import { session } from "@/users/session";
 import { setStepUpToken } from "@/users/stepUp";
 import SubmitButton from "@/users/SubmitButton.vue";
@@ -15,6 +17,15 @@ const emit = defineEmits<{ confirmed: [] }>();
 const password = ref("");
 const otp = ref("");
 const needsOtp = ref(false);
+const { data: factors } = useSecondFactors();
+const hasAuthenticator = computed(() => factors.value?.some(({ type }) => type === "otp"));
+const hasOnlyPasskeys = computed(() => factors.value?.length && !hasAuthenticator.value);
+const router = useRouter();
+
+/** Opens Keycloak's page in a window of its own, so that the form behind the dialog survives. */
+function confirmOnKeycloak(): void {
+  window.open(router.resolve({ name: "authorization", query: { confirm: null } }).href);
+}
 
 const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
@@ -33,12 +44,12 @@ function mapError({ code, field }: ApiError): FormErrors | undefined {
     return { otp: t("users.codeRequired") };
   }
   if (field === "password")
-    return { password: t(needsOtp.value ? "users.invalidCode" : "users.wrongCurrentPassword") };
+    return { password: t(otp.value ? "users.invalidCode" : "users.wrongCurrentPassword") };
 }
 </script>
 
 <template>
-  <form ref="form" class="stack" novalidate @submit.prevent="submit">
+  <form v-if="!hasOnlyPasskeys" ref="form" class="stack" novalidate @submit.prevent="submit">
     <p>{{ t("security.confirmHint") }}</p>
     <input
       type="text"
@@ -54,11 +65,21 @@ function mapError({ code, field }: ApiError): FormErrors | undefined {
       autocomplete="current-password"
       :error="errors.password"
     />
-    <OtpField v-if="needsOtp" v-model="otp" :error="errors.otp" />
+    <OtpField v-if="needsOtp || hasAuthenticator" v-model="otp" :error="errors.otp" />
     <SubmitButton
       :label="t('security.continue')"
       :problem="errors['']"
       :is-submitting="isSubmitting"
     />
   </form>
+  <p v-if="factors?.length">
+    <button
+      type="button"
+      class="button"
+      :class="{ main: hasOnlyPasskeys }"
+      @click="confirmOnKeycloak"
+    >
+      {{ t("security.otherMethod") }}
+    </button>
+  </p>
 </template>

@@ -8,6 +8,8 @@ import { t } from "@/kit/language";
 import NotificationPreferences from "@/notifications/NotificationPreferences.vue";
 import PictureSettings from "@/users/profile/PictureSettings.vue";
 import ProfileForm from "@/users/profile/ProfileForm.vue";
+import SecondFactorSettings from "@/users/security/SecondFactorSettings.vue";
+import SessionList from "@/users/security/SessionList.vue";
 import { session } from "@/users/session";
 import AccountDeletion from "@/users/settings/AccountDeletion.vue";
 import AppearanceSettings from "@/users/settings/AppearanceSettings.vue";
@@ -25,7 +27,7 @@ const SECTIONS = {
   preferences: [AppearanceSettings, CityChoice, MutedSettings, CalendarFeed],
   notifications: [NotificationPreferences],
   privacy: [PrivacySettings, BlockedUsers],
-  security: [EmailForm, PasswordForm, SecurityLinks],
+  security: [SecondFactorSettings, PasswordForm, EmailForm, SessionList],
   data: [DataExport, AccountDeletion],
 } as const;
 

@@ -4,9 +4,9 @@ import { ref, useTemplateRef } from "vue";
 import type { ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import { language, t } from "@/kit/language";
-import { accountConsoleUrl } from "@/users/accountPage";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
 import PasswordField from "@/users/PasswordField.vue";
+import AuthorizeButton from "@/users/security/AuthorizeButton.vue";
 import { register } from "@/users/session";
 import TermsNotice from "@/users/sign-in/TermsNotice.vue";
 import SubmitButton from "@/users/SubmitButton.vue";
@@ -88,7 +88,7 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
     <TermsNotice />
     <SubmitButton :label="submitLabel" :problem="errors['']" :is-submitting="isSubmitting" />
     <p v-if="hasRequiredAction">
-      <a :href="accountConsoleUrl()">{{ t("users.finishSetup") }}</a>
+      <AuthorizeButton :username="email">{{ t("users.finishSetup") }}</AuthorizeButton>
     </p>
   </form>
 </template>

@@ -4,10 +4,10 @@ import { ref, useTemplateRef } from "vue";
 import type { ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { accountConsoleUrl } from "@/users/accountPage";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
 import OtpField from "@/users/OtpField.vue";
 import PasswordField from "@/users/PasswordField.vue";
+import AuthorizeButton from "@/users/security/AuthorizeButton.vue";
 import { signIn } from "@/users/session";
 import SubmitButton from "@/users/SubmitButton.vue";
 
@@ -21,6 +21,7 @@ const username = defineModel<string>("username", { default: "" });
 const password = ref("");
 const otp = ref("");
 const needsOtp = ref(false);
+const needsPasskey = ref(false);
 const hasRequiredAction = ref(false);
 
 const { errors, isSubmitting, submit } = useFormSubmit(
@@ -35,6 +36,8 @@ const { errors, isSubmitting, submit } = useFormSubmit(
 function mapError({ status, code }: ApiError): FormErrors | undefined {
   hasRequiredAction.value = code === "required-action";
   if (hasRequiredAction.value) return { "": t("users.setupIncomplete") };
+  needsPasskey.value = code === "passkey-required";
+  if (needsPasskey.value) return { "": t("security.passkeyRequired") };
   if (code === "otp-required") {
     needsOtp.value = true;
     return { otp: t("users.codeRequired") };
@@ -70,7 +73,10 @@ function mapError({ status, code }: ApiError): FormErrors | undefined {
     <OtpField v-if="needsOtp" v-model="otp" :error="errors.otp" />
     <SubmitButton :label="submitLabel" :problem="errors['']" :is-submitting="isSubmitting" />
     <p v-if="hasRequiredAction">
-      <a :href="accountConsoleUrl()">{{ t("users.finishSetup") }}</a>
+      <AuthorizeButton :username="username">{{ t("users.finishSetup") }}</AuthorizeButton>
+    </p>
+    <p v-else-if="needsOtp || needsPasskey">
+      <AuthorizeButton :username="username">{{ t("security.otherMethod") }}</AuthorizeButton>
     </p>
     <p>
       <RouterLink

@@ -6,9 +6,9 @@ import { RESERVED_NAME, type ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { language, t } from "@/kit/language";
-import { accountConsoleUrl } from "@/users/accountPage";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
 import PasswordField from "@/users/PasswordField.vue";
+import AuthorizeButton from "@/users/security/AuthorizeButton.vue";
 import { register } from "@/users/session";
 import RoleChoice from "@/users/sign-in/RoleChoice.vue";
 import TermsNotice from "@/users/sign-in/TermsNotice.vue";
@@ -97,7 +97,9 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
         :is-submitting="isSubmitting"
       />
       <p v-if="hasRequiredAction">
-        <a :href="accountConsoleUrl()">{{ t("users.finishSetup") }}</a>
+        <AuthorizeButton :username="registration.email">{{
+          t("users.finishSetup")
+        }}</AuthorizeButton>
       </p>
     </form>
     <p class="row">

@@ -1,0 +1,61 @@
+"""Applies the limits of this service's sign-in routes to Keycloak's sign-in form (ADR 93)."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from services.contracts.errors import InvalidError
+from services.users import domain
+from services.users.application.ports import SignInRecords, Users
+from services.users.application.throttle import Throttle, unknown_account
+
+# The fields with which a user selects a second factor or presents a passkey. Neither is a guess.
+HARMLESS_FIELDS: Final = frozenset(
+    {
+        *("tryAnotherWay", "authenticationExecution"),
+        *("clientDataJSON", "authenticatorData", "signature", "credentialId", "userHandle"),
+        "error",
+    }
+)
+MAX_SUBMISSIONS: Final = 20
+
+
+@dataclass(frozen=True, kw_only=True)
+class FormGuard:
+    """Counts each submission as a failed sign-in. A completed sign-in resets the count."""
+
+    users: Users
+    records: SignInRecords
+    throttle: Throttle
+
+    async def admit(self, tab_id: str, fields: Sequence[tuple[str, str]], ip_address: str) -> None:
+        """Count a submission against every account that was named in its browser tab.
+
+        The form for a one-time code names no account, and its other fields prove nothing.
+
+        Args:
+            tab_id: Keycloak's ID of the authentication session.
+            fields: the names and values of the form.
+            ip_address: the client's IP address.
+
+        Raises:
+            InvalidError: the tab has named no account, or has used up its submissions.
+            TooManyRequestsError: an account or the IP address is blocked.
+        """
+        if HARMLESS_FIELDS.issuperset(name for name, _ in fields):
+            return
+        names = [value for name, value in fields if name == "username"]
+        if len(names) > 1:
+            raise InvalidError("username: expected one value", field="username")
+        named = [await self._account(name) for name in names]
+        accounts, count = await self.records.add_submission(tab_id, named)
+        if not accounts or count > MAX_SUBMISSIONS:
+            raise InvalidError("tab_id: start the sign-in again", field="tab_id")
+        for account in accounts:
+            await self.throttle.count_as_failure(account, ip_address)
+
+    async def _account(self, typed_name: str) -> str:
+        # Keycloak trims all of these characters, as Java's String.trim does.
+        name = domain.sign_in_name(typed_name.strip("".join(map(chr, range(ord(" ") + 1)))))
+        user = await self.users.find_by_sign_in_name(name)
+        return user.id if user else unknown_account(name)
