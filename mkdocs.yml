@@ -69,6 +69,7 @@ nav:
           - guides/find-events.md
           - guides/buy-tickets.md
           - guides/transfer-a-ticket.md
+          - guides/secure-your-account.md
           - guides/change-your-email.md
       - Platform engineers:
           - install.md
