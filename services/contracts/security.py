@@ -14,6 +14,7 @@ class NoticeKind(StrEnum):
     """The subject of a security notice. Its texts are in `users/application/security/languages`."""
 
     PASSWORD_CHANGED = "password-changed"  # noqa: S105 - a kind, not a secret
+    TWO_FACTOR_ENABLED = "two-factor-enabled"
     SECOND_FACTOR_ADDED = "second-factor-added"
     SECOND_FACTOR_REMOVED = "second-factor-removed"
     RECOVERY_CODES_CREATED = "recovery-codes-created"

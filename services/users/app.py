@@ -305,15 +305,13 @@ def _build_sign_in(
 ) -> SignInDependencies:
     records = MongoSignInRecords(context.database)
     return SignInDependencies(
-        second_factors=SecondFactors(
-            accounts=keycloak,
-            intents=context.intents,
-            outbox=context.outbox,
-            transaction=context.database.transaction,
-        ),
+        second_factors=use_cases.second_factors,
         login_sessions=Sessions(accounts=keycloak, records=records),
         form_guard=FormGuard(
-            users=MongoUsers(context.database), records=records, throttle=use_cases.sign_in.throttle
+            users=MongoUsers(context.database),
+            accounts=keycloak,
+            records=records,
+            throttle=use_cases.sign_in.throttle,
         ),
         credential_changes=CredentialChanges(accounts=keycloak, notices=use_cases.security_notices),
     )
@@ -509,5 +507,12 @@ def _build_use_cases(
             transaction=database.transaction,
         ),
         step_up=step_up,
+        second_factors=SecondFactors(
+            accounts=keycloak,
+            reset_requests=reset_requests,
+            intents=context.intents,
+            outbox=context.outbox,
+            transaction=database.transaction,
+        ),
         security_notices=security_notices,
     )

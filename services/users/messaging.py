@@ -56,10 +56,13 @@ async def _notice_requested(
 
 @subscriptions.on(SecurityNoticeObjected)
 async def _notice_objected(
-    use_cases: UseCases, message: SecurityNoticeObjected, _: Delivery
+    use_cases: UseCases, message: SecurityNoticeObjected, delivery: Delivery
 ) -> None:
     await use_cases.security_notices.sign_out_actor(message)
     if message.kind == NoticeKind.EMAIL_CHANGED and message.target_id:
         await use_cases.email_updates.undo(message.account_id, message.target_id)
     if message.kind == NoticeKind.DELETION_SCHEDULED:
         await use_cases.deletion_requests.cancel_if_disputed(message.account_id)
+    if message.kind == NoticeKind.TWO_FACTOR_ENABLED:
+        objected_at = parse_instant(delivery.occurred_at)
+        await use_cases.second_factors.take_back(message.account_id, objected_at)

@@ -31,7 +31,7 @@ async def test_change_is_handled_after_an_outage_and_not_again_after_a_restart(
         keycloak.unavailable = False
     await changes.poll()
     assert account.sessions == ["own"]
-    await notice_email(backend, person, NoticeKind.SECOND_FACTOR_ADDED)
+    await notice_email(backend, person, NoticeKind.TWO_FACTOR_ENABLED)
 
     await backend.users("POST", "/login", json={"username": person.username, "password": PASSWORD})
     await CredentialChanges(accounts=keycloak, notices=notices).poll()

@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import re
 from collections import Counter
 from typing import Any
 
@@ -41,11 +42,12 @@ async def wait_until_rejected(client: Client, headers: dict[str, str]) -> None:
     await eventually(is_rejected)
 
 
-async def wait_for_email(client: Client, person: Person, subject: str) -> None:
-    async def has_arrived() -> bool:
-        return any(mail["subject"] == subject for mail in await client.mails(person.email))
+async def wait_for_email(client: Client, person: Person, subject: str) -> str:
+    async def text() -> str:
+        mails = await client.mails(person.email)
+        return next((mail["text"] for mail in mails if mail["subject"] == subject), "")
 
-    await eventually(has_arrived)
+    return str(await eventually(text))
 
 
 async def sign_in_with_recovery_code(browser: Browser, person: Person, code: str) -> None:
@@ -74,7 +76,7 @@ async def test_new_authenticator_ends_other_sessions_and_is_emailed(product: Cli
     await browser.add_authenticator("Phone")
     # The browser has not returned to the web app, as an attacker's would not.
     await wait_until_rejected(product, person.auth)
-    await wait_for_email(product, person, "Second factor added")
+    await wait_for_email(product, person, "Two-factor authentication turned on")
     await browser.save_recovery_codes()
     session = (await browser.complete()).json()
     await wait_for_email(product, person, "New recovery codes")
@@ -94,6 +96,7 @@ async def test_recovery_code_works_once_and_every_authenticator_signs_in(product
     await sign_in_with_recovery_code(browser, person, codes[0])
     second = await browser.add_authenticator("Tablet")
     assert claims((await browser.complete()).json()["accessToken"])["amr"] == ["otp"]
+    await wait_for_email(product, person, "Second factor added")
 
     # The open browser has no single sign-on, so it must present all credentials again.
     await browser.start(add="authenticator")
@@ -207,6 +210,30 @@ async def test_password_reset_ends_all_sessions_and_is_emailed(product: Client) 
     await reset_password(product, person, "third-horse-9!")
     await wait_until_rejected(product, person.auth)
     await wait_for_email(product, person, "Password changed")
+
+
+async def test_owner_takes_the_account_back_from_an_attacker_who_added_a_factor(
+    product: Client,
+) -> None:
+    person = await product.register()
+    open_page = Browser(product)
+    await open_page.start(add="authenticator")
+    await open_page.enter_password(person)
+    await turn_on_second_factor(product, person)
+    text = await wait_for_email(product, person, "Two-factor authentication turned on")
+    ((path, token),) = re.findall(r"(/security-notices/\S+)#(\w+)", text)
+    (await product.users("POST", f"{path}/objection", json={"token": token})).raise_for_status()
+
+    await wait_for_email(product, person, "Reset your EvenToNight password")
+    await open_page.add_authenticator("Back door")
+    assert (open_page.page.status_code, "start again" in open_page.page.text) == (400, True)
+    assert (await sign_in(product, person)).status_code == 401
+    await reset_password(product, person, "third-horse-9!")
+
+    async def signs_in() -> bool:
+        return (await sign_in(product, person, password="third-horse-9!")).is_success
+
+    await eventually(signs_in, every=1)
 
 
 async def test_user_sees_and_ends_own_sessions_with_step_up(product: Client) -> None:

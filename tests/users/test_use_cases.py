@@ -55,6 +55,7 @@ from services.users.application.receipts import Receipts as ReceiptUseCases
 from services.users.application.security.deletion_requests import DeletionRequests
 from services.users.application.security.email_updates import EmailUpdates
 from services.users.application.security.notices import SecurityNotices
+from services.users.application.security.second_factors import SecondFactors
 from services.users.application.security.step_up import StepUp
 from services.users.application.sign_in import SignInUseCases
 from services.users.application.throttle import (
@@ -181,6 +182,7 @@ class Context:
             queue_emails=AsyncMock(),
             audit_log=AuditLog(Mock(AuditEntries)),
             step_up=self.step_up,
+            second_factors=Mock(SecondFactors),
             security_notices=Mock(SecurityNotices),
             profiles=self.profiles,
             sign_in=self.sign_in,

@@ -23,6 +23,7 @@ from services.users.application.security.models import (
     LoginSession,
     SecondFactor,
     SecurityNotice,
+    SignInForm,
 )
 from services.users.application.team_models import Access, Invitation, Member
 from services.users.domain import Registration, User
@@ -199,9 +200,8 @@ class SignInRecords(Protocol):
 
     async def set_user_agent(self, session_id: str, user_id: str, user_agent: str) -> None: ...
     async def user_agents(self, session_ids: Sequence[str]) -> Mapping[str, str]: ...
-    async def add_submission(
-        self, tab_id: str, accounts: Sequence[str]
-    ) -> tuple[list[str], int]: ...
+    async def add_submission(self, tab_id: str, accounts: Sequence[str]) -> SignInForm: ...
+    async def form(self, tab_id: str) -> SignInForm | None: ...
 
 
 class SecurityData(Protocol):

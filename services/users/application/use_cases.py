@@ -15,6 +15,7 @@ from services.users.application.receipts import Receipts
 from services.users.application.security.deletion_requests import DeletionRequests
 from services.users.application.security.email_updates import EmailUpdates
 from services.users.application.security.notices import SecurityNotices
+from services.users.application.security.second_factors import SecondFactors
 from services.users.application.security.step_up import StepUp
 from services.users.application.sign_in import SignInUseCases
 
@@ -35,6 +36,7 @@ class UseCases:
     audit_log: AuditLog
     queue_emails: QueueEmails
     step_up: StepUp
+    second_factors: SecondFactors
     security_notices: SecurityNotices
 
     def recovery_handlers(self) -> dict[str, RecoveryHandler]:

@@ -8,7 +8,9 @@ from pymongo import IndexModel, ReturnDocument
 
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.runtime.clock import utc_now
+from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Indexes, Mongo
+from services.users.application.security.models import SignInForm
 
 BROWSERS = "session_browsers"
 FORMS = "sign_in_forms"
@@ -46,22 +48,32 @@ class MongoSignInRecords:
         for user_agent in await self._browsers.distinct("userAgent", {"userId": user_id}):
             yield Item({"userAgent": user_agent})
 
-    async def add_submission(self, tab_id: str, accounts: Sequence[str]) -> tuple[list[str], int]:
-        """Count a submission of a form. Return all accounts that it has named, and the count."""
+    async def add_submission(self, tab_id: str, accounts: Sequence[str]) -> SignInForm:
+        """Count a submission that names these accounts, and return the tab's form."""
         row = await self._forms.find_one_and_update(
-            {"_id": hashlib.sha256(tab_id.encode()).hexdigest()},
+            {"_id": _form_id(tab_id)},
             {
                 "$addToSet": {"accounts": {"$each": list(accounts)}},
+                "$min": {"startedAt": utc_now()},
                 "$inc": {"count": 1},
                 "$set": {"expiresAt": utc_now() + FORM_RETENTION},
             },
             upsert=True,
             return_document=ReturnDocument.AFTER,
         )
-        form = row or {}
-        return form["accounts"], form["count"]
+        return from_document(row or {}, SignInForm)
+
+    async def form(self, tab_id: str) -> SignInForm | None:
+        """Return a tab's form, or ``None`` if it was never submitted."""
+        row = await self._forms.find_one({"_id": _form_id(tab_id)})
+        return from_document(row, SignInForm) if row else None
 
     async def erase(self, user_id: str) -> None:
         """Delete a user's browsers, and remove the user from the forms."""
         await self._browsers.delete_many({"userId": user_id})
         await self._forms.update_many({"accounts": user_id}, {"$pull": {"accounts": user_id}})
+
+
+def _form_id(tab_id: str) -> str:
+    """Hash the ID, whose length the client chooses."""
+    return hashlib.sha256(tab_id.encode()).hexdigest()

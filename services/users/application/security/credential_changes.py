@@ -11,10 +11,10 @@ from services.contracts.errors import UnavailableError
 from services.contracts.messages import SecurityNoticeRequested
 from services.contracts.security import NoticeKind
 from services.kit.runtime import logs, security_log
-from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.clock import Clock, instant_text, utc_now
 from services.kit.runtime.poller import Poller
 from services.users.application.ports import Accounts
-from services.users.application.security.models import RECOVERY_CODES, CredentialChange
+from services.users.application.security.models import RECOVERY_CODES, UNDO_PERIOD, CredentialChange
 from services.users.application.security.notices import SecurityNotices
 
 # The realm retains its events for this long. A process that starts reads all of them.
@@ -74,7 +74,18 @@ class CredentialChanges:
         if change.type != RECOVERY_CODES:
             until = int(change.occurred_at.timestamp())
             await self._accounts.revoke_sessions(change.subject, keep=change.session, until=until)
-        kind = KINDS.get(change.type, NoticeKind.SECOND_FACTOR_ADDED)
-        request = SecurityNoticeRequested(kind=kind, account_id=record.user_id)
-        await self._notices.receive(request, change.id)
+        await self._notices.receive(await self._notice(change, record.user_id), change.id)
         security_log.event("credential changed", account_id=record.user_id, type=change.type)
+
+    async def _notice(self, change: CredentialChange, user_id: str) -> SecurityNoticeRequested:
+        """Return the notice. A first factor needs only the password, so it can be disputed."""
+        if change.type in KINDS:
+            return SecurityNoticeRequested(kind=KINDS[change.type], account_id=user_id)
+        factors = await self._accounts.second_factors(change.subject)
+        if sum(factor.created_at <= change.occurred_at for factor in factors) > 1:
+            return SecurityNoticeRequested(kind=NoticeKind.SECOND_FACTOR_ADDED, account_id=user_id)
+        return SecurityNoticeRequested(
+            kind=NoticeKind.TWO_FACTOR_ENABLED,
+            account_id=user_id,
+            objection_deadline=instant_text(change.occurred_at + UNDO_PERIOD),
+        )

@@ -6,7 +6,7 @@ from typing import Final
 
 from services.contracts.errors import InvalidError
 from services.users import domain
-from services.users.application.ports import SignInRecords, Users
+from services.users.application.ports import Accounts, SignInRecords, Users
 from services.users.application.throttle import Throttle, unknown_account
 
 # The fields with which a user selects a second factor or presents a passkey. Neither is a guess.
@@ -25,6 +25,7 @@ class FormGuard:
     """Counts each submission as a failed sign-in. A completed sign-in resets the count."""
 
     users: Users
+    accounts: Accounts
     records: SignInRecords
     throttle: Throttle
 
@@ -48,14 +49,36 @@ class FormGuard:
         if len(names) > 1:
             raise InvalidError("username: expected one value", field="username")
         named = [await self._account(name) for name in names]
-        accounts, count = await self.records.add_submission(tab_id, named)
-        if not accounts or count > MAX_SUBMISSIONS:
-            raise InvalidError("tab_id: start the sign-in again", field="tab_id")
-        for account in accounts:
+        form = await self.records.add_submission(tab_id, named)
+        if not form.accounts or form.count > MAX_SUBMISSIONS:
+            raise _start_again()
+        for account in form.accounts:
             await self.throttle.count_as_failure(account, ip_address)
+
+    async def check_password_unchanged(self, tab_id: str) -> None:
+        """Stop a tab that got past a password which has since been replaced.
+
+        Keycloak would let an attacker who keeps such a page open set a new credential.
+
+        Raises:
+            InvalidError: the password of an account that the tab has named was changed or removed.
+            UnavailableError: Keycloak is unreachable.
+        """
+        form = await self.records.form(tab_id)
+        if form is None:
+            return
+        for user_id in await self.users.get_many(form.accounts):
+            record = await self.accounts.find_by_user_id(user_id)
+            changed_at = await self.accounts.password_changed_at(record.subject) if record else 0
+            if not 0 < changed_at <= form.started_at.timestamp():
+                raise _start_again()
 
     async def _account(self, typed_name: str) -> str:
         # Keycloak trims all of these characters, as Java's String.trim does.
         name = domain.sign_in_name(typed_name.strip("".join(map(chr, range(ord(" ") + 1)))))
         user = await self.users.find_by_sign_in_name(name)
         return user.id if user else unknown_account(name)
+
+
+def _start_again() -> InvalidError:
+    return InvalidError("tab_id: start the sign-in again", field="tab_id")

@@ -17,7 +17,7 @@ PASSKEY_REQUIRED: Final = "passkey-required"
 
 AddedFactor = Literal["authenticator", "passkey", "recovery-codes"]
 
-# How long the link in an email can undo a change of address or cancel an account's deletion.
+# How long the link in an email can undo a change of address or a first factor, or stop a deletion.
 UNDO_PERIOD: Final = timedelta(days=7)
 
 
@@ -46,9 +46,11 @@ class SecurityNotice(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """Return whether a recipient gets a link to object.
 
         Only the old address can undo a change of address. If an owner could, the account might
-        return to a mailbox that no longer exists.
+        return to a mailbox that no longer exists. Likewise, no owner can remove the account's
+        password and second factors.
         """
-        is_entitled = self.kind != NoticeKind.EMAIL_CHANGED or user_id == self.account_id
+        is_personal = self.kind in {NoticeKind.EMAIL_CHANGED, NoticeKind.TWO_FACTOR_ENABLED}
+        is_entitled = not is_personal or user_id == self.account_id
         return self.objection_deadline is not None and is_entitled
 
     def accepts_objection(self, now: datetime) -> bool:
@@ -125,3 +127,17 @@ class CredentialChange(msgspec.Struct, frozen=True, kw_only=True):
     session: str
     type: str
     occurred_at: datetime
+
+
+class SignInForm(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The submissions of Keycloak's sign-in form in one browser tab.
+
+    Args:
+        accounts: the throttle's key of each account that was named.
+        count: the number of submissions.
+        started_at: the time of the first submission.
+    """
+
+    accounts: tuple[str, ...]
+    count: int
+    started_at: datetime

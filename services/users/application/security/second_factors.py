@@ -1,6 +1,7 @@
 """Lists and removes an account's second factors. Keycloak's pages add them (ADR 93)."""
 
 from dataclasses import dataclass
+from datetime import datetime
 
 from services.contracts.errors import NotFoundError
 from services.contracts.security import NoticeKind
@@ -8,7 +9,7 @@ from services.kit import security_notices
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import security_log
 from services.kit.storage.ports import Intents, Outbox, Transaction
-from services.users.application.ports import Accounts
+from services.users.application.ports import Accounts, ResetRequests
 from services.users.application.security.models import RECOVERY_CODES, SecondFactor
 
 LOCK = "second-factors"
@@ -19,6 +20,7 @@ class SecondFactors:
     """Manages the caller's authenticators, passkeys and recovery codes."""
 
     accounts: Accounts
+    reset_requests: ResetRequests
     intents: Intents
     outbox: Outbox
     transaction: Transaction
@@ -66,3 +68,20 @@ class SecondFactors:
             if is_last:
                 await self.accounts.revoke_sessions(caller.subject)
         security_log.event("second factor removed", account_id=user_id, type=removed[0].type)
+
+    async def take_back(self, user_id: str, objected_at: datetime) -> None:
+        """Lock out an attacker who knew the password and set up the first factor. Idempotent."""
+        account = await self.accounts.find_by_user_id(user_id)
+        if account is None:
+            return
+        factors = await self.accounts.second_factors(account.subject)
+        if all(factor.created_at > objected_at for factor in factors):
+            return
+        await self.accounts.remove_password(account.subject)
+        await self.accounts.revoke_sessions(account.subject)
+        # This bypasses the hourly quota of reset emails, which the attacker can use up.
+        await self.reset_requests.add(account.email)
+        # The factors go last, so that a retry repeats the steps above.
+        for factor in await self.accounts.second_factors(account.subject):
+            await self.accounts.remove_credential(account.subject, factor.id)
+        security_log.event("two-factor authentication undone", account_id=user_id)

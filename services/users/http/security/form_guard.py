@@ -40,11 +40,13 @@ async def guard_sign_in_form(
     uri = urlsplit(request.headers.get("x-forwarded-uri", ""))
     body = await request.body()
     try:
+        tab_id = _tab_id(uri.query) if uri.query or body else ""
+        await form_guard.check_password_unchanged(tab_id)
         if uri.path.endswith("/required-action"):
             # These forms set a new credential, for a user who is already authenticated.
             credential_changes.poller.wake()
         elif body:
-            await form_guard.admit(_tab_id(uri.query), _fields(request, body), client_address)
+            await form_guard.admit(tab_id, _fields(request, body), client_address)
     except InvalidError:
         return _page(request, HTTPStatus.BAD_REQUEST, "form.startAgain")
     except TooManyRequestsError as error:

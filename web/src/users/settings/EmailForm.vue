@@ -6,9 +6,11 @@ import type { ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
-import { isAdministrator, session, userId } from "@/users/session";
+import { hasVerifiedEmail, isAdministrator, session, userId } from "@/users/session";
 import SubmitButton from "@/users/SubmitButton.vue";
+import { useVerificationEmail } from "@/users/verification";
 
+const { mutate: resend, isLoading: isResending } = useVerificationEmail();
 const email = ref("");
 const sentTo = ref("");
 
@@ -37,6 +39,11 @@ function mapError({ code, field }: ApiError): FormErrors | undefined {
   <form ref="form" class="stack" novalidate @submit.prevent="submit">
     <h3>{{ t("emailChange.title") }}</h3>
     <p class="quiet">{{ t("emailChange.current", { email: session?.account.email ?? "" }) }}</p>
+    <p v-if="!hasVerifiedEmail">
+      <button type="button" class="button" :aria-disabled="isResending" @click="resend()">
+        {{ t("users.resendVerification") }}
+      </button>
+    </p>
     <p v-if="isAdministrator" class="notice">{{ t("emailChange.administrator") }}</p>
     <FormField v-slot="{ bind }" :label="t('emailChange.new')" :error="errors.email">
       <input

@@ -20,7 +20,6 @@ import EmailForm from "@/users/settings/EmailForm.vue";
 import MutedSettings from "@/users/settings/MutedSettings.vue";
 import PasswordForm from "@/users/settings/PasswordForm.vue";
 import PrivacySettings from "@/users/settings/PrivacySettings.vue";
-import SecurityLinks from "@/users/settings/SecurityLinks.vue";
 
 const SECTIONS = {
   profile: [PictureSettings, ProfileForm],
