@@ -44,7 +44,7 @@ def test_service_includes_every_feature_package(monkeypatch: pytest.MonkeyPatch)
     packages.remove("rehearsal")  # A command, which the running service does not include.
     recorded_merge = Mock(wraps=merge)
     monkeypatch.setattr(app, "merge", recorded_merge)
-    app.build_features(core_on(MagicMock()), Mock(), Mock())
+    app.build_features(core_on(MagicMock()), Mock())
     assert len({id(feature) for feature in recorded_merge.call_args.args}) == len(packages)
 
 

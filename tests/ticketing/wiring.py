@@ -64,7 +64,7 @@ def core_on(database: Mongo, clock: Clock = utc_now) -> Core:
 @cache
 def all_indexes() -> Indexes:
     """Return the indexes of all features."""
-    features = build_features(core_on(MagicMock()), Mock(), Mock())
+    features = build_features(core_on(MagicMock()), Mock())
     return features.merged.indexes_by_collection
 
 
