@@ -34,7 +34,11 @@ _LOOKALIKES: Final = {
 _TO_LATIN: Final = {ord(char): latin for latin, chars in _LOOKALIKES.items() for char in chars}
 # A digit or symbol can stand for a letter or be a separator, so each name is read in several ways.
 _DIGITS: Final = str.maketrans("01345679", "oieasgtg")
-_READINGS: Final = ({}, _DIGITS, _DIGITS | str.maketrans("!|@$+", "iiast"))
+_READINGS: Final[tuple[dict[int, int], ...]] = (
+    {},
+    _DIGITS,
+    _DIGITS | str.maketrans("!|@$+", "iiast"),
+)
 
 
 def _skeleton(text: str) -> str:

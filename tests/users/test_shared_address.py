@@ -1,10 +1,10 @@
 """The limits per IP address admit 500 guests on a venue's Wi-Fi (docs/rate-limits.md)."""
 
 from contextlib import suppress
-from datetime import UTC, datetime
 
 import pytest
 
+from fakes import Clock
 from services.contracts.errors import TooManyRequestsError, UnauthenticatedError
 from services.users.application import throttle as limits
 from services.users.application.throttle import RESET, VERIFICATION, Throttle
@@ -16,7 +16,7 @@ GUESTS = [f"guest{number}@example.com" for number in range(500)]
 
 @pytest.fixture
 def throttle() -> Throttle:
-    return Throttle(Counters(lambda: datetime(2030, 1, 4, 23, tzinfo=UTC)))
+    return Throttle(Counters(Clock()))
 
 
 async def test_each_guest_can_sign_up_mistype_request_emails_and_report(throttle: Throttle) -> None:
