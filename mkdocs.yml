@@ -162,4 +162,5 @@ nav:
       - chaos-results.md
       - search.md
       - privacy.md
+      - security-logging.md
       - Decision records: adr/README.md

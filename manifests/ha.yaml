@@ -124,6 +124,12 @@ spec:
       routingKey: payments.verification.requested
     - exchange: eventonight
       queue: users_queue
+      routingKey: audit.read.recorded
+    - exchange: eventonight
+      queue: users_queue
+      routingKey: moderation.action.taken
+    - exchange: eventonight
+      queue: users_queue
       routingKey: security.notice.requested
     - exchange: eventonight
       queue: users_queue
@@ -317,6 +323,9 @@ spec:
     - exchange: eventonight
       queue: ticketing_queue
       routingKey: moderation.restriction.updated
+    - exchange: eventonight
+      queue: ticketing_queue
+      routingKey: moderation.verification-denial.reversed
     - exchange: eventonight
       queue: notifications_queue
       routingKey: interactions.follow.created

@@ -60,7 +60,8 @@ def _keycloak_options(paths: StackPaths, database: Database) -> dict[str, str]:
         "db-username": database.username,
         "db-pool-max-size": "10",
         "cache": "local",  # The default clustered cache listens on non-loopback interfaces.
-        "log-level": "warn",
+        # Keycloak's event lines contain the typed username. See docs/security-logging.md.
+        "log-level": "warn,org.keycloak.events:error",
         "spi-theme--folder--dir": str(THEMES),
         "spi-password-policy--password-blacklist--blacklists-path": str(PASSWORD_BLACKLISTS),
     }

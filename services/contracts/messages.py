@@ -846,6 +846,36 @@ class RestrictionUpdated(Message, frozen=True, kw_only=True, rename="camel"):
     measures: list[str]
 
 
+class AdverseActionTaken(Message, frozen=True, kw_only=True, rename="camel"):
+    """An administrator acted against a user, who must receive a statement of reasons.
+
+    ``action`` is an `AdverseAction`, and ``reason`` is a code. ``eventId`` is absent for an action
+    against the account. ``fingerprint`` identifies the values of a denied verification.
+    """
+
+    routing_key: ClassVar[str] = "moderation.action.taken"
+    subject_fields: ClassVar[tuple[str, ...]] = ("owner_id",)
+
+    action: str
+    owner_id: str
+    event_id: str | None = None
+    event_title: str | None = None
+    decided_by: str
+    reason: str
+    facts: str | None = None
+    reference: str | None = None
+    fingerprint: str | None = None
+
+
+class VerificationDenialReversed(Message, frozen=True, kw_only=True, rename="camel"):
+    """An administrator reversed the denial of a verification, for the values of ``fingerprint``."""
+
+    routing_key: ClassVar[str] = "moderation.verification-denial.reversed"
+
+    organization_id: str
+    fingerprint: str
+
+
 class HiddenPicturesUpdated(Message, frozen=True, kw_only=True, rename="camel"):
     """A list of users and events whose avatars and posters are hidden by moderation changed.
 
@@ -934,6 +964,19 @@ class ActionAudited(Message, frozen=True, kw_only=True, rename="camel"):
     case_id: str | None = None
 
 
+class PersonalDataRead(Message, frozen=True, kw_only=True, rename="camel"):
+    """An admin route showed data to an administrator or a support agent.
+
+    ``route`` is the method and the path template. ``recordIds`` were requested or shown.
+    """
+
+    routing_key: ClassVar[str] = "audit.read.recorded"
+
+    actor_id: str
+    route: str
+    record_ids: list[str]
+
+
 MESSAGES: tuple[type[Message], ...] = (
     UserCreated,
     UserUpdated,
@@ -996,6 +1039,9 @@ MESSAGES: tuple[type[Message], ...] = (
     VerificationRequested,
     NoticeCreated,
     ActionAudited,
+    PersonalDataRead,
+    AdverseActionTaken,
+    VerificationDenialReversed,
     WaitingListEntryUpdated,
     ResaleUpdated,
     SecurityNoticeRequested,

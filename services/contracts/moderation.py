@@ -15,6 +15,8 @@ SNAPSHOT_PATH: Final = "/internal/snapshots/{target_id}"
 NOTICE_EMAIL_PATH: Final = "/internal/moderation/notices/{notice_id}/email"
 # How long after sending a chat message can be reported, even if its sender removes it (ADR 96).
 REPORTING_PERIOD: Final = timedelta(days=14)
+MAX_FACTS: Final = 2_000
+MAX_REFERENCE: Final = 300
 
 
 class TargetType(StrEnum):
@@ -33,6 +35,16 @@ class MeasureType(StrEnum):
     STOP_SALES = "stop-sales"
     HOLD_PAYOUTS = "hold-payouts"
     SUSPEND = "suspend"
+
+
+class AdverseAction(StrEnum):
+    """What an administrator does to a user outside a case. Unlike a measure, it changes data."""
+
+    CANCEL_EVENT = "cancel-event"
+    REFUND_EVENT = "refund-event"
+    REJECT_VERIFICATION = "reject-verification"
+    REVOKE_VERIFICATION = "revoke-verification"
+    ASSIGN_DEBT = "assign-debt"
 
 
 def review_target_id(event_id: str, author_id: str) -> str:

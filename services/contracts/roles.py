@@ -9,5 +9,6 @@ SERVICE: Final = "service"
 ADMIN: Final = "admin"
 # Looks up users and orders, and helps locked-out users. The resource also grants this role.
 SUPPORT: Final = "support"
+STAFF: Final = frozenset({ADMIN, SUPPORT})
 # May only read the sale health page. Grant it with `python -m services.users grant`.
 PLATFORM: Final = "platform"

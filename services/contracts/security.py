@@ -17,6 +17,8 @@ class NoticeKind(StrEnum):
     TWO_FACTOR_ENABLED = "two-factor-enabled"
     SECOND_FACTOR_ADDED = "second-factor-added"
     SECOND_FACTOR_REMOVED = "second-factor-removed"
+    SECOND_FACTOR_RESET_REQUESTED = "second-factor-reset-requested"
+    SESSIONS_ENDED = "sessions-ended"
     RECOVERY_CODES_CREATED = "recovery-codes-created"
     TEAM_ROLE_OFFERED = "team-role-offered"
     TEAM_ROLE_GRANTED = "team-role-granted"

@@ -2,10 +2,11 @@
 
 import uuid
 from collections import OrderedDict
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
-from services.contracts.messages import ActionAudited
+from services.contracts.messages import ActionAudited, PersonalDataRead
 from services.contracts.roles import ORGANIZATION
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
@@ -77,6 +78,16 @@ async def record_admin_action(
         case_id=case_id,
     )
     await record(outbox, entry)
+
+
+async def record_read(
+    outbox: Outbox, caller: Identity, route: str, record_ids: Iterable[str]
+) -> None:
+    """Record what an admin route has shown. `AdminController` calls this for all its routes."""
+    entry = PersonalDataRead(
+        actor_id=caller.as_user(), route=route, record_ids=list(dict.fromkeys(record_ids))
+    )
+    await outbox.append(entry, key=uuid.uuid4().hex, version=1)
 
 
 async def record(outbox: Outbox, entry: ActionAudited) -> None:

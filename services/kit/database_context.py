@@ -168,6 +168,7 @@ class DatabaseContext(Context):
         service.app.state.response_cache = self.cache
         service.app.state.memberships = memberships
         service.app.state.outbox = self.outbox
+        service.app.state.transaction = self.database.transaction
         service.app.state.restrictions = self.restrictions
         fenced_kinds = [*self._recovery_handlers, *restore_hooks.intents]
         restored = RestoredDatabase(self.database, {kind: handlers[kind] for kind in fenced_kinds})

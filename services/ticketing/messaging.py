@@ -15,6 +15,7 @@ from services.contracts.messages import (
     UserDeleted,
     UserProfile,
     UserUpdated,
+    VerificationDenialReversed,
 )
 from services.contracts.roles import ORGANIZATION
 from services.kit.erasure import Erasure
@@ -110,3 +111,12 @@ async def _restriction_updated(
     use_cases: UseCases, message: RestrictionUpdated, delivery: Delivery
 ) -> None:
     await use_cases.measures.apply(message, delivery.version)
+
+
+@subscriptions.on(VerificationDenialReversed)
+async def _denial_reversed(
+    use_cases: UseCases, message: VerificationDenialReversed, _: Delivery
+) -> None:
+    await use_cases.verifications.approve_after_reversal(
+        message.organization_id, message.fingerprint
+    )

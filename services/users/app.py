@@ -21,6 +21,7 @@ from services.users.application.moderation.administration import (
     CaseReader,
     Deciding,
 )
+from services.users.application.moderation.adverse_actions import AdverseActions
 from services.users.application.moderation.appeals import Appeals
 from services.users.application.moderation.case_writer import CaseWriter
 from services.users.application.moderation.digests import Digests
@@ -43,6 +44,7 @@ from services.users.application.security.notices import SecurityNotices
 from services.users.application.security.second_factors import SecondFactors
 from services.users.application.security.sessions import Sessions
 from services.users.application.security.step_up import StepUp
+from services.users.application.security.support import Support
 from services.users.application.security.team_policy import TeamPolicy
 from services.users.application.sign_in import SignInUseCases
 from services.users.application.teams import TeamUseCases
@@ -71,6 +73,7 @@ from services.users.storage.accounts import (
 )
 from services.users.storage.audit_log import AUDIT_INDEXES, MongoAuditEntries
 from services.users.storage.email_changes import EMAIL_CHANGE_INDEXES, MongoEmailChanges
+from services.users.storage.factor_resets import FACTOR_RESET_INDEXES, MongoFactorResets
 from services.users.storage.moderation import (
     MODERATION_INDEXES,
     MongoCases,
@@ -115,6 +118,16 @@ def build(settings: Settings) -> Service:
     use_cases = _build_use_cases(context, settings, keycloak, teams, lifecycle)
     email_changes = _build_email_changes(context, keycloak, lifecycle, use_cases.email_updates)
     sign_in = _build_sign_in(context, keycloak, use_cases)
+    support = Support(
+        users=MongoUsers(context.database),
+        accounts=keycloak,
+        teams=MongoTeams(context.database),
+        resets=MongoFactorResets(context.database),
+        notices=use_cases.security_notices,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
+        transaction=context.database.transaction,
+    )
     return context.service(
         API,
         context.consumers(messaging.subscriptions, use_cases),
@@ -150,6 +163,7 @@ def build(settings: Settings) -> Service:
             invitations=_build_invitations(context, use_cases.contacts),
             urls=use_cases.profiles.urls,
             operations=_build_operations(context, settings),
+            support=support,
             keys=context.keys,
             trusted_proxies=TrustedProxies(settings.trusted_hops),
         ),
@@ -159,6 +173,7 @@ def build(settings: Settings) -> Service:
             "reset mails": use_cases.passwords.send_resets,
             "credential changes": sign_in["credential_changes"].run,
             "scheduled deletions": use_cases.deletion_requests.run,
+            "second factor resets": support.run_resets,
             "measure expiry": moderation_jobs.run_expiry,
             "moderation backlog": moderation_jobs.run_monitor,
             "administrator emails": use_cases.queue_emails.run,
@@ -168,6 +183,7 @@ def build(settings: Settings) -> Service:
             **TEAM_INDEXES,
             **MODERATION_INDEXES,
             **AUDIT_INDEXES,
+            **FACTOR_RESET_INDEXES,
             **NOTICE_INDEXES,
             **EMAIL_CHANGE_INDEXES,
             **SIGN_IN_INDEXES,
@@ -360,6 +376,7 @@ def _build_restore_hooks(
 
     return RestoreHooks(
         intents=[REGISTRATION, REMOVAL, EMAIL],
+        before_messages=MongoFactorResets(context.database).discard_restored,
         match_accounts=recovery.match_accounts,
         reapply_erasures=recovery.reapply_erasures,
         reapply_revocations=reapply_revocations,
@@ -429,7 +446,12 @@ def _build_use_cases(
         receipts=receipts,
         throttle=throttle,
         teams=MongoTeams(database),
-        security=[MongoSecurityNotices(database), MongoSignInRecords(database), email_changes],
+        security=[
+            MongoSecurityNotices(database),
+            MongoSignInRecords(database),
+            MongoFactorResets(database),
+            email_changes,
+        ],
         moderation=moderation,
     )
     account_deletion = AccountDeletion(
@@ -495,6 +517,12 @@ def _build_use_cases(
         contacts=contacts,
         exports=exports,
         audit_log=AuditLog(moderation.audit_entries),
+        adverse_actions=AdverseActions(
+            users=users,
+            cases=moderation.cases,
+            writer=moderation.writer,
+            transaction=database.transaction,
+        ),
         receipts=receipts,
         queue_emails=QueueEmails(
             items=moderation.writer.queue_items,

@@ -2,6 +2,8 @@
 
 from services.contracts.messages import (
     ActionAudited,
+    AdverseActionTaken,
+    PersonalDataRead,
     SecurityNoticeObjected,
     SecurityNoticeRequested,
     UserCreated,
@@ -45,6 +47,18 @@ async def _verification_requested(
     use_cases: UseCases, message: VerificationRequested, _: Delivery
 ) -> None:
     await use_cases.queue_emails.add_seller(message.organization_id)
+
+
+@subscriptions.on(PersonalDataRead, idempotent=True)
+async def _data_read(use_cases: UseCases, message: PersonalDataRead, delivery: Delivery) -> None:
+    await use_cases.audit_log.record_read(message, parse_instant(delivery.occurred_at))
+
+
+@subscriptions.on(AdverseActionTaken, idempotent=True)
+async def _action_taken(
+    use_cases: UseCases, message: AdverseActionTaken, delivery: Delivery
+) -> None:
+    await use_cases.adverse_actions.file(message, delivery.id, parse_instant(delivery.occurred_at))
 
 
 @subscriptions.on(SecurityNoticeRequested, idempotent=True)

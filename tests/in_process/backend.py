@@ -128,9 +128,14 @@ class Backend(Client):
     async def administrator(self, *, second_factor: bool = True, role: str = ADMIN) -> Person:
         """Register a user whose access token has the administrator role."""
         person = await self.register()
+        self.dependency("users", "support").accounts._find(person.id).staff_roles.add(role)
         methods = ["pwd", "otp"] if second_factor else ["pwd"]
         token = self._issuer.sign(
-            person.id, [person.role, role], user_id=person.id, sid=person.id, amr=methods
+            f"subject of {person.id}",
+            [person.role, role],
+            user_id=person.id,
+            sid=person.id,
+            amr=methods,
         )
         return replace(person, access=token)
 

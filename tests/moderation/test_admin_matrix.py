@@ -8,7 +8,7 @@ import pytest
 import routes
 from in_process.backend import Backend
 from routes import Route
-from services.contracts.roles import PLATFORM
+from services.contracts.roles import PLATFORM, SUPPORT
 from services.contracts.teams import TeamRole
 from services.users.application.team_models import Access
 from services.users.storage.teams import MongoTeams
@@ -17,6 +17,17 @@ from teams.steps import acting_for
 Headers = dict[str, str]
 UNKNOWN_ID = "00000000-0000-4000-8000-000000000001"
 ADMIN_ROUTES = [route for route in routes.all_routes() if route.path.startswith("/admin/")]
+OPEN_TO_SUPPORT = {
+    "notifications GET /admin/orders/{order_id}/emails",
+    "ticketing GET /admin/orders",
+    "ticketing GET /admin/orders/{order_id}",
+    "ticketing GET /admin/orders/{order_id}/timeline",
+    "users DELETE /admin/users/{user_id}/second-factor-reset",
+    "users DELETE /admin/users/{user_id}/sessions",
+    "users GET /admin/users",
+    "users GET /admin/users/{user_id}/access",
+    "users POST /admin/users/{user_id}/second-factor-reset",
+}
 OPEN_TO_SUSPENDED_ACCOUNTS = {
     "chat PATCH /users/{user_id}/conversations/{conversation_id}/read",
     "events DELETE /calendar",
@@ -86,6 +97,9 @@ async def other_callers(backend: Backend) -> dict[str, Headers]:
         "service": await backend.service(),
         "platform": (await backend.administrator(role=PLATFORM)).auth,
         "no second factor": (await backend.administrator(second_factor=False)).auth,
+        "support without second factor": (
+            await backend.administrator(second_factor=False, role=SUPPORT)
+        ).auth,
         "suspended administrator": suspended.auth,
     }
     for role in TeamRole:
@@ -104,6 +118,16 @@ async def test_admin_route_admits_only_an_administrator_with_a_second_factor(
     for name, headers in other_callers.items():
         assert (await call(backend, route, headers)).status_code == 403, name
     assert (await call(backend, route, administrator)).status_code in {200, 400, 404}
+
+
+async def test_support_agent_reaches_only_the_listed_admin_routes(backend: Backend) -> None:
+    headers = (await backend.administrator(role=SUPPORT)).auth
+    reachable = {
+        route.name
+        for route in ADMIN_ROUTES
+        if (await call(backend, route, headers)).status_code != 403
+    }
+    assert reachable == OPEN_TO_SUPPORT
 
 
 async def test_suspended_account_reaches_only_the_listed_write_routes(backend: Backend) -> None:

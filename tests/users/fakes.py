@@ -197,6 +197,7 @@ class KeycloakAccount:
     password: str
     changed_at: int
     has_role: bool = False
+    staff_roles: set[str] = field(default_factory=set)
     locale: str = ""
     sessions: list[str] = field(default_factory=list)
     codes: list[str] | None = None
@@ -283,6 +284,11 @@ class Accounts(Remote):
         account = self.accounts[subject]
         account.has_role = role == account.record.role
         await self._wrote()
+
+    async def roles(self, subject: str) -> set[str]:
+        await self._called()
+        account = self.accounts[subject]
+        return account.staff_roles | ({account.record.role} if account.has_role else set())
 
     async def find_by_user_id(self, user_id: str) -> AccountRecord | None:
         await self._called()

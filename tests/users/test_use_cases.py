@@ -46,6 +46,7 @@ from services.users.application.audit_log import AuditEntries, AuditLog
 from services.users.application.exports import MAX_CONCURRENT, Exports
 from services.users.application.mail_recipients import Contacts
 from services.users.application.models import AVATAR, AccountRecord, Device, Tokens
+from services.users.application.moderation.adverse_actions import AdverseActions
 from services.users.application.password_check_queue import MAX_CHECKS_PER_IP
 from services.users.application.passwords import MAX_WAITING, PasswordUseCases
 from services.users.application.ports import DueDeletions, EmailChangeStore, SignInRecords, Teams
@@ -181,6 +182,7 @@ class Context:
         self.use_cases = UseCases(
             queue_emails=AsyncMock(),
             audit_log=AuditLog(Mock(AuditEntries)),
+            adverse_actions=Mock(AdverseActions),
             step_up=self.step_up,
             second_factors=Mock(SecondFactors),
             security_notices=Mock(SecurityNotices),

@@ -120,9 +120,15 @@ test(
       await expect(visitor.getByRole("main")).toContainText("Action taken");
     });
 
+    // The cancellation sends a second statement of reasons.
+    const email = `organization-${runId}@example.com`;
+    const statementLink = await mailedLink(organizer, email, /moderation\/decisions\//);
+
     await test.step("the administrator cancels the event, which refunds the buyer", async () => {
       await admin.getByRole("button", { name: "Cancel and refund" }).click();
       await dialog.getByLabel("Reason").selectOption("fraud");
+      await dialog.getByLabel("Clause or law").fill("Section 4");
+      await dialog.getByLabel("Facts").fill("The venue has no booking for this night.");
       await dialog.getByRole("button", { name: "Cancel and refund" }).click();
       await expect
         .poll(order)
@@ -138,8 +144,7 @@ test(
     });
 
     await test.step("the organization receives the reasons and appeals", async () => {
-      const email = `organization-${runId}@example.com`;
-      await organizer.goto(await mailedLink(organizer, email, /moderation\/decisions\//));
+      await organizer.goto(statementLink);
       await expect(organizer.getByText("Your account is suspended.").first()).toBeVisible();
       await expect(organizer.getByRole("main")).toContainText(FACTS);
       await expect(organizer.getByRole("main")).not.toContainText("Ada Rossi");
@@ -152,7 +157,8 @@ test(
       await openSection("Cases");
       await admin.getByRole("link", { name: TITLE }).click();
       await expect(admin.getByRole("region", { name: "Decisions" })).toContainText(APPEAL);
-      await admin.getByRole("button", { name: "Reverse decision" }).click();
+      const appealed = admin.getByRole("article").filter({ hasText: APPEAL });
+      await appealed.getByRole("button", { name: "Reverse decision" }).click();
       await dialog.getByLabel("Explanation").fill("The venue has found the booking.");
       await dialog.getByRole("button", { name: "Reverse decision" }).click();
       await expect.poll(publicStatus).toBe(200);

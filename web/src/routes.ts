@@ -311,6 +311,12 @@ export const pages: RouteRecordRaw[] = [
     meta: forAdministrator,
   },
   {
+    path: "admin/users/:id",
+    name: "adminAccess",
+    component: () => import("@/admin/support/AccountAccessPage.vue"),
+    meta: forAdministrator,
+  },
+  {
     path: "admin/orders/:id",
     name: "adminOrder",
     component: () => import("@/admin/orders/AdminOrderPage.vue"),

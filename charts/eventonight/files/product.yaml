@@ -123,6 +123,12 @@ messaging:
     routingKey: payments.verification.requested
   - exchange: eventonight
     queue: users_queue
+    routingKey: audit.read.recorded
+  - exchange: eventonight
+    queue: users_queue
+    routingKey: moderation.action.taken
+  - exchange: eventonight
+    queue: users_queue
     routingKey: security.notice.requested
   - exchange: eventonight
     queue: users_queue
@@ -316,6 +322,9 @@ messaging:
   - exchange: eventonight
     queue: ticketing_queue
     routingKey: moderation.restriction.updated
+  - exchange: eventonight
+    queue: ticketing_queue
+    routingKey: moderation.verification-denial.reversed
   - exchange: eventonight
     queue: notifications_queue
     routingKey: interactions.follow.created

@@ -96,7 +96,8 @@ spec:
         - {{ printf "--db-url=jdbc:postgresql://%s:%d/%s%s" $database.host (int $database.port) $database.database $options | quote }}
         - --db-pool-max-size=10
         - --cache={{ if gt (int $v.replicas) 1 }}ispn{{ else }}local{{ end }}
-        - --log-level=warn
+        # Keycloak's event lines contain the typed username. See docs/security-logging.md.
+        - --log-level=warn,org.keycloak.events:error
         {{- include "etn.env" (append $component "etn.keycloak.env") | nindent 8 }}
         lifecycle:
           preStop:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 import msgspec
 
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
-from services.contracts.moderation import Snapshot, TargetType
+from services.contracts.moderation import AdverseAction, Snapshot, TargetType
 from services.events.application.cancellation import EventCanceller
 from services.events.application.ports import AdminSearch, EventRepository
 from services.events.domain import slugs
@@ -14,10 +14,11 @@ from services.events.domain.event import Event, Location, Status
 from services.events.domain.search import tokenizer
 from services.events.domain.search.criteria import MAX_TEXT
 from services.events.domain.visibility import Visibility
-from services.kit import audit
+from services.kit import audit, statements
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, local_text, utc_now
+from services.kit.statements import Reasons
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
 
 # The audit log must not contain free text.
@@ -69,7 +70,7 @@ class Administration:
         return Page(items, window, page.has_more)
 
     async def cancel(
-        self, caller: Identity, event_id: str, reason: str, case_id: str | None
+        self, caller: Identity, event_id: str, reasons: Reasons, case_id: str | None
     ) -> ModeratedEvent:
         """Cancel an event, so that ticketing refunds all buyers. Repeating this has no effect.
 
@@ -78,7 +79,7 @@ class Administration:
             NotFoundError: the event does not exist or is a draft.
             ConflictError: the event has ended.
         """
-        if not REASON.fullmatch(reason):
+        if not REASON.fullmatch(reasons.code):
             raise InvalidError("reason: expected a code, such as fraud", field="reason")
         if case_id is not None and not CASE_ID.fullmatch(case_id):
             raise InvalidError("caseId: expected the ID of a case", field="caseId")
@@ -97,9 +98,18 @@ class Administration:
                 caller,
                 "event.cancel",
                 event.id,
-                reason=reason,
+                reason=reasons.code,
                 case_id=case_id,
                 owner_id=event.creator_id,
+            )
+            await statements.request(
+                self.outbox,
+                caller,
+                AdverseAction.CANCEL_EVENT,
+                reasons,
+                owner_id=event.creator_id,
+                event_id=event.id,
+                event_title=event.title,
             )
 
         await self.transaction(work)

@@ -14,8 +14,9 @@ from services.kit.http import paging
 from services.kit.http.admin import AdminController
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import Caller
-from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
+from services.kit.http.schemas import CursorPage, ReasonsInput, Timestamp, View, about
 from services.kit.runtime.clock import instant_text, utc
+from services.kit.statements import Reasons
 
 Listing = Literal["listed", "unlisted", "archived"]
 
@@ -44,8 +45,8 @@ class AdminEventPage(CursorPage[AdminEventView], frozen=True, kw_only=True):
     items: Annotated[list[AdminEventView], about("The events on this page.")]
 
 
-class CancellationInput(Input, frozen=True, kw_only=True):
-    """The reason for a cancellation, which is recorded in the audit log."""
+class CancellationInput(ReasonsInput, frozen=True, kw_only=True):
+    """The reasons for a cancellation. The audit log records only the code."""
 
     reason: Annotated[str, about("Code of up to 50 lowercase letters, digits or hyphens.", "fraud")]
     case_id: Annotated[
@@ -91,9 +92,11 @@ class AdminEventController(AdminController):
     ) -> AdminEventView:
         """Cancel an event irreversibly. The ticketing service then refunds all its orders.
 
+        The creator receives a statement of reasons, and can appeal.
         Repeating the request has no effect. An event that has ended returns 409.
         """
-        return _view(await administration.cancel(caller, event_id, data.reason, data.case_id))
+        reasons = Reasons(data.reason, data.facts, data.reference)
+        return _view(await administration.cancel(caller, event_id, reasons, data.case_id))
 
 
 def _view(moderated: ModeratedEvent) -> AdminEventView:

@@ -36,7 +36,7 @@ PAGES: Final = frozenset(
         *("security-notices/:id", "email-change/:id", "authorization"),
         *("admin", "admin/cases/:id", "admin/search", "admin/orders/:id", "admin/verifications"),
         *("admin/payouts", "admin/health", "admin/dead-letters/:id", "admin/audit-log"),
-        "admin/second-factor",
+        *("admin/second-factor", "admin/users/:id"),
         *("transfers", "events/:id/queue"),
         *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
     }

@@ -40,6 +40,7 @@ from services.kit.http.error_responses import (
     ErrorFormat,
     api_exception_handler,
     mark_auth_unavailable,
+    remember_caller,
 )
 from services.kit.http.validation_messages import invalid_error, shortened
 from services.kit.identity.session_check import ALIVE_SECONDS, FRESH_SECONDS, SessionCheck
@@ -114,14 +115,16 @@ def _check_suspension(connection: AnyConnection, handler: HTTPRouteHandler) -> N
         connection.scope["auth"] = msgspec.structs.replace(caller, is_suspended=True)
 
 
-async def administrators_only(connection: AnyConnection, _: BaseRouteHandler) -> None:
-    """Admit only administrators (a Litestar guard). The route must declare ``security=BEARER``.
+async def staff_only(connection: AnyConnection, handler: BaseRouteHandler) -> None:
+    """Admit administrators, and support agents if the route is open to them (a Litestar guard).
+
+    The route must declare ``security=BEARER``.
 
     Raises:
-        ForbiddenError: The caller is no administrator, has no second factor, or is suspended.
+        ForbiddenError: The caller lacks the role, has no second factor, or is suspended.
     """
     caller: Identity = connection.scope["auth"]
-    caller.check_administrator()
+    caller.check_administrator(or_support=bool(handler.opt.get("is_open_to_support")))
     if restrictions := connection.app.state.get("restrictions"):
         restrictions.active.check_not_suspended(caller.user_id)
 
@@ -290,6 +293,7 @@ async def provide_visitor(request: AnyRequest) -> Identity | None:
 async def _identity(connection: AnyConnection) -> Identity:
     verifier: TokenVerifier = connection.app.state.verifier
     caller = await verifier.verify(_bearer(connection))
+    remember_caller(connection.scope, caller)
     step_up_token = _header(connection, RAW_STEP_UP_HEADER)
     return await verifier.with_step_up(caller, step_up_token) if step_up_token else caller
 

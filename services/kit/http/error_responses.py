@@ -13,12 +13,14 @@ from litestar import Request, Response
 from litestar.exceptions import HTTPException, SerializationException, ValidationException
 from litestar.exceptions.http_exceptions import RequestEntityTooLarge
 from litestar.handlers import BaseRouteHandler
+from litestar.types import Scope
 
 from services.contracts import errors
 from services.contracts.errors import RefusedError, TooManyRequestsError, UnavailableError
 from services.kit.http import multipart, validation_messages
 from services.kit.http.schemas import View, about
-from services.kit.runtime import logs
+from services.kit.identity.verifier import Identity
+from services.kit.runtime import logs, security_log
 from services.kit.runtime.outages import is_outage
 
 STATUS: dict[type[RefusedError], HTTPStatus] = {
@@ -36,7 +38,13 @@ STATUS: dict[type[RefusedError], HTTPStatus] = {
 RETRY_AFTER_SECONDS = 2
 # The code of Litestar's validation errors. Problem details report them as `invalid`.
 BAD_REQUEST = "bad-request"
+SECURITY_EVENTS = {
+    HTTPStatus.UNAUTHORIZED: "authentication failed",
+    HTTPStatus.FORBIDDEN: "access denied",
+    HTTPStatus.TOO_MANY_REQUESTS: "request throttled",
+}
 _OUTAGE = "auth_outage"
+_CALLER = "verified_caller"
 # Litestar's field name for the whole request body, and its message for a missing body.
 _BODY = "data"
 _NO_BODY = "'data'"
@@ -158,6 +166,23 @@ def mark_auth_unavailable(request: Request, error: UnavailableError) -> None:  #
     request.scope["state"][_OUTAGE] = error
 
 
+def remember_caller(scope: Scope, caller: Identity) -> None:
+    """Record whose token was verified, so that a later denial is logged with the account's ID."""
+    scope["state"][_CALLER] = caller
+
+
+def _log_denial(scope: Scope, failure: ErrorResponse) -> None:
+    """Log a 401, 403 or 429. The path and the message are omitted, as they can repeat input."""
+    caller: Identity | None = scope["state"].get(_CALLER)
+    security_log.event(
+        SECURITY_EVENTS[failure.status],
+        account_id=caller.user_id if caller else None,
+        client=caller.client if caller else None,
+        route=f"{scope.get('method')} {scope.get('path_template')}",
+        code=failure.code,
+    )
+
+
 def _replace_auth_error(request: Request, error: Exception) -> Exception:  # type: ignore[type-arg]
     outage: UnavailableError | None = request.scope["state"].get(_OUTAGE)
     return outage if outage is not None and isinstance(error, _AUTH_ERRORS) else error
@@ -198,6 +223,8 @@ def exception_handler(
 
     def handle(request: Request, error: Exception) -> Response[object]:  # type: ignore[type-arg]
         failure = error_response(_replace_auth_error(request, _with_size_limit(request, error)))
+        if failure.status in SECURITY_EVENTS:
+            _log_denial(request.scope, failure)
         headers: dict[str, str] = {}
         if failure.status == HTTPStatus.UNAUTHORIZED:
             headers["WWW-Authenticate"] = "Bearer"

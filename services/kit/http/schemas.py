@@ -5,6 +5,7 @@ from typing import Annotated, Any, Generic, Self, TypeVar
 
 import msgspec
 
+from services.contracts.moderation import MAX_FACTS, MAX_REFERENCE
 from services.kit.http.paging import Page, encode_cursor
 
 T = TypeVar("T")
@@ -25,6 +26,19 @@ def about(description: str, example: object = None) -> msgspec.Meta:
 
 class Input(msgspec.Struct, frozen=True, rename="camel"):
     """Base class of request bodies. Omitted fields take their defaults."""
+
+
+class ReasonsInput(Input, frozen=True, kw_only=True):
+    """Base class of the administrators' requests that send a statement of reasons."""
+
+    facts: Annotated[
+        Annotated[str, msgspec.Meta(max_length=MAX_FACTS)] | None,
+        about("Shown to the affected user, so it must not name a reporter.", "No such venue."),
+    ] = None
+    reference: Annotated[
+        Annotated[str, msgspec.Meta(max_length=MAX_REFERENCE)] | None,
+        about("The law, or the clause of the terms. Shown to the affected user.", "Section 4"),
+    ] = None
 
 
 class View(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True):

@@ -12,7 +12,7 @@ from joserfc import jws
 from joserfc.errors import JoseError
 
 from services.contracts.errors import ForbiddenError, InvalidError, UnauthenticatedError
-from services.contracts.roles import ADMIN, SERVICE
+from services.contracts.roles import ADMIN, SERVICE, STAFF
 from services.contracts.security import STEP_UP_HEADER, STEP_UP_SECONDS
 from services.contracts.teams import Permission
 from services.kit.identity.signing_keys import SigningKeys
@@ -148,9 +148,12 @@ class Identity(msgspec.Struct, frozen=True):
         if SERVICE not in self.roles:
             raise ForbiddenError("services only")
 
-    def check_administrator(self) -> None:
-        """Raise `ForbiddenError` unless the caller is an administrator with a second factor."""
-        if ADMIN not in self.roles or self.user_id is None:
+    def check_administrator(self, *, or_support: bool = False) -> None:
+        """Raise `ForbiddenError` unless the caller is an administrator with a second factor.
+
+        With `or_support`, a support agent with a second factor passes too.
+        """
+        if self.roles.isdisjoint(STAFF if or_support else {ADMIN}) or self.user_id is None:
             raise ForbiddenError("administrators only")
         if not self.has_second_factor:
             message = "set up two-factor authentication, then sign in again with it"

@@ -6,7 +6,7 @@ from litestar import get
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery
 
-from services.kit.http.admin import AdminController
+from services.kit.http.admin import OPEN_TO_SUPPORT, AdminController
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.paging import cursor_window
 from services.kit.http.schemas import CursorPage, Timestamp, View, about
@@ -49,6 +49,7 @@ class OrderEmailController(AdminController):
     @get(
         "/orders/{order_id:str}/emails",
         responses=documented(400, 401, 403, 503),
+        opt=OPEN_TO_SUPPORT,
         operation_id="listOrderEmails",
         summary="List an order's emails",
     )

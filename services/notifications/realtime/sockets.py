@@ -34,7 +34,7 @@ from services.contracts.errors import (
 )
 from services.kit.identity.session_check import SessionCheck
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
-from services.kit.runtime import logs, metrics
+from services.kit.runtime import logs, metrics, security_log
 from services.kit.runtime.clock import instant_text, utc_now
 from services.kit.storage import mongo
 from services.notifications.application.ports import RealtimeStore
@@ -368,6 +368,10 @@ class Sockets:
             identity = await self._verifier.verify(token)
             identity.as_user()
         except RefusedError as error:
+            if isinstance(error, UnauthenticatedError):
+                security_log.event(
+                    "authentication failed", account_id=None, route="socket", code=error.code
+                )
             raise RefusedConnectionError(error.message) from error
         return msgspec.structs.replace(arguments, token=token), identity
 

@@ -1,16 +1,20 @@
 """Stores and lists the audit entries that all services publish (ADR 76)."""
 
+import uuid
 from collections.abc import AsyncIterator, Collection
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Protocol
+from typing import Final, Protocol
 
 import msgspec
 
-from services.contracts.messages import ActionAudited
+from services.contracts.messages import ActionAudited, PersonalDataRead
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.users.application.teams import check_manages_team
+
+# The action of all reads by staff. Their target is the route.
+READ: Final = "data.read"
 
 
 class AuditEntry(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -27,10 +31,11 @@ class AuditEntry(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     event_id: str | None = None
     reason: str | None = None
     case_id: str | None = None
+    record_ids: list[str] | None = None
 
 
 class AuditFilter(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """The values that listed entries must have. Empty values match all entries."""
+    """The values that listed entries must have. Empty values match all entries but reads."""
 
     action: str | None = None
     target_id: str | None = None
@@ -85,6 +90,19 @@ class AuditLog:
             event_id=message.event_id,
             reason=message.reason,
             case_id=message.case_id,
+        )
+        await self.entries.append(entry)
+
+    async def record_read(self, message: PersonalDataRead, occurred_at: datetime) -> None:
+        """Store a read. Identical reads in one clock hour share an entry, because pages poll."""
+        content = f"{occurred_at:%Y-%m-%d %H} {msgspec.json.encode(message).decode()}"
+        entry = AuditEntry(
+            id=uuid.uuid5(uuid.NAMESPACE_URL, content).hex,
+            occurred_at=occurred_at,
+            action=READ,
+            target_id=message.route,
+            actor_id=message.actor_id,
+            record_ids=message.record_ids,
         )
         await self.entries.append(entry)
 

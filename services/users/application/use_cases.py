@@ -8,6 +8,7 @@ from services.users.application.account_deletion import AccountDeletion
 from services.users.application.audit_log import AuditLog
 from services.users.application.exports import Exports
 from services.users.application.mail_recipients import Contacts
+from services.users.application.moderation.adverse_actions import AdverseActions
 from services.users.application.moderation.queue_emails import QueueEmails
 from services.users.application.passwords import PasswordUseCases
 from services.users.application.profiles import ProfileUseCases
@@ -35,6 +36,7 @@ class UseCases:
     receipts: Receipts
     audit_log: AuditLog
     queue_emails: QueueEmails
+    adverse_actions: AdverseActions
     step_up: StepUp
     second_factors: SecondFactors
     security_notices: SecurityNotices

@@ -185,6 +185,11 @@ class Keycloak:
         self._roles[role] = await _call(self._admin.a_get_realm_role(quote(role, safe="")))
         await _call(self._admin.a_assign_realm_roles(subject, [self._roles[role]]))
 
+    async def roles(self, subject: str) -> set[str]:
+        """Return the names of an account's realm roles, including inherited ones."""
+        rows = await _call_or_none(self._admin.a_get_composite_realm_roles_of_user(subject)) or ()
+        return {row["name"] for row in rows}
+
     async def set_platform_role(self, user_id: str, *, granted: bool) -> None:
         """Grant or revoke a user's platform administrator role. Idempotent."""
         record = await self.find_by_user_id(user_id)

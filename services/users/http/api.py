@@ -31,6 +31,7 @@ from services.users.application.security.notices import SecurityNotices
 from services.users.application.security.second_factors import SecondFactors
 from services.users.application.security.sessions import Sessions
 from services.users.application.security.step_up import StepUp
+from services.users.application.security.support import Support
 from services.users.application.security.team_policy import TeamPolicy
 from services.users.application.sign_in import SignInUseCases
 from services.users.application.teams import TeamUseCases
@@ -53,6 +54,7 @@ from services.users.http.security.email_changes import EmailChangeController
 from services.users.http.security.form_guard import guard_sign_in_form
 from services.users.http.security.notices import SecurityNoticeController
 from services.users.http.security.step_up import create_step_up_token
+from services.users.http.security.support import SupportController
 from services.users.http.security.team_policy import TeamPolicyController
 from services.users.http.teams import (
     MembershipController,
@@ -118,6 +120,7 @@ API = Api(
         ReportController,
         AppealController,
         CaseController,
+        SupportController,
         AuditLogController,
         list_team_audit_log,
         compose_notice_email,
@@ -169,5 +172,6 @@ class RouteDependencies(ModerationDependencies, SignInDependencies):
     invitations: InvitationUseCases
     urls: PublicUrls
     operations: Operations
+    support: Support
     keys: SigningKeys
     trusted_proxies: TrustedProxies

@@ -4,7 +4,7 @@ from litestar import get, post
 from litestar.di import NamedDependency
 from litestar.params import FromPath, JSONBody
 
-from services.kit.http.admin import AdminController
+from services.kit.http.admin import NO_PERSONAL_DATA, AdminController
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import Caller
 from services.kit.runtime.clock import instant_text, utc_now
@@ -27,6 +27,7 @@ class OperationsController(AdminController):
     @get(
         "/health",
         responses=documented(400),
+        opt=NO_PERSONAL_DATA,
         operation_id="getPlatformHealth",
         summary="Get platform health",
     )
@@ -40,7 +41,13 @@ class OperationsController(AdminController):
             queues=[queue_view(queue) for queue in health.queues],
         )
 
-    @get("/queues", responses=documented(400), operation_id="listQueues", summary="List queues")
+    @get(
+        "/queues",
+        responses=documented(400),
+        opt=NO_PERSONAL_DATA,
+        operation_id="listQueues",
+        summary="List queues",
+    )
     async def list_queues(self, operations: NamedDependency[Operations]) -> QueueList:
         """Return every queue with its number of waiting messages and dead letters."""
         return QueueList([queue_view(queue) for queue in await operations.queues.check_all()])
@@ -62,6 +69,7 @@ class OperationsController(AdminController):
         "/queues/{queue:str}/replay",
         status_code=200,
         responses=documented(400, 404, 503),
+        opt=NO_PERSONAL_DATA,
         operation_id="replayDeadLetters",
         summary="Replay dead letters",
     )

@@ -9,7 +9,7 @@ from pymongo import DESCENDING, IndexModel
 from services.kit.http.paging import Page, Window
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Indexes, Mongo
-from services.users.application.audit_log import AuditEntry, AuditFilter
+from services.users.application.audit_log import READ, AuditEntry, AuditFilter
 from services.users.storage.pages import read_page
 
 AUDIT_LOG = "audit_log"
@@ -27,6 +27,7 @@ AUDIT_INDEXES: Indexes = {
             for field in msgspec.structs.fields(AuditFilter)
         ),
         IndexModel(["ownerId", *NEWEST_FIRST]),
+        IndexModel(["recordIds", *NEWEST_FIRST]),
         IndexModel("expiresAt", expireAfterSeconds=0),
     ]
 }
@@ -48,8 +49,12 @@ class MongoAuditEntries:
     ) -> Page[AuditEntry]:
         """Return matching entries, newest first, without the steps of the excluded cases."""
         query = {field: value for field, value in msgspec.to_builtins(conditions).items() if value}
+        query.setdefault("action", {"$ne": READ})
+        if conditions.action == READ and conditions.target_id:
+            query["recordIds"] = query.pop("targetId")
         if excluded_case_ids:
-            query["$nor"] = [{"caseId": {"$in": list(excluded_case_ids)}, "action": CASE_STEP}]
+            excluded = {"$in": list(excluded_case_ids)}
+            query["$nor"] = [{"caseId": excluded, "action": CASE_STEP}, {"recordIds": excluded}]
         return await read_page(self._rows.find(query).sort(NEWEST_FIRST), AuditEntry, window)
 
     async def of_organization(self, organization_id: str, window: Window) -> Page[AuditEntry]:

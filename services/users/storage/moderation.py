@@ -174,7 +174,9 @@ class MongoCases:
 
 def _document(case: Case) -> Document:
     """Convert a case to a document, adding the derived fields that queries use."""
-    measure_times = [decision.decided_at for decision in case.decisions if decision.ruling.measures]
+    measure_times = [
+        decision.decided_at for decision in case.decisions if decision.ruling.is_adverse
+    ]
     return {
         **to_document(case),
         "status": case.status,

@@ -8,8 +8,9 @@ import pytest
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, InvalidError
-from services.contracts.messages import ActionAudited
+from services.contracts.messages import ActionAudited, AdverseActionTaken
 from services.kit.http.paging import Window
+from services.kit.statements import Reasons
 from services.ticketing.accounting.application.debt_cases import Ruling
 from services.ticketing.accounting.domain.identities import legal_keys, shared_kinds
 from services.ticketing.accounting.domain.sellers import SellerDetails
@@ -232,7 +233,9 @@ async def test_other_paths_to_a_refund_are_held_too(platform: Platform, path: st
         await platform.cancel(EVENT)
     else:
         events = platform.pod.events
-        await events.refund_as_administrator(as_user("admin"), EVENT, reason="fraud", case_id=None)
+        await events.refund_as_administrator(
+            as_user("admin"), EVENT, reasons=Reasons("fraud"), case_id=None
+        )
     await platform.run_jobs()
     assert refunded(platform, order) == 0
     assert (await platform.order(order.id)).has_held_refund
@@ -371,6 +374,8 @@ async def test_debt_follows_an_erased_seller_into_a_new_organization(
     assert shared_kinds(case.seller.identity_keys, debtor.identity_keys) == [match]
 
     await platform.decide_debt("take-over", NEW_CLUB, debtor_id=debtor.id)
+    statement = {"routingKey": AdverseActionTaken.routing_key, "key": NEW_CLUB}
+    assert await platform.database["outbox"].count_documents(statement) == 1
     await platform.wait(hours=1)
     await platform.wait(hours=1)
     assert (platform.transferred("next"), refunded(platform, order)) == ([10_000], 90_000)

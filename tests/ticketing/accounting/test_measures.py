@@ -6,6 +6,7 @@ import pytest
 
 from services.contracts.errors import ConflictError
 from services.kit.http.paging import Window
+from services.kit.statements import Reasons
 from services.ticketing.core.domain.orders import Payment
 from ticketing import money_harness
 from ticketing.money_audit import audit
@@ -120,7 +121,7 @@ async def test_admin_refund_of_ended_event_appears_in_timeline(platform: Platfor
 
     for _ in range(2):
         await platform.pod.events.refund_as_administrator(
-            as_user("admin"), EVENT, reason="fraud", case_id=None
+            as_user("admin"), EVENT, reasons=Reasons("fraud"), case_id=None
         )
         await platform.run_jobs()
 

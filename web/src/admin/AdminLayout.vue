@@ -1,5 +1,6 @@
 <script setup lang="ts">
 /** The frame of an admin page. */
+import { canOpen } from "@/admin/access";
 import { t } from "@/kit/language";
 import SectionLayout from "@/workspace/SectionLayout.vue";
 import type { Section } from "@/workspace/sections";
@@ -8,7 +9,7 @@ const { title } = defineProps<{ title: string }>();
 
 const SECTIONS: Section[] = [
   { routes: ["adminCases", "adminCase"], icon: "alert", label: "admin.cases.title" },
-  { routes: ["adminSearch", "adminOrder"], icon: "search", label: "search" },
+  { routes: ["adminSearch", "adminOrder", "adminAccess"], icon: "search", label: "search" },
   { routes: ["adminVerifications"], icon: "check", label: "admin.verifications.title" },
   { routes: ["adminPayouts"], icon: "bank", label: "payouts.title" },
   { routes: ["adminHealth", "adminDeadLetters"], icon: "chart", label: "admin.health.title" },
@@ -21,7 +22,7 @@ const SECTIONS: Section[] = [
     :title="title"
     :label="t('admin.title')"
     :caption="t('admin.title')"
-    :sections="SECTIONS"
+    :sections="SECTIONS.filter(({ routes }) => canOpen(routes[0]))"
   >
     <template v-if="$slots.actions" #actions><slot name="actions" /></template>
     <div class="content stack large"><slot /></div>

@@ -18,6 +18,7 @@ export type TargetType = "event" | "profile" | "review" | "message";
 
 type Group =
   | "action"
+  | "adverseAction"
   | "basis"
   | "ground"
   | "measure"
@@ -37,4 +38,13 @@ export function moderationLabel(group: Group, code: string): string {
 export function measureLabel({ type, scope }: { type: string; scope: string }): string {
   const name = moderationLabel("measure", type);
   return type === "suspend" ? name : `${name} (${moderationLabel("scope", scope)})`;
+}
+
+/** Lists what a decision does. The result is empty for a decision to take no action. */
+export function decisionLabel(decision: {
+  action?: string | null;
+  measures: { type: string; scope: string }[];
+}): string {
+  if (decision.action) return moderationLabel("adverseAction", decision.action);
+  return decision.measures.map(measureLabel).join(", ");
 }

@@ -7,7 +7,7 @@ import { canForAllEvents } from "@/teams/acting";
 import { selectedTeam } from "@/teams/memberships";
 import UserAvatar from "@/users/UserAvatar.vue";
 import {
-  isAdministrator,
+  isStaff,
   isOrganization,
   isPlatformAdmin,
   onSignOut,
@@ -65,9 +65,7 @@ onSignOut(() => {
       }}</RouterLink>
       <RouterLink v-if="mayPublish" :to="{ name: 'newEvent' }">{{ t("nav.publish") }}</RouterLink>
       <RouterLink :to="{ name: 'teams' }">{{ t("teams.title") }}</RouterLink>
-      <RouterLink v-if="isAdministrator" :to="{ name: 'adminCases' }">{{
-        t("admin.title")
-      }}</RouterLink>
+      <RouterLink v-if="isStaff" :to="{ name: 'adminCases' }">{{ t("admin.title") }}</RouterLink>
       <RouterLink v-if="isPlatformAdmin" :to="{ name: 'tonight' }">{{
         t("tonight.title")
       }}</RouterLink>

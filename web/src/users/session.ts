@@ -61,6 +61,10 @@ export const isPlatformAdmin = computed(() =>
 export const isAdministrator = computed(() =>
   Boolean(claims.value.realm_access?.roles?.includes("admin")),
 );
+/** Administrators and support agents, who can open the admin area. */
+export const isStaff = computed(
+  () => isAdministrator.value || Boolean(claims.value.realm_access?.roles?.includes("support")),
+);
 export const hasSecondFactor = computed(() =>
   Boolean(claims.value.amr?.some((method) => ["otp", "pop"].includes(method))),
 );

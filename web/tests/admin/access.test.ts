@@ -5,6 +5,7 @@ import { pages } from "@/routes";
 const user = vi.hoisted(() => ({
   session: { value: { accessToken: "" } },
   isAdministrator: { value: true },
+  isStaff: { value: true },
   hasSecondFactor: { value: true },
 }));
 vi.mock("@/users/session", () => user);
@@ -14,6 +15,7 @@ const open = (name: string) => checkAdminAccess({ name, params: { language: "it"
 beforeEach(() => {
   user.session.value.accessToken = "token";
   user.isAdministrator.value = true;
+  user.isStaff.value = true;
   user.hasSecondFactor.value = true;
 });
 
@@ -29,7 +31,19 @@ it("admits an administrator with a second factor", () => {
 
 it("denies a user who has a second factor but not the role", () => {
   user.isAdministrator.value = false;
+  user.isStaff.value = false;
   expect(open("adminCases")).toMatchObject({ name: "forbidden", params: { language: "it" } });
+});
+
+it("admits a support agent only to users and orders", () => {
+  user.isAdministrator.value = false;
+  const names = pages.filter(({ path }) => path.startsWith("admin")).map(({ name }) => name);
+  expect(names.filter((name) => open(String(name)) === true)).toEqual([
+    "adminSearch",
+    "adminAccess",
+    "adminOrder",
+  ]);
+  expect(open("adminCases")).toMatchObject({ name: "adminSearch" });
 });
 
 it("redirects to the instructions if the second factor is missing", () => {

@@ -38,6 +38,8 @@ MEANINGS: Final = {
     # Moderation
     "case-changed": "The case has a newer decision, appeal or resolution. Load it again.",
     "not-appealable": "The decision was already appealed or reversed.",
+    "staff-account": "The account belongs to an administrator or a support agent.",
+    "no-second-factor": "The account has no second factor.",
     "own-case": "The case is about the administrator or the administrator's organization.",
     # Teams
     "already-a-member": "The user is already in the organization's team.",

@@ -10,11 +10,13 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
-from services.kit import audit
+from services.contracts.moderation import AdverseAction
+from services.kit import audit, statements
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.restore_hooks import Finding, Report, Restore
 from services.kit.runtime.clock import utc_now
+from services.kit.statements import Reasons
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.accounting.application.settlement_writer import SettlementWriter
 from services.ticketing.accounting.domain.debts import DebtCase, DebtDecision
@@ -35,6 +37,8 @@ class Ruling(NamedTuple):
     Args:
         debtor_id: the linked debtor, for "take-over" and "unlink".
         amount: the repayment in major units of `currency`, for "record-repayment".
+        facts: the explanation for the seller, for "take-over".
+        reference: the law or the clause of the terms, for "take-over".
     """
 
     decision: DebtDecision
@@ -42,6 +46,8 @@ class Ruling(NamedTuple):
     debtor_id: str | None = None
     amount: float | None = None
     currency: str | None = None
+    facts: str | None = None
+    reference: str | None = None
 
 
 class NamedCase(NamedTuple):
@@ -114,6 +120,11 @@ class DebtCases:
                 raise ConflictError(message, code="amounts-changed", field="fingerprint")
             await self._apply(case, ruling)
             await self.settlements.wake_due(seller_id)
+            if ruling.decision == "take-over" and seller.user_id:
+                reasons = Reasons("same-organization", ruling.facts, ruling.reference)
+                await statements.request(
+                    self.outbox, caller, AdverseAction.ASSIGN_DEBT, reasons, owner_id=seller.user_id
+                )
             action = f"seller.{ruling.decision}"
             await audit.record_admin_action(
                 self.outbox,

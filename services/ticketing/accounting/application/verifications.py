@@ -7,10 +7,12 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, NotFoundError
-from services.kit import audit
+from services.contracts.moderation import AdverseAction
+from services.kit import audit, statements
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.statements import Reasons
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.accounting.application.seller_links import Link, SellerLinks
 from services.ticketing.accounting.application.sellers import announce_review, check_organization
@@ -136,6 +138,8 @@ class VerificationUseCases:
         *,
         fingerprint: str,
         reason: DenialReason | None,
+        facts: str | None = None,
+        reference: str | None = None,
     ) -> Review:
         """Decide on the values that have this fingerprint. A repeat changes nothing.
 
@@ -153,6 +157,7 @@ class VerificationUseCases:
             if fingerprint != identity.fingerprint:
                 message = "fingerprint: the details have changed: review them again"
                 raise ConflictError(message, code="details-changed", field="fingerprint")
+            approved = seller.verification.approved
             decided = seller.verification.decided(decision, identity, reason, self.clock())
             if decided != seller.verification:
                 seller = replace(seller, verification=decided)
@@ -165,9 +170,39 @@ class VerificationUseCases:
                     reason=decided.reason,
                     owner_id=user_id,
                 )
+                if decided.reason is not None:
+                    action = AdverseAction.REJECT_VERIFICATION
+                    denied = identity
+                    if decision == "revoke":
+                        action = AdverseAction.REVOKE_VERIFICATION
+                        # A reversal must not approve later changes, which were never reviewed.
+                        denied = approved or identity
+                    await statements.request(
+                        self.outbox,
+                        caller,
+                        action,
+                        Reasons(decided.reason, facts, reference),
+                        owner_id=user_id,
+                        fingerprint=denied.fingerprint,
+                    )
             return Review(seller, decided, identity)
 
         return await self.transaction(work)
+
+    async def approve_after_reversal(self, user_id: str, fingerprint: str) -> None:
+        """Approve a denied organization in the current transaction, if its values are unchanged."""
+        seller = await self.sellers.find_by_user(user_id)
+        if seller is None or not seller.is_denied:
+            return
+        identity = seller.identity(await self._user(user_id))
+        if identity.fingerprint == fingerprint:
+            verification = Verification(
+                state="verified",
+                fingerprint=fingerprint,
+                changed_at=self.clock(),
+                approved=identity,
+            )
+            await self.sellers.save(replace(seller, verification=verification))
 
     async def _user(self, user_id: str) -> User:
         return await self.users.get(user_id) or User()

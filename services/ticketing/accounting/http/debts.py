@@ -13,7 +13,7 @@ from services.kit.http.admin import AdminController
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import Caller
 from services.kit.http.paging import cursor_window, page_from_lookahead
-from services.kit.http.schemas import CursorPage, Input, View, about
+from services.kit.http.schemas import CursorPage, ReasonsInput, View, about
 from services.kit.identity.memberships import check_impartial
 from services.ticketing.accounting.application.debt_cases import DebtCases, NamedCase, Ruling
 from services.ticketing.accounting.domain.debts import DebtDecision
@@ -58,7 +58,7 @@ class DebtCasePage(CursorPage[DebtCaseView], frozen=True, kw_only=True):
     items: Annotated[list[DebtCaseView], about("The cases on this page.")]
 
 
-class DebtDecisionInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
+class DebtDecisionInput(ReasonsInput, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """An administrator's decision on a debt case."""
 
     decision: Annotated[DebtDecision, about("See the operation's description.", "keep-waiting")]
@@ -111,11 +111,20 @@ class AdminDebtController(AdminController):
         - `keep-waiting`: leave both held until the debt is repaid. This resolves the alert.
         - `record-repayment`: deduct a bank transfer from the seller's debt.
         - `take-over`: move a linked debtor's debt to this seller, which is the same organization.
+          The seller receives a statement of reasons with `facts` and `reference`.
         - `unlink`: ignore the debts of a linked debtor, which is another organization.
         """
         seller = await debt_cases.get_seller(seller_id)
         await check_impartial(caller, seller.user_id, state.memberships)
-        ruling = Ruling(data.decision, data.fingerprint, data.debtor_id, data.amount, data.currency)
+        ruling = Ruling(
+            data.decision,
+            data.fingerprint,
+            data.debtor_id,
+            data.amount,
+            data.currency,
+            data.facts,
+            data.reference,
+        )
         await debt_cases.decide(caller, seller_id, ruling)
 
     @post(

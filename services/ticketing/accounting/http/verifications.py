@@ -13,7 +13,7 @@ from services.kit.http.admin import AdminController
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.paging import cursor_window, page_from_lookahead
-from services.kit.http.schemas import CursorPage, Input, View, about
+from services.kit.http.schemas import CursorPage, ReasonsInput, View, about
 from services.kit.http.teams import team_permission
 from services.kit.identity.memberships import check_impartial
 from services.kit.runtime.clock import instant_text
@@ -97,7 +97,9 @@ class AdminVerificationPage(CursorPage[AdminVerificationView], frozen=True, kw_o
     items: Annotated[list[AdminVerificationView], about("The verifications on this page.")]
 
 
-class VerificationDecisionInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
+class VerificationDecisionInput(
+    ReasonsInput, frozen=True, kw_only=True, forbid_unknown_fields=True
+):
     """An administrator's decision on a verification."""
 
     decision: Annotated[Decision, about("`revoke` withdraws an earlier approval.", "reject")]
@@ -194,10 +196,17 @@ class AdminVerificationController(AdminController):
         """Approve or reject a pending request, or revoke an approval.
 
         If approval is required, a rejection or revocation stops paid sales until the next approval.
+        The organization receives a statement of reasons for either, and can appeal.
         """
         await check_impartial(caller, organization_id, state.memberships)
         review = await verifications.decide(
-            caller, organization_id, data.decision, fingerprint=data.fingerprint, reason=data.reason
+            caller,
+            organization_id,
+            data.decision,
+            fingerprint=data.fingerprint,
+            reason=data.reason,
+            facts=data.facts,
+            reference=data.reference,
         )
         return _review_view(review)
 

@@ -7,10 +7,11 @@ from litestar import get, post
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, JSONBody, QueryParameter
 
-from services.kit.http.admin import AdminController
+from services.kit.http.admin import OPEN_TO_SUPPORT, AdminController
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import Caller
 from services.kit.http.paging import cursor_window, page_from_lookahead
+from services.kit.statements import Reasons
 from services.ticketing.accounting.domain.settlements import ON_HOLD, State
 from services.ticketing.admin.application import AdminReports
 from services.ticketing.admin.http import schemas
@@ -33,6 +34,7 @@ class AdminSalesController(AdminController):
         "/orders",
         responses=documented(400, 401, 403, 503),
         summary="Search all orders",
+        opt=OPEN_TO_SUPPORT,
         operation_id="searchOrdersAsAdmin",
     )
     async def search_orders(
@@ -51,6 +53,7 @@ class AdminSalesController(AdminController):
         "/orders/{order_id:str}",
         responses=documented(400, 401, 403, 404, 503),
         summary="Get any order",
+        opt=OPEN_TO_SUPPORT,
         operation_id="getOrderAsAdmin",
     )
     async def get_order(
@@ -66,6 +69,7 @@ class AdminSalesController(AdminController):
         "/orders/{order_id:str}/timeline",
         responses=documented(400, 401, 403, 404, 503),
         summary="Get an order's timeline",
+        opt=OPEN_TO_SUPPORT,
         operation_id="getOrderTimeline",
     )
     async def timeline(
@@ -133,8 +137,9 @@ class AdminSalesController(AdminController):
 
         An event that is still on sale must be cancelled instead, which also refunds its tickets.
         Money that was already paid out becomes the organizer's debt. Above the debt limit, the
-        refunds also need `decideDebtCase`.
+        refunds also need `decideDebtCase`. The organizer receives a statement of reasons.
         """
+        reasons = Reasons(data.reason, data.facts, data.reference)
         await events.refund_as_administrator(
-            caller, event_id, reason=data.reason, case_id=data.case_id
+            caller, event_id, reasons=reasons, case_id=data.case_id
         )

@@ -4,7 +4,7 @@ from typing import Annotated
 
 from msgspec import Meta
 
-from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
+from services.kit.http.schemas import CursorPage, ReasonsInput, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
 from services.ticketing.accounting.domain.reconciliation import Mismatch
 from services.ticketing.accounting.domain.sellers import AccountState
@@ -86,8 +86,8 @@ class MismatchPage(CursorPage[MismatchView], frozen=True, kw_only=True):
     items: Annotated[list[MismatchView], about("The mismatches on this page.")]
 
 
-class AdminRefundInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """The audit log's explanation for refunding an event."""
+class AdminRefundInput(ReasonsInput, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """The reasons for refunding an event. The audit log records only the code."""
 
     reason: Annotated[
         str,

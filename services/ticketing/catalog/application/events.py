@@ -6,9 +6,11 @@ from datetime import datetime
 
 from services.contracts import moves
 from services.contracts.errors import ConflictError, NotFoundError
-from services.kit import audit
+from services.contracts.moderation import AdverseAction
+from services.kit import audit, statements
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.statements import Reasons
 from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.ticketing.catalog.application.ports import EventPromoters, SettlementSchedule
 from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
@@ -193,7 +195,7 @@ class EventUseCases:
         await self.transaction(work)
 
     async def refund_as_administrator(
-        self, caller: Identity, event_id: str, *, reason: str, case_id: str | None
+        self, caller: Identity, event_id: str, *, reasons: Reasons, case_id: str | None
     ) -> None:
         """Schedule the refunds of any organizer's event. The caller must be an administrator.
 
@@ -212,10 +214,20 @@ class EventUseCases:
                 caller,
                 "event.refund",
                 event_id,
-                reason=reason,
+                reason=reasons.code,
                 case_id=case_id,
                 owner_id=event.creator_id,
             )
+            if event.creator_id and event.status != "CANCELLED" and event.refunded_at is None:
+                await statements.request(
+                    self.outbox,
+                    caller,
+                    AdverseAction.REFUND_EVENT,
+                    reasons,
+                    owner_id=event.creator_id,
+                    event_id=event_id,
+                    event_title=event.title,
+                )
 
         await self.transaction(work)
 

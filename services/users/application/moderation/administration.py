@@ -208,6 +208,8 @@ class Deciding:
             before = await self.reader.get(caller, case_id)
             case = before.resolved(version, decision_id, verdict, note)
             await self.writer.save(before, case)
+            if verdict == "reversed":
+                await self.writer.undo_action(case, decision_id)
             ground = case.decision(decision_id).ruling.ground
             await self.writer.audit(
                 case,

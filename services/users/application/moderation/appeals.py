@@ -43,7 +43,7 @@ class Appeals:
             Statement(case.target, decision, language, self.contact_email)
             for case in await self._readable(user_id, await self.cases.find_by_account(user_id))
             for decision in case.decisions
-            if decision.ruling.measures
+            if decision.ruling.is_adverse
         ]
         return sorted(statements, key=lambda statement: statement.decision.decided_at, reverse=True)
 
@@ -89,7 +89,7 @@ class Appeals:
 
     async def _case(self, user_id: str, decision_id: str) -> Case:
         case = await self.cases.find_by_decision(decision_id)
-        if case and user_id in case.account_ids and case.decision(decision_id).ruling.measures:
+        if case and user_id in case.account_ids and case.decision(decision_id).ruling.is_adverse:
             return case
         raise NotFoundError("no such decision")
 

@@ -3,7 +3,12 @@
 from dataclasses import dataclass
 from typing import Literal
 
-from services.contracts.messages import ActionAudited, NoticeCreated, RestrictionUpdated
+from services.contracts.messages import (
+    ActionAudited,
+    NoticeCreated,
+    RestrictionUpdated,
+    VerificationDenialReversed,
+)
 from services.kit import audit
 from services.kit.storage.ports import Outbox, Restrictions
 from services.users.application.moderation.models import Case, QueueKind, Report
@@ -65,6 +70,17 @@ class CaseWriter:
     async def notify_administrators(self, kind: QueueKind, case: Case) -> None:
         """Add a case to the next email to administrators. See `QueueEmails`."""
         await self.queue_items.add(kind, case.account_ids, case.id)
+
+    async def undo_action(self, case: Case, decision_id: str) -> None:
+        """Request the approval of a verification whose denial was reversed.
+
+        No other action can be undone: refunded money has left the platform.
+        """
+        if fingerprint := case.fingerprint_to_approve(decision_id):
+            message = VerificationDenialReversed(
+                organization_id=case.owner_id, fingerprint=fingerprint
+            )
+            await self.outbox.append(message, key=case.owner_id, version=1)
 
     async def notify_reporter(self, kind: ReporterNotice, report: Report) -> None:
         """Request an email to a reporter."""

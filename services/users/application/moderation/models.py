@@ -11,10 +11,15 @@ from msgspec.structs import replace
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.contracts.messages import DELETED_USER_ID
-from services.contracts.moderation import MeasureType, Snapshot, TargetType
+from services.contracts.moderation import (
+    MAX_REFERENCE,
+    AdverseAction,
+    MeasureType,
+    Snapshot,
+    TargetType,
+)
 
 MAX_TEXT: Final = 2_000
-MAX_REFERENCE: Final = 300
 # Applies to decisions that have ended, and to inactive cases with their reports.
 RETENTION: Final = timedelta(days=365)
 
@@ -70,6 +75,14 @@ class Measure(msgspec.Struct, frozen=True):
     scope: Scope
 
 
+class TakenAction(msgspec.Struct, frozen=True):
+    """An action in another service. See `AdverseActionTaken`."""
+
+    type: AdverseAction
+    reason: str
+    fingerprint: str | None = None
+
+
 class Ruling(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """The content of a decision. ``reference`` names the law or the clause of the terms."""
 
@@ -79,6 +92,12 @@ class Ruling(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     basis: Basis | None = None
     reference: str | None = None
     ends_at: datetime | None = None
+    action: TakenAction | None = None
+
+    @property
+    def is_adverse(self) -> bool:
+        """Whether the ruling affects the owner, who may then read and appeal it."""
+        return bool(self.measures) or self.action is not None
 
     def validated(self, target_type: TargetType, now: datetime) -> "Ruling":
         """Return the ruling without duplicate measures.
@@ -151,14 +170,14 @@ class Decision(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     @property
     def can_appeal(self) -> bool:
         """Whether the affected user can still appeal. An expired measure can be appealed too."""
-        return bool(self.ruling.measures) and self.status == "decided"
+        return self.ruling.is_adverse and self.status == "decided"
 
     @property
     def outcome(self) -> ReportOutcome:
         """The result that reporters see."""
         if self.status == "reversed":
             return "reversed"
-        return "action-taken" if self.ruling.measures else "no-action"
+        return "action-taken" if self.ruling.is_adverse else "no-action"
 
     def is_due(self, now: datetime) -> bool:
         """Return whether the measures are in force although their end time has passed."""
@@ -313,6 +332,40 @@ class Case(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             opened_at=self.updated_at if unseen_reports else None,
         )
 
+    def with_action(
+        self, decision_id: str, ruling: Ruling, title: str, decided_by: str, now: datetime
+    ) -> "Case":
+        """Add a decision for an action in another service.
+
+        It settles no report and keeps the version, so a decision in progress does not conflict.
+        """
+        decision = Decision(
+            id=decision_id,
+            ruling=ruling,
+            title=title,
+            decided_by=decided_by,
+            decided_at=now,
+            seen_version=self.decisions[-1].seen_version if self.decisions else 0,
+            follows_report=self.report_count > 0,
+        )
+        retained = [earlier for earlier in self.decisions if earlier.is_retained(now)]
+        return replace(
+            self,
+            title=self.title or title,
+            decisions=(*retained, decision),
+            updated_at=max(self.updated_at, now),
+        )
+
+    def fingerprint_to_approve(self, decision_id: str) -> str | None:
+        """Return the fingerprint of a denied verification, unless a later denial still stands."""
+        for decision in reversed(self.decisions):
+            fingerprint = decision.ruling.action and decision.ruling.action.fingerprint
+            if decision.id == decision_id:
+                return fingerprint or None
+            if fingerprint and decision.status != "reversed":
+                break
+        return None
+
     def appealed(self, decision_id: str, appeal: Note) -> "Case":
         """Add an appeal to a decision.
 
@@ -327,7 +380,7 @@ class Case(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         return replace(self._next_step(appeal.created_at), decisions=decisions)
 
     def resolved(self, version: int, decision_id: str, verdict: Verdict, note: Note) -> "Case":
-        """Uphold an appealed decision, or reverse any decision that has measures.
+        """Uphold an appealed decision, or reverse any decision against the owner.
 
         Raises:
             ConflictError: the case changed after `version`, or the verdict is not possible.

@@ -98,10 +98,11 @@ class NoticeEmails:
 
     async def _to_owner(self, kind: str, decision_id: str, user_id: str) -> NoticeEmail:
         statement = await self.appeals.statement(user_id, decision_id)
+        subject = TEXTS.translate(statement.language, f"{kind}.subject")
         return NoticeEmail(
             email=(await self.contacts.get(user_id)).email,
             language=statement.language,
-            subject=TEXTS.translate(statement.language, f"{kind}.subject"),
+            subject=statement.subject() if kind == "statement" else subject,
             paragraphs=statement.paragraphs() if kind == "statement" else _update(kind, statement),
             link_path=f"/moderation/decisions/{decision_id}",
             link_label=TEXTS.translate(statement.language, "link.decision"),
@@ -112,7 +113,10 @@ def _update(kind: str, statement: Statement) -> list[str]:
     """Return the text about a decision that was upheld, was reversed or has expired."""
     language = statement.language
     decision = statement.decision
-    paragraphs = [statement.introduction(), TEXTS.translate(language, f"{kind}.body")]
+    body = (
+        statement.reversal() if kind == "reversed" else [TEXTS.translate(language, f"{kind}.body")]
+    )
+    paragraphs = [statement.introduction(), *body]
     if decision.resolution is not None and decision.status == kind:
         paragraphs.append(decision.resolution.text)
     if kind == "upheld":

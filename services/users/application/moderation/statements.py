@@ -3,8 +3,9 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
+from services.contracts.moderation import TargetType
 from services.contracts.phishing import without_links
-from services.users.application.moderation.models import Decision, Target
+from services.users.application.moderation.models import Decision, TakenAction, Target
 from services.users.application.moderation.translations import TEXTS
 
 
@@ -29,7 +30,16 @@ class Statement:
 
     def subject(self) -> str:
         """Return the heading."""
-        return self._text("statement.subject")
+        action = self.decision.ruling.action
+        return self._text(f"action.{action.type}.subject" if action else "statement.subject")
+
+    def reversal(self) -> list[str]:
+        """Return the paragraphs that announce a reversal and say what it changes."""
+        action = self.decision.ruling.action
+        keys = (
+            ["action.reversed", f"action.{action.type}.reversal"] if action else ["reversed.body"]
+        )
+        return [self._text(key) for key in keys]
 
     def introduction(self) -> str:
         """Return the paragraph that identifies the decision and the content."""
@@ -43,6 +53,8 @@ class Statement:
     def paragraphs(self) -> list[str]:
         """Return the statement as plain text, in the order of Article 17(3)."""
         ruling = self.decision.ruling
+        if ruling.action is not None:
+            return self._action_paragraphs(ruling.action)
         duration = self._text("duration.indefinite")
         if ruling.ends_at is not None:
             duration = self._text("duration.until", time=time_text(ruling.ends_at))
@@ -59,6 +71,31 @@ class Statement:
                 reference=ruling.reference or "",
             ),
             self._text("appeal"),
+            self._text("redress"),
+            *contact_paragraphs(self.language, self.contact_email),
+        ]
+
+    def _action_paragraphs(self, action: TakenAction) -> list[str]:
+        ruling = self.decision.ruling
+        # The routes accept any code as a reason, and a code means nothing to the user.
+        reason_keys = (f"ground.{action.reason}", f"reason.{action.reason}", "ground.other")
+        paragraphs = [
+            self.introduction(),
+            self._text(f"action.{action.type}.effect"),
+            self._text("action.reason", reason=self._text(next(filter(TEXTS.has, reason_keys)))),
+        ]
+        if ruling.facts:
+            paragraphs.append(self._text("facts", facts=ruling.facts))
+        if ruling.reference:
+            paragraphs.append(self._text("action.reference", reference=ruling.reference))
+        if self.target.type is TargetType.EVENT:
+            source = "source.report" if self.decision.follows_report else "source.own"
+            paragraphs.append(self._text(source))
+        return [
+            *paragraphs,
+            self._text("automation"),
+            self._text("action.appeal"),
+            self._text(f"action.{action.type}.reversal"),
             self._text("redress"),
             *contact_paragraphs(self.language, self.contact_email),
         ]

@@ -5,7 +5,7 @@ from typing import Final, Literal
 
 import msgspec
 
-from services.contracts.security import NoticeKind
+from services.contracts.security import OBJECTION_GRACE, NoticeKind
 
 # Keycloak's names for the types of credentials.
 AUTHENTICATOR: Final = "otp"
@@ -141,3 +141,17 @@ class SignInForm(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     accounts: tuple[str, ...]
     count: int
     started_at: datetime
+
+
+class FactorReset(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A support agent's request to remove all second factors of the user with this ID."""
+
+    id: str
+    notice_id: str
+    requested_by: str
+    deadline: datetime
+
+    @property
+    def starts_at(self) -> datetime:
+        """The time from which the second factors may be removed."""
+        return self.deadline + OBJECTION_GRACE

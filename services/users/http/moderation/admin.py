@@ -8,7 +8,7 @@ from litestar.openapi.datastructures import ResponseSpec
 from litestar.params import FromPath, FromQuery, JSONBody, QueryParameter
 
 from services.kit.http import paging
-from services.kit.http.admin import AdminController
+from services.kit.http.admin import OPEN_TO_SUPPORT, AdminController
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import Caller
 from services.users.application.moderation.administration import (
@@ -52,6 +52,7 @@ class CaseController(AdminController):
     @get(
         "/users",
         responses=documented(400),
+        opt=OPEN_TO_SUPPORT,
         operation_id="adminSearchUsers",
         summary="Search all accounts",
     )
@@ -192,7 +193,11 @@ class CaseController(AdminController):
         deciding: NamedDependency[Deciding],
         directory: Directory,
     ) -> CaseDetail:
-        """Reject an appeal, or lift a decision's measures. Reversing needs no appeal."""
+        """Reject an appeal, or lift a decision's measures. Reversing needs no appeal.
+
+        Reversing the denial of a verification approves the unchanged details. Reversing another
+        `action` only records that it was wrong.
+        """
         case = await deciding.resolve(
             caller,
             case_id,

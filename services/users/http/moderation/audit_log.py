@@ -31,7 +31,7 @@ class AuditEntryView(View, frozen=True, kw_only=True):
     id: Annotated[str, about("ID of the entry.")]
     occurred_at: Annotated[Timestamp, about("When the action happened.")]
     action: Annotated[str, about("`<target type>.<verb>`, such as `order.refund`.")]
-    target_id: Annotated[str, about("ID of the changed record, or of a case's content.")]
+    target_id: Annotated[str, about("ID of the changed record or of a case's content, or a route.")]
     target_name: Annotated[
         str | None,
         about("Name of an account or ticket type, a promo code, a `ref` or an order number."),
@@ -49,6 +49,9 @@ class AuditEntryView(View, frozen=True, kw_only=True):
     event_id: Annotated[str | None, about("The event of a co-host, device or override.")] = None
     reason: Annotated[str | None, about("A code, such as the ground of a decision.")] = None
     case_id: Annotated[str | None, about("The related moderation case.")] = None
+    record_ids: Annotated[
+        list[str] | None, about("For `data.read`, the IDs that were requested or shown.")
+    ] = None
 
 
 class AuditPage(CursorPage[AuditEntryView], frozen=True, kw_only=True):
@@ -70,6 +73,7 @@ def _entry_view(entry: AuditEntry, users: UsersById) -> AuditEntryView:
         owner=account_reference(entry.owner_id, users) if entry.owner_id else None,
         event_id=entry.event_id,
         reason=entry.reason,
+        record_ids=entry.record_ids,
         case_id=entry.case_id,
     )
 
@@ -109,6 +113,7 @@ class AuditLogController(AdminController):
     ) -> AuditPage:
         """Return the actions of administrators and teams from the last two years.
 
+        Reads by staff are listed only with `action=data.read`. `targetId` then matches `recordIds`.
         The steps of cases about the caller or the caller's teams are omitted.
         """
         conditions = AuditFilter(

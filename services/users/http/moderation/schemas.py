@@ -5,7 +5,7 @@ from typing import Annotated, Self
 
 import msgspec
 
-from services.contracts.moderation import MeasureType, TargetType
+from services.contracts.moderation import AdverseAction, MeasureType, TargetType
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
 from services.users.application.moderation.models import (
@@ -159,9 +159,13 @@ class DecisionFields(View, frozen=True, kw_only=True):
     id: Annotated[str, about("ID of the decision.")]
     status: Annotated[DecisionStatus, about("State of the decision.")]
     in_force: Annotated[bool, about("Whether the measures currently apply.")]
-    measures: Annotated[list[MeasureView], about("The measures. Empty means no action.")]
+    measures: Annotated[
+        list[MeasureView], about("The measures. Without `action`, empty means no action.")
+    ]
     facts: Annotated[str, about("The facts that the decision relies on.")]
     decided_at: Annotated[Timestamp, about("When the decision was made.")]
+    action: Annotated[AdverseAction | None, about("An action in place of measures.")] = None
+    action_ground: Annotated[str | None, about("The code of the reason for `action`.")] = None
     ground: Annotated[Ground | None, about("Category of the violation.")] = None
     basis: Annotated[Basis | None, about("Whether a law or the terms were violated.")] = None
     reference: Annotated[str | None, about("The law, or the clause of the terms.")] = None
@@ -182,6 +186,8 @@ class DecisionFields(View, frozen=True, kw_only=True):
             measures=[MeasureView(measure.type, measure.scope) for measure in ruling.measures],
             facts=ruling.facts,
             decided_at=instant_text(decision.decided_at),
+            action=ruling.action.type if ruling.action else None,
+            action_ground=ruling.action.reason if ruling.action else None,
             ground=ruling.ground,
             basis=ruling.basis,
             reference=ruling.reference,

@@ -9,7 +9,9 @@ import { t } from "@/kit/language";
 import { useSearchText } from "@/workspace/eventFilter";
 
 const FIELDS = ["targetId", "actorId", "organizationId"] as const;
+const KINDS = ["changes", "reads"] as const;
 
+const kind = useChoice("kind", KINDS);
 const field = useChoice("field", FIELDS);
 const { searchText, query } = useSearchText();
 </script>
@@ -17,6 +19,12 @@ const { searchText, query } = useSearchText();
 <template>
   <AdminLayout :title="t('audit.title')">
     <div class="stack">
+      <FilterChips
+        v-model="kind"
+        :label="t('audit.action')"
+        :values="KINDS"
+        :value-label="(value) => t(`admin.audit.${value}`)"
+      />
       <FilterChips
         v-model="field"
         :label="t('filters')"
@@ -33,6 +41,8 @@ const { searchText, query } = useSearchText();
         />
       </FormField>
     </div>
-    <AuditList :filters="{ [field]: query || undefined }" />
+    <AuditList
+      :filters="{ [field]: query || undefined, action: kind === 'reads' ? 'data.read' : undefined }"
+    />
   </AdminLayout>
 </template>

@@ -10,7 +10,13 @@ import { t } from "@/kit/language";
 import AuditTable from "@/moderation/audit/AuditTable.vue";
 
 const { filters } = defineProps<{
-  filters: { actorId?: string; organizationId?: string; targetId?: string; caseId?: string };
+  filters: {
+    actorId?: string;
+    organizationId?: string;
+    targetId?: string;
+    caseId?: string;
+    action?: string;
+  };
 }>();
 
 const POLL_INTERVAL_MS = 5_000;
@@ -24,6 +30,8 @@ const entries = computed(() => uniqueItems(list.data.value, ({ id }) => id));
 
 // Entries pass through the outbox, so they appear shortly after the action has been confirmed.
 const timer = setInterval(() => {
+  // Each poll of the reads would itself add a read.
+  if (filters.action) return;
   if (!document.hidden && list.data.value?.pages.length === 1) void list.refresh();
 }, POLL_INTERVAL_MS);
 onUnmounted(() => clearInterval(timer));
@@ -38,6 +46,12 @@ onUnmounted(() => clearInterval(timer));
           :to="{ name: 'adminCase', params: { id: entry.caseId } }"
           >{{ t("admin.audit.viewCase") }}</RouterLink
         >
+        <details v-if="entry.recordIds?.length">
+          <summary>{{ t("admin.audit.recordIds", { count: entry.recordIds.length }) }}</summary>
+          <p v-for="id in entry.recordIds" :key="id">
+            <code>{{ id }}</code>
+          </p>
+        </details>
       </AuditTable>
       <LoadMoreButton :list="list" />
     </div>

@@ -6,7 +6,8 @@ import ResolutionDialog from "@/admin/cases/ResolutionDialog.vue";
 import FactList from "@/admin/components/FactList.vue";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
-import { measureLabel, moderationLabel } from "@/moderation/labels";
+import { reasonLabel } from "@/moderation/audit/entries";
+import { decisionLabel, moderationLabel } from "@/moderation/labels";
 
 const { moderationCase, decision } = defineProps<{
   moderationCase: ModerationCase;
@@ -18,9 +19,7 @@ const { moderationCase, decision } = defineProps<{
   <article class="panel stack">
     <header class="row apart">
       <h3>
-        {{
-          decision.measures.map(measureLabel).join(", ") || moderationLabel("outcome", "no-action")
-        }}
+        {{ decisionLabel(decision) || moderationLabel("outcome", "no-action") }}
       </h3>
       <CaseStatus :status="decision.status" />
     </header>
@@ -29,9 +28,9 @@ const { moderationCase, decision } = defineProps<{
     </p>
     <p class="prose">{{ decision.facts }}</p>
     <FactList
-      v-if="decision.measures.length"
+      v-if="decisionLabel(decision)"
       :facts="[
-        ['admin.reason', decision.ground && moderationLabel('ground', decision.ground)],
+        ['admin.reason', reasonLabel(decision.ground ?? decision.actionGround ?? '')],
         ['admin.decision.basis', decision.basis && moderationLabel('basis', decision.basis)],
         ['admin.decision.reference', decision.reference],
         ['admin.decision.endsAt', decision.endsAt && formatDateTime(decision.endsAt)],
@@ -50,7 +49,7 @@ const { moderationCase, decision } = defineProps<{
       </p>
       <p class="prose">{{ decision.resolution.explanation }}</p>
     </div>
-    <div v-if="decision.measures.length && decision.status !== 'reversed'" class="row small">
+    <div v-if="decisionLabel(decision) && decision.status !== 'reversed'" class="row small">
       <ResolutionDialog
         v-if="decision.status === 'appealed'"
         :moderation-case="moderationCase"
@@ -60,6 +59,7 @@ const { moderationCase, decision } = defineProps<{
       <ResolutionDialog
         :moderation-case="moderationCase"
         :decision-id="decision.id"
+        :action="decision.action ?? undefined"
         outcome="reversed"
       />
     </div>

@@ -4,11 +4,18 @@ import { ref } from "vue";
 import { resolveDecision, type ModerationCase } from "@/admin/cases/queries";
 import ActionDialog from "@/admin/components/ActionDialog.vue";
 import FormField from "@/kit/components/FormField.vue";
-import { t } from "@/kit/language";
+import { t, tOr } from "@/kit/language";
 
-const { moderationCase, decisionId, outcome } = defineProps<{
+const {
+  moderationCase,
+  decisionId,
+  outcome,
+  action = "",
+} = defineProps<{
   moderationCase: ModerationCase;
   decisionId: string;
+  /** The action of a decision that has no measures. */
+  action?: string;
   outcome: "upheld" | "reversed";
 }>();
 
@@ -27,7 +34,7 @@ async function send(reviewedCase: ModerationCase): Promise<string> {
     :subject="moderationCase"
     :send="send"
   >
-    <p>{{ t(`admin.resolution.${outcome}Hint`) }}</p>
+    <p>{{ tOr(`admin.resolution.undo.${action}`, t(`admin.resolution.${outcome}Hint`)) }}</p>
     <FormField
       v-slot="{ bind }"
       :label="t('admin.resolution.explanation')"

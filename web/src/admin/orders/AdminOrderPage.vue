@@ -14,6 +14,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { moderationLabel } from "@/moderation/labels";
+import { isAdministrator } from "@/users/session";
 import OrderStatus from "@/workspace/orders/OrderStatus.vue";
 import { ticketStates } from "@/workspace/orders/ticketStates";
 
@@ -60,6 +61,7 @@ const refund = computed(() => query.data.value && unpaidRefund(query.data.value.
             >{{ t("organization") }}</RouterLink
           >
           <RouterLink
+            v-if="isAdministrator"
             :to="{ name: 'adminSearch', query: { of: 'events', query: order.eventId } }"
             class="chip"
             >{{ moderationLabel("target", "event") }}</RouterLink
@@ -67,7 +69,7 @@ const refund = computed(() => query.data.value && unpaidRefund(query.data.value.
         </p>
         <div v-if="refund" class="row apart">
           <p>{{ t("admin.bankRefund.owed", { money: formatPrice(refund.owed) }) }}</p>
-          <BankRefundDialog :refund="refund" />
+          <BankRefundDialog v-if="isAdministrator" :refund="refund" />
         </div>
       </div>
       <AdminSection :title="t('admin.order.timeline')" :hint="t('admin.order.emailRetention')"

@@ -2,6 +2,7 @@
 /** Confirms one decision on a seller's debt case. */
 import { ref } from "vue";
 import ActionDialog from "@/admin/components/ActionDialog.vue";
+import ReasonsFields from "@/admin/components/ReasonsFields.vue";
 import { decideDebtCase, type DebtCase, type DebtDecision } from "@/admin/payouts/debts";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
@@ -20,12 +21,13 @@ const {
   debtorId?: string;
 }>();
 
+const reasons = ref({ facts: "", reference: "" });
 const amount = ref("");
 const currency = ref(debtCase.debts[0]?.currency);
 
 async function send(reviewedCase: DebtCase): Promise<string> {
   const repayment = { amount: parseAmount(amount.value) ?? 0, currency: currency.value };
-  const details = decision === "record-repayment" ? repayment : { debtorId };
+  const details = decision === "record-repayment" ? repayment : { debtorId, ...reasons.value };
   await decideDebtCase(reviewedCase, decision, details);
   return t("admin.decision.saved");
 }
@@ -50,5 +52,11 @@ async function send(reviewedCase: DebtCase): Promise<string> {
         <input v-model="amount" v-bind="bind" name="amount" inputmode="decimal" required />
       </FormField>
     </template>
+    <ReasonsFields
+      v-if="decision === 'take-over'"
+      v-model:facts="reasons.facts"
+      v-model:reference="reasons.reference"
+      :errors="errors"
+    />
   </ActionDialog>
 </template>

@@ -24,7 +24,13 @@ export function useDebtCases() {
 export function decideDebtCase(
   { sellerId, fingerprint }: Pick<DebtCase, "sellerId" | "fingerprint">,
   decision: DebtDecision,
-  details: { debtorId?: string; amount?: number; currency?: string } = {},
+  details: {
+    debtorId?: string;
+    amount?: number;
+    currency?: string;
+    facts?: string;
+    reference?: string;
+  } = {},
 ) {
   const params = { path: { seller_id: sellerId } };
   const options = { params, body: { decision, fingerprint, ...details } };

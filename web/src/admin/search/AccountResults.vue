@@ -8,6 +8,7 @@ import { useAdminList } from "@/admin/queries";
 import { body, users } from "@/api/client";
 import { tOr } from "@/kit/language";
 import { moderationLabel } from "@/moderation/labels";
+import { isAdministrator } from "@/users/session";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 
 const { text, accountRole = undefined } = defineProps<{
@@ -37,7 +38,12 @@ const list = useAdminList(
     </div>
     <div class="row apart small">
       <AccountLinks :id="item.id" :role="item.role" />
-      <OpenCaseButton target-type="profile" :target-id="item.id" :name="accountName(item)" />
+      <OpenCaseButton
+        v-if="isAdministrator"
+        target-type="profile"
+        :target-id="item.id"
+        :name="accountName(item)"
+      />
     </div>
   </PagedList>
 </template>

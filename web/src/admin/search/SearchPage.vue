@@ -9,9 +9,14 @@ import OrderResults from "@/admin/orders/OrderResults.vue";
 import AccountResults from "@/admin/search/AccountResults.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
+import { isAdministrator } from "@/users/session";
 import { useQueryParameter, useSearchText } from "@/workspace/eventFilter";
 
-const CATEGORIES = ["users", "organizations", "events", "orders"] as const;
+type Category = "users" | "organizations" | "events" | "orders";
+
+const CATEGORIES: [Category, ...Category[]] = isAdministrator.value
+  ? ["users", "organizations", "events", "orders"]
+  : ["users", "organizations", "orders"];
 
 const category = useChoice("of", CATEGORIES);
 const accountId = useQueryParameter("account");

@@ -2,6 +2,7 @@
 /** Approves, rejects or revokes an organization's verification. */
 import { ref } from "vue";
 import ActionDialog from "@/admin/components/ActionDialog.vue";
+import ReasonsFields from "@/admin/components/ReasonsFields.vue";
 import {
   decideVerification,
   REASONS,
@@ -19,9 +20,14 @@ const { verification, decision } = defineProps<{
 }>();
 
 const reason = ref<Reason>();
+const reasons = ref({ facts: "", reference: "" });
 
 async function send(reviewedVerification: Verification): Promise<string> {
-  await decideVerification(reviewedVerification, decision, reason.value);
+  await decideVerification(
+    reviewedVerification,
+    decision,
+    decision === "approve" ? {} : { reason: reason.value, ...reasons.value },
+  );
   return t("admin.decision.saved");
 }
 </script>
@@ -45,6 +51,11 @@ async function send(reviewedVerification: Verification): Promise<string> {
           </option>
         </select>
       </FormField>
+      <ReasonsFields
+        v-model:facts="reasons.facts"
+        v-model:reference="reasons.reference"
+        :errors="errors"
+      />
     </template>
   </ActionDialog>
 </template>

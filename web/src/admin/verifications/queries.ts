@@ -24,9 +24,9 @@ export function useVerifications(filters: () => { verificationState: (typeof STA
 export function decideVerification(
   { organizationId, fingerprint }: Verification,
   decision: VerificationDecision,
-  reason?: Reason,
+  reasons: { reason?: Reason; facts?: string; reference?: string },
 ) {
   const params = { path: { organization_id: organizationId } };
-  const options = { params, body: { decision, fingerprint, reason } };
+  const options = { params, body: { decision, fingerprint, ...reasons } };
   return body(ticketing.POST("/admin/verifications/{organization_id}/decision", options));
 }

@@ -5,13 +5,13 @@ import { formatDateTime } from "@/kit/time";
 import { moderationLabel } from "@/moderation/labels";
 
 const { decision } = defineProps<{
-  decision: { inForce: boolean; status: string; decidedAt: string };
+  decision: { inForce: boolean; status: string; decidedAt: string; action?: string | null };
 }>();
 </script>
 
 <template>
   <p class="row small">
-    <span class="chip strong" :class="{ active: decision.inForce }">{{
+    <span v-if="!decision.action" class="chip strong" :class="{ active: decision.inForce }">{{
       t(decision.inForce ? "decisions.inForce" : "decisions.ended")
     }}</span>
     <span v-if="decision.status !== 'decided'" class="chip">{{

@@ -8,7 +8,7 @@ import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import DecisionStatus from "@/moderation/decisions/DecisionStatus.vue";
-import { measureLabel, moderationLabel } from "@/moderation/labels";
+import { decisionLabel, moderationLabel } from "@/moderation/labels";
 import { useModerationStatus } from "@/moderation/status";
 import { hasVerifiedEmail } from "@/users/session";
 import VerifyEmail from "@/users/VerifyEmail.vue";
@@ -49,7 +49,7 @@ const hasWithheldDecisions = computed(() => {
               {{ moderationLabel("target", decision.targetType) }}
               <template v-if="decision.title">· {{ decision.title }}</template>
             </RouterLink>
-            <p class="small">{{ decision.measures.map(measureLabel).join(" · ") }}</p>
+            <p class="small">{{ decisionLabel(decision) }}</p>
           </div>
           <DecisionStatus :decision="decision" />
         </li>
