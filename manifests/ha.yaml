@@ -180,6 +180,9 @@ spec:
       queue: events-service-queue
       routingKey: moderation.restriction.updated
     - exchange: eventonight
+      queue: events-service-queue
+      routingKey: security.notice.objected
+    - exchange: eventonight
       queue: events_popularity_queue
       routingKey: interactions.like.created
     - exchange: eventonight
@@ -326,6 +329,9 @@ spec:
     - exchange: eventonight
       queue: ticketing_queue
       routingKey: moderation.verification-denial.reversed
+    - exchange: eventonight
+      queue: ticketing_queue
+      routingKey: security.notice.objected
     - exchange: eventonight
       queue: notifications_queue
       routingKey: interactions.follow.created

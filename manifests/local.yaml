@@ -175,6 +175,9 @@ spec:
       queue: events-service-queue
       routingKey: moderation.restriction.updated
     - exchange: eventonight
+      queue: events-service-queue
+      routingKey: security.notice.objected
+    - exchange: eventonight
       queue: events_popularity_queue
       routingKey: interactions.like.created
     - exchange: eventonight
@@ -321,6 +324,9 @@ spec:
     - exchange: eventonight
       queue: ticketing_queue
       routingKey: moderation.verification-denial.reversed
+    - exchange: eventonight
+      queue: ticketing_queue
+      routingKey: security.notice.objected
     - exchange: eventonight
       queue: notifications_queue
       routingKey: interactions.follow.created
@@ -605,7 +611,7 @@ spec:
     provider: simulated
     url: http://127.0.0.1:8090
     secretRef: {name: payments}
-    payouts: {mode: connect, delayDays: 0}
+    payouts: {mode: connect, delayDays: 0, objectionHours: 0, requireSecondFactor: false}
     fee:
       percent: "2.5"
       fixed: {EUR: "0.37", USD: "0.37"}

@@ -3,6 +3,7 @@
 import asyncio
 import io
 import json
+import re
 import uuid
 from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
 from contextlib import contextmanager
@@ -54,19 +55,29 @@ class StepUpAuth(httpx.Auth):
 
     Args:
         users_url: Returns the base URL of the users service.
+        needs_token: Selects the requests to the old contract that get a token in advance.
     """
 
-    def __init__(self, users_url: Callable[[], str]) -> None:
+    def __init__(
+        self,
+        users_url: Callable[[], str],
+        needs_token: Callable[[httpx.Request], bool] = lambda _: False,
+    ) -> None:
         self._users_url = users_url
+        self._needs_token = needs_token
 
     async def async_auth_flow(
         self, request: httpx.Request
     ) -> AsyncGenerator[httpx.Request, httpx.Response]:
-        response = yield request
-        if response.status_code != httpx.codes.FORBIDDEN or STEP_UP_HEADER in request.headers:
+        if STEP_UP_HEADER in request.headers or "Authorization" not in request.headers:
+            yield request
             return
-        if b'"step-up-required"' not in await response.aread():
-            return
+        if not self._needs_token(request):
+            response = yield request
+            if response.status_code != httpx.codes.FORBIDDEN:
+                return
+            if b'"step-up-required"' not in await response.aread():
+                return
         confirmation = yield httpx.Request(
             "POST",
             f"{self._users_url()}/step-up",
@@ -77,22 +88,40 @@ class StepUpAuth(httpx.Auth):
         if confirmation.is_success:
             await confirmation.aread()
             request.headers[STEP_UP_HEADER] = confirmation.json()["stepUpToken"]
-            yield request
+        yield request
 
 
 class Client:
     """Sends requests to the services, either directly or through the gateway.
 
-    The client confirms the password when a route requires step-up. To test that requirement, pass
-    `auth=None` to a request or use `without_step_up`.
+    The client confirms the password when a route requires step-up, and before it cancels an event.
+    To test these guards, pass `auth=None` to a request or use `without_step_up`.
     """
 
     def __init__(self, servers: Servers) -> None:
         self.servers = servers
         # Discard cookies, so that a cookie from one test cannot affect a later test.
         no_cookies = CookieJar(DefaultCookiePolicy(allowed_domains=[]))
-        step_up = StepUpAuth(lambda: servers.url("users"))
+        step_up = StepUpAuth(lambda: servers.url("users"), self._can_refund_everyone)
         self.http = httpx.AsyncClient(timeout=30, cookies=no_cookies, auth=step_up)
+
+    def _can_refund_everyone(self, request: httpx.Request) -> bool:
+        """Return whether a request cancels an event or withdraws ticket types."""
+        path = request.url.path
+        if request.method == "DELETE" and re.search(r"/ticket-types(/[^/]+)?$", path):
+            return True
+        is_cancellation = request.method == "DELETE" or (
+            request.method == "PUT"
+            and isinstance(request.stream, httpx.ByteStream)
+            and b'"CANCELLED"' in request.content
+        )
+        if not is_cancellation or not re.fullmatch(r"(/api/events)?/[0-9a-f-]{36}", path):
+            return False
+        return (
+            path.startswith("/api/")
+            or request.headers["Host"].startswith("events.")
+            or str(request.url).startswith(self.servers.url("events"))
+        )
 
     @contextmanager
     def without_step_up(self) -> Iterator[None]:

@@ -223,6 +223,9 @@ payments:
     # Refunds after a payout need an administrator once an organizer owes more than this, in
     # major units of the first currency.
     debtLimit: 500
+    # These protections are on unless the demo is seeded.
+    # objectionHours: 72 # pause of payouts after a change of the seller details or bank account
+    # requireSecondFactor: true # for users who change seller details or open the payout account
   # The platform fee of each paid order.
   fee:
     percent: 0 # 0 to 50, with at most two decimals

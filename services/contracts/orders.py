@@ -4,6 +4,8 @@ import msgspec
 
 # Responds with a JSON boolean: whether tickets of the event are held or were ever sold.
 HAS_ORDERS_PATH = "/internal/events/{event_id}/has-orders"
+# Responds with a JSON boolean: whether a ticket of the event has been checked in.
+HAS_CHECK_INS_PATH = "/internal/events/{event_id}/has-check-ins"
 # Responds with the valid tickets of an order as a PDF, or with 404 if there are none.
 TICKETS_PDF_PATH = "/internal/orders/{order_id}/pdf"
 # Responds with one ticket as a PDF, or with 404 unless it is valid and the user holds it.

@@ -8,6 +8,8 @@ STEP_UP_HEADER: Final = "X-Step-Up-Token"
 STEP_UP_SECONDS: Final = 600
 # An objection travels through the broker. A delayed action runs this long after its deadline.
 OBJECTION_GRACE: Final = timedelta(minutes=15)
+# Without step-up, a route of the old contract gives the owners this long to object to refunds.
+REFUND_OBJECTION_PERIOD: Final = timedelta(hours=24)
 
 
 class NoticeKind(StrEnum):
@@ -31,3 +33,16 @@ class NoticeKind(StrEnum):
     ORGANIZATION_DELETED = "organization-deleted"
     CO_HOST_INVITED = "co-host-invited"
     MEMBER_LEFT = "member-left"
+    SELLER_DETAILS_CHANGED = "seller-details-changed"
+    PAYOUT_ACCOUNT_CREATED = "payout-account-created"
+    PAYOUT_ACCOUNT_OPENED = "payout-account-opened"
+    BANK_ACCOUNT_CHANGED = "bank-account-changed"
+    PAYOUT_CHANGE_RESTORED = "payout-change-restored"
+    PAYOUTS_RESUMED = "payouts-resumed"
+    EVENT_CANCELLED = "event-cancelled"
+    EVENT_CANCELLATION_SCHEDULED = "event-cancellation-scheduled"
+    EVENT_REFUNDED = "event-refunded"
+    EVENT_RETURNS_OPENED = "event-returns-opened"
+    TICKET_TYPES_WITHDRAWN = "ticket-types-withdrawn"
+    WITHDRAWAL_SCHEDULED = "withdrawal-scheduled"
+    MANY_REFUNDS = "many-refunds"

@@ -9,6 +9,7 @@ from services.events.application.calendars import CalendarUseCases
 from services.events.application.cancellation import EventCanceller
 from services.events.application.co_hosts import CoHostReview, CoHosts
 from services.events.application.collaborations import CollaborationUseCases
+from services.events.application.delayed_cancellations import DelayedCancellations
 from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
@@ -122,13 +123,17 @@ def build(settings: Settings) -> Service:
         transaction=database.transaction,
     )
     canceller = EventCanceller(events=events, outbox=context.outbox)
+    orders = HttpOrders(settings.ticketing_url, context.tokens, context.client)
+    cancellations = DelayedCancellations(
+        events=events, orders=orders, canceller=canceller, transaction=database.transaction
+    )
     event_use_cases = EventUseCases(
         events=events,
         profiles=profiles,
         relations=relations,
         canceller=canceller,
         co_hosts=co_hosts,
-        orders=HttpOrders(settings.ticketing_url, context.tokens, context.client),
+        orders=orders,
         posters=context.pictures,
         poster_access=HttpPosterAccess(settings.media_url, context.tokens, context.client),
         outbox=context.outbox,
@@ -195,6 +200,7 @@ def build(settings: Settings) -> Service:
         venues=venues,
     )
     message_use_cases = messaging.UseCases(
+        cancellations=cancellations,
         background=background,
         enforcement=enforcement,
         feed=feed,
@@ -226,7 +232,11 @@ def build(settings: Settings) -> Service:
             media=MediaUrl(settings.public_url("media")),
         ),
         prepare=[cursor_key.prepare, events.index_maintenance.prepare],
-        jobs={"completion": background.run_completion, **events.jobs},
+        jobs={
+            "completion": background.run_completion,
+            "delayed cancellations": cancellations.run,
+            **events.jobs,
+        },
         indexes={
             **INDEXES,
             **FEED_INDEXES,
@@ -240,7 +250,11 @@ def build(settings: Settings) -> Service:
         restore_hooks=RestoreHooks(
             replaced_keys=[CURSOR_KEY],
             reapply_revocations=in_order(
-                [calendar_secrets.reapply_revocations, co_host_review.reapply_revocations]
+                [
+                    calendar_secrets.reapply_revocations,
+                    co_host_review.reapply_revocations,
+                    cancellations.restart_delays,
+                ]
             ),
         ),
     )

@@ -21,6 +21,7 @@ from services.contracts.messages import (
     OrderRefunded,
     PrivacyUpdated,
     RestrictionUpdated,
+    SecurityNoticeObjected,
     TicketHolderUpdated,
     TicketOffer,
     TicketTypeCreated,
@@ -32,7 +33,9 @@ from services.contracts.messages import (
     UserUpdated,
 )
 from services.contracts.roles import ORGANIZATION
+from services.contracts.security import NoticeKind
 from services.events.application.background_changes import BackgroundChanges
+from services.events.application.delayed_cancellations import DelayedCancellations
 from services.events.application.enforcement import Enforcement
 from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile, Relation, RelationKind, TicketType
@@ -50,6 +53,7 @@ class UseCases(NamedTuple):
     """The dependencies of the message handlers."""
 
     background: BackgroundChanges
+    cancellations: DelayedCancellations
     enforcement: Enforcement
     feed: FeedUseCases
     profiles: Replica[Profile]
@@ -215,3 +219,11 @@ async def _restriction_updated(
     use_cases: UseCases, message: RestrictionUpdated, delivery: Delivery
 ) -> None:
     await use_cases.enforcement.apply(message, delivery.version)
+
+
+@subscriptions.on(SecurityNoticeObjected)
+async def _notice_objected(
+    use_cases: UseCases, message: SecurityNoticeObjected, _: Delivery
+) -> None:
+    if message.kind == NoticeKind.EVENT_CANCELLATION_SCHEDULED and message.target_id:
+        await use_cases.cancellations.apply_objection(message.target_id)

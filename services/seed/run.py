@@ -222,7 +222,7 @@ class Seed:
         if is_new and event.selling_tools:
             await SellingToolsSeed(sale, event.selling_tools).run()
         if event.state == "cancelled":
-            headers = self._sessions[event.organizer].headers
+            headers = await self._api.stepped_up(self._sessions[event.organizer])
             await self._api.call("DELETE", f"events/{event_id}", headers=headers, expected={200})
         if is_new and event.state in {"running", "upcoming"} and not event.unlisted:
             await interactions.like(self._api, event, event_id, self._sessions)

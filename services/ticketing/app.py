@@ -73,6 +73,8 @@ def build(settings: Settings) -> Service:
         erasure=context.erasure(user_data),
         measures=features.accounting.measures,
         verifications=features.accounting.verifications,
+        payout_guard=features.accounting.payout_guard,
+        withdrawals=features.catalog.withdrawals,
     )
     return context.service(
         API,

@@ -11,6 +11,7 @@ from services.contracts.messages import (
     EventRef,
     EventUpdated,
     RestrictionUpdated,
+    SecurityNoticeObjected,
     UserCreated,
     UserDeleted,
     UserProfile,
@@ -18,17 +19,29 @@ from services.contracts.messages import (
     VerificationDenialReversed,
 )
 from services.contracts.roles import ORGANIZATION
+from services.contracts.security import NoticeKind
 from services.kit.erasure import Erasure
 from services.kit.messaging.consumer import Delivery
 from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.runtime.clock import parse_instant
 from services.kit.storage.ports import Replica
 from services.ticketing.accounting.application.measures import MeasureUseCases
+from services.ticketing.accounting.application.payout_guard import PayoutGuard
 from services.ticketing.accounting.application.verifications import VerificationUseCases
 from services.ticketing.accounting.domain.identities import mailbox_key
 from services.ticketing.catalog.application.events import EventUseCases
+from services.ticketing.catalog.application.withdrawals import Withdrawals
 from services.ticketing.core.domain import events
 from services.ticketing.core.domain.events import Event, User
+
+PAYOUT_CHANGES = frozenset(
+    {
+        NoticeKind.SELLER_DETAILS_CHANGED,
+        NoticeKind.PAYOUT_ACCOUNT_CREATED,
+        NoticeKind.BANK_ACCOUNT_CHANGED,
+        NoticeKind.PAYOUT_CHANGE_RESTORED,
+    }
+)
 
 
 class UseCases(NamedTuple):
@@ -39,6 +52,8 @@ class UseCases(NamedTuple):
     erasure: Erasure
     measures: MeasureUseCases
     verifications: VerificationUseCases
+    payout_guard: PayoutGuard
+    withdrawals: Withdrawals
 
 
 subscriptions = Subscriptions[UseCases]("ticketing_queue", owner="ticketing")
@@ -120,3 +135,13 @@ async def _denial_reversed(
     await use_cases.verifications.approve_after_reversal(
         message.organization_id, message.fingerprint
     )
+
+
+@subscriptions.on(SecurityNoticeObjected)
+async def _notice_objected(
+    use_cases: UseCases, message: SecurityNoticeObjected, _: Delivery
+) -> None:
+    if message.kind in PAYOUT_CHANGES:
+        await use_cases.payout_guard.apply_objection(message.account_id)
+    elif message.kind == NoticeKind.WITHDRAWAL_SCHEDULED and message.target_id:
+        await use_cases.withdrawals.apply_objection(message.target_id)

@@ -23,6 +23,8 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     payments_webhook_secret: str = ""
     payout_mode: Literal["manual", "connect"] = "manual"
     payout_delay_days: Annotated[int, msgspec.Meta(ge=0, le=90)] = 3
+    payout_objection_hours: Annotated[int, msgspec.Meta(ge=0, le=336)] = 72
+    payout_require_second_factor: bool = True
     payout_debt_limit: Annotated[int, msgspec.Meta(ge=0, le=1_000_000_000)] = 500
     platform_fee_percent: float = 0
     platform_fee_fixed: Annotated[

@@ -45,3 +45,9 @@ def test_invalid_values_fail_and_name_the_value(payments: Object, message: str) 
     result = helm.run_template(payments=payments)
     assert result.returncode != 0
     assert message in result.stderr
+
+
+def test_only_demo_switches_off_the_protection_of_payouts() -> None:
+    payouts = valid_spec(helm.render("dev"))["payments"]["payouts"]
+    assert (payouts["objectionHours"], payouts["requireSecondFactor"]) == (0, False)
+    assert "payouts" not in valid_spec(helm.render())["payments"]

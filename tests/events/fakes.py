@@ -133,6 +133,10 @@ class Events:
             for event in self._matching(criteria, now)[:limit]
         ]
 
+    async def due_for_cancellation(self, now: datetime, limit: int | None) -> Sequence[str]:
+        pending = {event.id: event.pending_cancellation for event in self._rows.values()}
+        return [key for key, item in pending.items() if item and item.due_at <= now][:limit]
+
     async def due_for_completion(self, now: datetime, limit: int) -> Sequence[str]:
         published = [event for event in self._rows.values() if event.status is Status.PUBLISHED]
         return [event.id for event in published if event.status_at(now) is Status.COMPLETED][:limit]
@@ -240,6 +244,10 @@ class HiddenContent:
 class Orders:
     def __init__(self) -> None:
         self.event_ids: set[str] = set()
+        self.checked_in_ids: set[str] = set()
+
+    async def has_check_ins(self, event_id: str) -> bool:
+        return event_id in self.checked_in_ids
 
     async def exist(self, event_id: str) -> bool:
         return event_id in self.event_ids

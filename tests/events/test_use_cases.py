@@ -68,6 +68,7 @@ from services.events import messaging
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.cancellation import EventCanceller
 from services.events.application.co_hosts import CoHosts
+from services.events.application.delayed_cancellations import DelayedCancellations
 from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
@@ -99,7 +100,7 @@ ROLES = {"club": ORGANIZATION, "band": ORGANIZATION, "rival": ORGANIZATION, "ann
 
 
 def as_caller(user_id: str) -> Identity:
-    return Identity("s", user_id, frozenset({ROLES[user_id]}), "web", 0.0)
+    return Identity("s", user_id, frozenset({ROLES[user_id]}), "web", 0.0, has_stepped_up=True)
 
 
 CLUB = as_caller("club")
@@ -145,6 +146,13 @@ class Context:
             poster_access=PosterAccess(),
             restrictions=self.restrictions,
             relations=relations,
+        )
+        self.cancellations = DelayedCancellations(
+            events=self.events,
+            orders=self.orders,
+            canceller=canceller,
+            transaction=self.database.transaction,
+            clock=self.clock,
         )
         self.background = BackgroundChanges(
             profiles=self.profiles,
@@ -234,6 +242,7 @@ class Context:
             "rescheduling", self.feed.update_attendance_end, self.intents, self.database.transaction
         )
         use_cases = messaging.UseCases(
+            cancellations=self.cancellations,
             background=self.background,
             enforcement=self.enforcement,
             feed=self.feed,

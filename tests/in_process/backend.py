@@ -72,6 +72,8 @@ class _BackendServers(Servers):
             "S3_ACCESS_KEY": s3_keys["accessKey"],
             "S3_SECRET_KEY": s3_keys["secretKey"],
             "PAYMENTS_PROVIDER": "simulated",
+            "PAYOUT_OBJECTION_HOURS": "0",
+            "PAYOUT_REQUIRE_SECOND_FACTOR": "false",
             "PAYMENTS_URL": self.url("payments"),
             "PAYMENTS_SECRET_KEY": payment_keys["secretKey"],
             "PAYMENTS_WEBHOOK_SECRET": payment_keys["webhookSecret"],

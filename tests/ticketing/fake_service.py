@@ -50,7 +50,7 @@ URLS: dict[str, Any] = {
 
 
 def as_caller(user_id: str | None, *roles: str) -> Identity:
-    return Identity("s", user_id, frozenset(roles), "web", 0.0)
+    return Identity("s", user_id, frozenset(roles), "web", 0.0, has_stepped_up=True)
 
 
 CLUB, BAND, ANNA, BRUNO = map(as_caller, ("club", "band", "anna", "bruno"))
@@ -105,6 +105,7 @@ class Context(UseCases):
             stock=Stock(ticket_types=ticket_types, allotments=allotments),
             orders=Orders(self.database),
             ledger=Ledger(self.database),
+            bulk_guard=AsyncMock(),
         )
         super().__init__(core)
         self.intents = Intents(self.database)
@@ -157,7 +158,13 @@ class Context(UseCases):
             transaction=self.database.transaction,
         )
         self.consumer_use_cases = messaging.UseCases(
-            self.events, self.users, erasure, measures=AsyncMock(), verifications=AsyncMock()
+            self.events,
+            self.users,
+            erasure,
+            measures=AsyncMock(),
+            verifications=AsyncMock(),
+            payout_guard=AsyncMock(),
+            withdrawals=self.selling.withdrawals,
         )
         self._version = 0
 

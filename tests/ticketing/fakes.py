@@ -166,6 +166,10 @@ class TicketTypes:
     async def finish_refunds(self, type_id: str) -> None:
         del self.to_refund[type_id]
 
+    async def list_due_withdrawals(self, now: datetime, limit: int | None) -> Sequence[TicketType]:
+        types = [item for item in self.rows.values() if not item.is_withdrawn]
+        return [item for item in types if (at := item.withdrawal_due_at) and at <= now][:limit]
+
     async def event_ids_by_price(
         self, ranges: Sequence[PriceRange], window: Window, excluded_ids: Collection[str] = ()
     ) -> Sequence[str]:

@@ -28,7 +28,7 @@ REPLICAS = 3
 
 
 def as_caller(user_id: str) -> Identity:
-    return Identity("s", user_id, frozenset(), "web", 0.0)
+    return Identity("s", user_id, frozenset(), "web", 0.0, has_stepped_up=True)
 
 
 class StandaloneProvider(Provider):

@@ -562,6 +562,7 @@ async def _decide_debt_case(_: Scene, route_case: RouteCase) -> Call:
 
 
 @request("ticketing POST /admin/payouts/{event_id}/advance")
+@request("ticketing POST /admin/payouts/{event_id}/resumption")
 async def _advance_payout(scene: Scene, route_case: RouteCase) -> Call:
     return Call(route_case.path.format(event_id=await scene.event("")), {})
 

@@ -31,7 +31,11 @@ function dropResponses(page: Page, urlPattern: string, times = 1) {
   return page.route(urlPattern, async (route) => {
     if (route.request().method() === "GET" || !times) return route.fallback();
     times -= 1;
-    await route.fetch();
+    const response = await route.fetch();
+    if (response.status() === 403) {
+      times += 1; // The app repeats the request after step-up.
+      return route.fulfill({ response });
+    }
     await route.abort();
   });
 }

@@ -5154,6 +5154,19 @@ spec:
                         minimum: 0
                         maximum: 90
                         default: 3
+                      objectionHours:
+                        description: Hours for which payouts are paused after a change of an organizer's
+                          seller details or bank account, so that its owners can object. 0 disables the
+                          pause, which is safe only in a demo.
+                        type: integer
+                        minimum: 0
+                        maximum: 336
+                        default: 72
+                      requireSecondFactor:
+                        description: Whether users must have signed in with a second factor to change
+                          seller details or to open the payout account.
+                        type: boolean
+                        default: true
                       debtLimit:
                         description: Total debt of one organizer up to which refunds after a payout are
                           sent without an administrator's approval. It is in major units of the first

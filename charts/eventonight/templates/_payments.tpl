@@ -5,9 +5,14 @@
 {{- $mode := dig "payouts" "mode" "manual" $payments -}}
 {{- $delayDays := dig "payouts" "delayDays" 3 $payments | int -}}
 {{- $debtLimit := dig "payouts" "debtLimit" 500 $payments | int -}}
-{{- if or (ne $mode "manual") (ne $delayDays 3) (ne $debtLimit 500) -}}
+{{- $isDemo := .Values.seed.enabled -}}
+{{- $objectionHours := dig "payouts" "objectionHours" (ternary 0 72 $isDemo) $payments | int -}}
+{{- $requireSecondFactor := dig "payouts" "requireSecondFactor" (not $isDemo) $payments -}}
+{{- if or (ne $mode "manual") (ne $delayDays 3) (ne $debtLimit 500) (ne $objectionHours 72) (not $requireSecondFactor) -}}
 {{- $_ := set $spec "payouts" (dict "mode" $mode "delayDays" $delayDays) -}}
 {{- if ne $debtLimit 500 }}{{ $_ := set $spec.payouts "debtLimit" $debtLimit }}{{ end -}}
+{{- if ne $objectionHours 72 }}{{ $_ := set $spec.payouts "objectionHours" $objectionHours }}{{ end -}}
+{{- if not $requireSecondFactor }}{{ $_ := set $spec.payouts "requireSecondFactor" false }}{{ end -}}
 {{- end -}}
 {{- /* Values may be numbers or strings, but the resource accepts only strings. */ -}}
 {{- $percent := dig "fee" "percent" 0 $payments | toString -}}

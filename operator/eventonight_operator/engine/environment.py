@@ -331,6 +331,8 @@ def _settlement_settings(payments: Payments) -> dict[str, str]:
     return {
         "PAYOUT_MODE": payouts.mode,
         "PAYOUT_DELAY_DAYS": str(payouts.delay_days),
+        "PAYOUT_OBJECTION_HOURS": str(payouts.objection_hours),
+        "PAYOUT_REQUIRE_SECOND_FACTOR": str(payouts.require_second_factor).lower(),
         "PAYOUT_DEBT_LIMIT": str(payouts.debt_limit),
         "PLATFORM_FEE_PERCENT": fee.percent,
         "PLATFORM_FEE_FIXED": ",".join(fixed_fees),

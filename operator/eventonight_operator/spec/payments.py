@@ -34,6 +34,23 @@ class Payouts(Camel, frozen=True, kw_only=True, rename="camel"):
     delay_days: Annotated[
         int, Meta(ge=0, le=90, description="Days from the end of an event until its payout is due.")
     ] = 3
+    objection_hours: Annotated[
+        int,
+        Meta(
+            ge=0,
+            le=336,
+            description="Hours for which payouts are paused after a change of an organizer's "
+            "seller details or bank account, so that its owners can object. 0 disables the pause, "
+            "which is safe only in a demo.",
+        ),
+    ] = 72
+    require_second_factor: Annotated[
+        bool,
+        Meta(
+            description="Whether users must have signed in with a second factor to change seller "
+            "details or to open the payout account."
+        ),
+    ] = True
     debt_limit: Annotated[
         int,
         Meta(

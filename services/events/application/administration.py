@@ -78,7 +78,9 @@ class Administration:
             InvalidError: the reason or the case ID is malformed.
             NotFoundError: the event does not exist or is a draft.
             ConflictError: the event has ended.
+            ForbiddenError: the caller has not stepped up.
         """
+        caller.check_step_up()
         if not REASON.fullmatch(reasons.code):
             raise InvalidError("reason: expected a code, such as fraud", field="reason")
         if case_id is not None and not CASE_ID.fullmatch(case_id):

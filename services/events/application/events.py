@@ -27,6 +27,7 @@ from services.contracts.messages import (
     Message,
 )
 from services.contracts.roles import ORGANIZATION
+from services.contracts.security import NoticeKind
 from services.events.application import outgoing_messages
 from services.events.application.cancellation import EventCanceller
 from services.events.application.co_hosts import CoHosts
@@ -59,6 +60,7 @@ DELETION_ACTIONS = {
     "cancelled": "event.cancel",
     "archived": "event.archive",
     "deleted": "event.delete",
+    "scheduled": "event.schedule-cancellation",
 }
 
 
@@ -312,7 +314,7 @@ class EventUseCases:
         return Page(events, page.window, page.has_more)
 
     async def update(self, caller: Identity, event_id: str, values: EventValues) -> None:
-        """Update an event and publish `event.updated`.
+        """Update an event and publish `event.updated`. A cancellation can be delayed (ADR 98).
 
         Raises:
             ForbiddenError: the event does not exist, or the caller may not make this change.
@@ -325,10 +327,17 @@ class EventUseCases:
         preview = self._edited(caller, current, values)
         is_restricted = rescheduling.find_violation(current, preview, self.clock()) is not None
         is_known_unsold = is_restricted and not await self._has_orders(current)
+        causes_refunds = values.status is Status.CANCELLED and await self._may_have_orders(current)
 
         async def work() -> None:
             old = await self._get_editable(caller, event_id)
             event = self._edited(caller, old, values)
+            if causes_refunds and old.status is Status.PUBLISHED:
+                if not await self._admit_cancellation(caller, old, values.description):
+                    scheduled = DELETION_ACTIONS["scheduled"]
+                    await audit.record_team_action(self.outbox, caller, scheduled, event.id)
+                    return
+                event = replace(event, pending_cancellation=None)
             action = "event.update" if event.status is old.status else STATUS_ACTIONS[event.status]
             await audit.record_team_action(
                 self.outbox, caller, action, event.id, owner_id=event.creator_id
@@ -385,20 +394,52 @@ class EventUseCases:
     async def _has_orders(self, event: Event) -> bool:
         return event.has_orders or await self.orders.exist(event.id)
 
+    async def _may_have_orders(self, event: Event) -> bool:
+        """Return whether cancelling an event can cause refunds, even while ticketing is down."""
+        try:
+            return event.status is not Status.DRAFT and await self._has_orders(event)
+        except UnavailableError:
+            return True
+
+    async def _admit_cancellation(
+        self,
+        caller: Identity,
+        event: Event,
+        description: str | None = None,
+        *,
+        may_delay: bool = True,
+    ) -> bool:
+        """Notify the owners of a cancellation with refunds. Return False if it is delayed."""
+        if not may_delay:
+            caller.check_step_up()
+        if caller.has_stepped_up:
+            await self.canceller.notify_owners(NoticeKind.EVENT_CANCELLED, event, caller.actor_id)
+        elif event.pending_cancellation is None:
+            await self.canceller.schedule(event, caller.actor_id, description, self.clock())
+        return caller.has_stepped_up
+
     async def _get_editable(self, caller: Identity, event_id: str) -> Event:
         event = await self.events.get(event_id)
         if event is None or not self._visibility(caller).allows_editing(event):
             raise ForbiddenError("you are not an organizer of this event")
         return event
 
-    async def delete(self, caller: Identity, event_id: str, expected: Status | None = None) -> str:
+    async def delete(
+        self,
+        caller: Identity,
+        event_id: str,
+        expected: Status | None = None,
+        *,
+        may_delay: bool = True,
+    ) -> str:
         """Cancel a published event. Archive any other if it has orders, and delete it if not.
 
         Returns:
-            "cancelled", "archived" or "deleted".
+            "cancelled", "archived", "deleted", or "scheduled" for a delayed cancellation (ADR 98).
 
         Raises:
-            ForbiddenError: the caller is not the creator, or the event does not exist.
+            ForbiddenError: the caller is not the creator, the event does not exist, or the
+                cancellation needs step-up and `may_delay` is false.
             ConflictError: the event does not have the `expected` status.
             UnavailableError: the event's orders cannot be checked.
         """
@@ -407,6 +448,9 @@ class EventUseCases:
         is_known_unsold = current.status_at(self.clock()) in ENDED and not await self._has_orders(
             current
         )
+        is_published = current.status_at(self.clock()) is Status.PUBLISHED
+        # A draft can be published before the transaction, but it then has no orders.
+        causes_refunds = is_published and await self._may_have_orders(current)
 
         async def work() -> str:
             event = await self._get_editable(caller, event_id)
@@ -432,6 +476,10 @@ class EventUseCases:
                         subjects=outgoing_messages.subjects(event),
                     )
                 return "archived"
+            if causes_refunds and not await self._admit_cancellation(
+                caller, event, may_delay=may_delay
+            ):
+                return "scheduled"
             return await self.canceller.cancel_or_delete(replace(event, status=status))
 
         async def audited_work() -> str:

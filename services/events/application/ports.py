@@ -52,6 +52,7 @@ class EventRepository(Protocol):
         self, visibility: Visibility, now: datetime, limit: int
     ) -> Sequence[SitemapEvent]: ...
     async def due_for_completion(self, now: datetime, limit: int) -> Sequence[str]: ...
+    async def due_for_cancellation(self, now: datetime, limit: int | None) -> Sequence[str]: ...
     async def change_status(self, event_id: str, old: Status, new: Status) -> Event | None: ...
     async def set_price(
         self, ticket_type_id: str, ticket_type: TicketType, version: int
@@ -86,6 +87,10 @@ class HiddenContent(Protocol):
 
 class Orders(Protocol):
     """The orders in the ticketing service."""
+
+    async def has_check_ins(self, event_id: str) -> bool:
+        """Return whether a ticket of an event has been checked in. Raises like `exist`."""
+        ...
 
     async def exist(self, event_id: str) -> bool:
         """Return whether tickets of an event are held or were ever sold.

@@ -129,6 +129,13 @@ class Location(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         return ", ".join(part for part in (self.street, self.city) if part) or None
 
 
+class PendingCancellation(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A cancellation that waits for objections. `description` then replaces the event's."""
+
+    due_at: datetime
+    description: str | None = None
+
+
 class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """An event. Its start and end dates are naive UTC.
 
@@ -144,6 +151,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         sold_end_date: the end before that edit.
         restricted_at: when an entry rule of the published event last became stricter.
         has_orders: whether an order confirmation was received. It can lag behind ticketing.
+        pending_cancellation: a cancellation that was requested without step-up (ADR 98).
         is_archived: the event was deleted but has orders. It is read-only and in no list.
         preview_token: the secret in the poster's URL while the event is a draft.
         last_entry: the time of last entry, as "HH:MM" at the venue.
@@ -179,6 +187,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     sold_end_date: datetime | None = None
     restricted_at: datetime | None = None
     has_orders: bool = False
+    pending_cancellation: PendingCancellation | None = None
     is_archived: bool = False
     preview_token: str = ""
     lineup: tuple[Act, ...] = ()

@@ -6,7 +6,7 @@ import httpx
 import msgspec
 
 from services.contracts.errors import UnavailableError
-from services.contracts.orders import HAS_ORDERS_PATH
+from services.contracts.orders import HAS_CHECK_INS_PATH, HAS_ORDERS_PATH
 from services.kit.identity.service_tokens import ServiceTokens
 
 TIMEOUT_SECONDS = 5.0
@@ -26,7 +26,14 @@ class HttpOrders:
         Raises:
             UnavailableError: the ticketing service is unavailable.
         """
-        url = self.base_url.rstrip("/") + HAS_ORDERS_PATH.format(event_id=event_id)
+        return await self._get_flag(HAS_ORDERS_PATH.format(event_id=event_id))
+
+    async def has_check_ins(self, event_id: str) -> bool:
+        """Return whether a ticket of an event has been checked in. Raises like `exist`."""
+        return await self._get_flag(HAS_CHECK_INS_PATH.format(event_id=event_id))
+
+    async def _get_flag(self, path: str) -> bool:
+        url = self.base_url.rstrip("/") + path
         try:
             response = await self.client.get(url, auth=self.tokens, timeout=TIMEOUT_SECONDS)
             return msgspec.json.decode(response.raise_for_status().content, type=bool)

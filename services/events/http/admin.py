@@ -79,7 +79,7 @@ class AdminEventController(AdminController):
     @post(
         "/events/{event_id:str}/cancellation",
         status_code=200,
-        responses=documented(400, 401, 403, 404, 409, 503),
+        responses=documented(400, 401, 404, 409, 503, codes={403: ["step-up-required"]}),
         summary="Cancel an event and refund its buyers",
         operation_id="cancelEventAsAdmin",
     )

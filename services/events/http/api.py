@@ -185,6 +185,11 @@ PARAMETERS: Parameters = {
         "tonight",
         format="name",
     ),
+    "immediate": described(
+        "Without a step-up token, fail with `step-up-required` instead of delaying the refunds.",
+        example=False,
+        type="boolean",
+    ),
     "ifStatus": described(
         "Expected status of the event. If the status differs, the event is left unchanged.",
         "DRAFT",

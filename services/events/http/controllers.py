@@ -7,7 +7,7 @@ import msgspec
 from litestar import Controller, Response, delete, get, post, put
 from litestar.di import NamedDependency
 from litestar.openapi.datastructures import ResponseSpec
-from litestar.params import FromPath, JSONBody, MultipartBody, QueryParameter
+from litestar.params import FromPath, FromQuery, JSONBody, MultipartBody, QueryParameter
 
 from services.contracts.errors import InvalidError
 from services.contracts.pictures import MAX_PICTURE_BYTES
@@ -31,7 +31,7 @@ from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, IdempotencyK
 from services.kit.http.multipart import file_limit, json_part
 from services.kit.http.schemas import Confirmation
 from services.kit.http.teams import team_permission
-from services.kit.runtime.clock import utc_now
+from services.kit.runtime.clock import instant_text, utc_now
 
 # Maximum size of a multipart request: the poster plus room for the event JSON.
 FORM_BYTES = MAX_PICTURE_BYTES + 1_500_000
@@ -155,9 +155,14 @@ class EventController(Controller):
         event = await events.get(visitor, event_id)
         cache_event_response(event, requested_at)
         view = schemas.view(event, media.url)
-        if visitor and visitor.user_id == event.creator_id and event.invited_ids:
-            return msgspec.structs.replace(view, invited_ids=list(event.invited_ids))
-        return view
+        if visitor is None or visitor.user_id != event.creator_id:
+            return view
+        pending = event.pending_cancellation
+        return msgspec.structs.replace(
+            view,
+            invited_ids=list(event.invited_ids) or None,
+            cancellation_due_at=instant_text(pending.due_at) if pending else None,
+        )
 
     @put(
         "/{event_id:str}",
@@ -181,7 +186,8 @@ class EventController(Controller):
 
         Omitted tags and an omitted date are removed. Other omitted fields are kept: use `clear` to
         remove them. Without `endDate`, the event keeps its duration. The time zone is kept unless
-        the request has a time zone or a location.
+        the request has a time zone or a location. A cancellation can be delayed, as in
+        `deleteEvent`.
         """
         await events.update(caller, event_id, schemas.event_values(data))
         return Confirmation("Event updated successfully")
@@ -190,7 +196,7 @@ class EventController(Controller):
         "/{event_id:str}",
         status_code=200,
         security=BEARER,
-        responses=documented(400, 401, 403, 409, 503),
+        responses=documented(400, 401, 409, 503, codes={403: ["step-up-required"]}),
         summary="Cancel, archive or delete an event",
         opt={**team_permission(Permission.EDIT_EVENTS, Permission.REFUND), **ALLOWS_SUSPENDED},
         operation_id="deleteEvent",
@@ -202,19 +208,28 @@ class EventController(Controller):
         caller: Caller,
         events: NamedDependency[EventUseCases],
         expected: Annotated[str | None, QueryParameter(name="ifStatus")] = None,
+        *,
+        immediate: FromQuery[bool] = False,
     ) -> Confirmation:
         """Cancel a published event and refund its tickets. Only the creator can do this.
 
         Any other event is deleted, unless it has orders. Such an event is archived: it is no longer
         listed, but its page, orders and reviews remain.
+
+        Without a step-up token, an event with orders stays published for 24 hours. It is then
+        cancelled, unless an owner has objected or a ticket has been checked in.
         """
         if expected is not None and expected not in Status.__members__:
             raise InvalidError(
                 f"ifStatus: expected one of {', '.join(Status.__members__)}", field="ifStatus"
             )
         outcome = await events.delete(
-            caller, event_id, None if expected is None else Status[expected]
+            caller,
+            event_id,
+            None if expected is None else Status[expected],
+            may_delay=not immediate,
         )
+        outcome = "cancelled" if outcome == "scheduled" else outcome
         return Confirmation(f"Event {outcome} successfully")
 
     @post(

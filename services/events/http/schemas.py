@@ -204,6 +204,10 @@ class EventView(View, frozen=True, kw_only=True):
         list[str] | None,
         about("User IDs with a pending invitation. Only for the creator, in `getEvent`."),
     ] = None
+    cancellation_due_at: Annotated[
+        Timestamp | None,
+        about("When a delayed cancellation takes effect. Only for the creator, in `getEvent`."),
+    ] = None
     location: Annotated[Location | None, about("The venue and its address.")] = None
     slug: Annotated[
         str | None, about("Name of the event in URLs. Absent if the event was never listed.")

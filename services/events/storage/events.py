@@ -66,6 +66,7 @@ INDEXES: Indexes = {
         IndexModel(["priceBins", "status", "date", "_id"]),
         IndexModel("prices.id"),
         IndexModel(["placeId", "status", "date", "_id"]),
+        IndexModel("pendingCancellation.dueAt", sparse=True),
         IndexModel("request.key", unique=True, sparse=True),
     ],
     **term_index.INDEXES,
@@ -245,6 +246,11 @@ class MongoEvents:
         query = filters.due_for_completion(now)
         rows = self._rows.find(query, {"_id": 1}).sort("date", ASCENDING).limit(limit)
         return [row["_id"] async for row in rows]
+
+    async def due_for_cancellation(self, now: datetime, limit: int | None) -> Sequence[str]:
+        """Return the IDs of the events whose delayed cancellation is due."""
+        rows = self._rows.find({"pendingCancellation.dueAt": {"$lte": now}}, {"_id": 1})
+        return [row["_id"] async for row in rows.limit(limit or 0)]
 
     async def _next_completion(self) -> datetime | None:
         """Return when the next published event completes, if that is before the next poll."""

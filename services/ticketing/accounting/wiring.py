@@ -13,6 +13,7 @@ from services.ticketing.accounting.application.funds import PayoutFunds
 from services.ticketing.accounting.application.measures import MeasureUseCases
 from services.ticketing.accounting.application.monitor import MoneyMonitor
 from services.ticketing.accounting.application.payout_commands import PayoutCommands
+from services.ticketing.accounting.application.payout_guard import PayoutGuard
 from services.ticketing.accounting.application.payouts import PayoutUseCases
 from services.ticketing.accounting.application.personal_data import SellerData
 from services.ticketing.accounting.application.reconciliation import Reconciliation
@@ -117,13 +118,14 @@ class Accounting:
     money_reports: MoneyReports
     bank_refunds: BankRefunds
     payout_commands: PayoutCommands
+    payout_guard: PayoutGuard
     workers: Workers | None
 
 
 def build_books(core: Core, provider: StripePayments | None) -> Books:
     """Build the repositories, the bookkeeping and the gate for refunds."""
     sellers = MongoSellers(core.database)
-    settlements = MongoSettlements(core.database)
+    settlements = MongoSettlements(core.database, clock=core.clock)
     receipts = MongoReceipts(core.database)
     debts = MongoDebts(core.database, core.orders.refund_poller)
     journal = MongoJournal(core.database)
@@ -195,12 +197,24 @@ def build(
     settlements = books.settlements
     receipts = books.receipts
     connect = books.connect
+    uses_connect = core.payment_settings.payout_mode == "connect"
+    payout_guard = PayoutGuard(
+        sellers=sellers,
+        settlements=settlements,
+        users=core.users,
+        provider=StripeRecovery(provider) if provider is not None and uses_connect else None,
+        payment_settings=core.payment_settings,
+        outbox=core.outbox,
+        transaction=core.transaction,
+        clock=core.clock,
+    )
     bank_payouts = None
-    if connect is not None and core.payment_settings.payout_mode == "connect":
+    if connect is not None and uses_connect:
         bank_payouts = BankPayoutMonitor(
             sellers=sellers,
             settlements=settlements,
             provider=connect,
+            guard=payout_guard,
             outbox=core.outbox,
             transaction=core.transaction,
             clock=core.clock,
@@ -217,7 +231,8 @@ def build(
         sellers=sellers,
         settlements=settlements,
         users=core.users,
-        provider=connect if core.payment_settings.payout_mode == "connect" else None,
+        provider=connect if uses_connect else None,
+        guard=payout_guard,
         bank_payouts=bank_payouts,
         links=links,
         return_urls=return_urls,
@@ -299,6 +314,7 @@ def build(
                 verifications=verifications,
                 bank_refunds=bank_refunds,
                 debt_cases=debt_cases,
+                payout_guard=payout_guard,
             ),
             indexes=INDEXES,
             prepare=[links.prepare, *([workers.payouts.identities.prepare] if workers else [])],
@@ -314,7 +330,12 @@ def build(
                     restrictions=core.restrictions,
                 )
             ],
-            reapply_revocations=[bank_refunds.reapply, payout_commands.reapply, debt_cases.reapply],
+            reapply_revocations=[
+                bank_refunds.reapply,
+                payout_commands.reapply,
+                debt_cases.reapply,
+                payout_guard.restart_pauses,
+            ],
         ),
         sellers=sellers,
         settlements=settlements,
@@ -331,6 +352,7 @@ def build(
         ),
         bank_refunds=bank_refunds,
         payout_commands=payout_commands,
+        payout_guard=payout_guard,
         money_reports=money_reports,
         workers=workers,
     )
@@ -358,6 +380,7 @@ def _build_workers(
             ticket_types=core.ticket_types,
             sellers=sellers,
             seller_use_cases=seller_use_cases,
+            guard=seller_use_cases.guard,
             settlements=settlements,
             settlement_writer=books.settlement_writer,
             bookkeeping=books.bookkeeping,

@@ -10,7 +10,7 @@ from services.kit.http.paging import Window
 from services.kit.storage.ports import Replica
 from services.ticketing.accounting.domain.reconciliation import Mismatch
 from services.ticketing.accounting.domain.sellers import Seller
-from services.ticketing.accounting.domain.settlements import Settlement
+from services.ticketing.accounting.domain.settlements import PayoutHolds, Settlement
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.accounting.storage.settlements import MongoSettlements
 from services.ticketing.admin import domain
@@ -26,7 +26,7 @@ class ListedPayout(NamedTuple):
     settlement: Settlement
     seller: Seller
     seller_name: str
-    is_on_hold: bool
+    holds: PayoutHolds
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -80,7 +80,7 @@ class AdminReports:
             seller = sellers[settlement.seller_id]
             identity = seller.identity(users.get(seller.user_id, User()))
             name = identity.legal_name or identity.name
-            listed.append(ListedPayout(settlement, seller, name, holds.covers(settlement)))
+            listed.append(ListedPayout(settlement, seller, name, holds))
         return listed
 
     async def list_mismatches(self, window: Window) -> Sequence[Mismatch]:

@@ -14,6 +14,7 @@ from services.ticketing.catalog.application.ports import (
 from services.ticketing.catalog.application.sale_settings import SaleSettings
 from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.catalog.application.ticket_types import TicketTypeUseCases
+from services.ticketing.catalog.application.withdrawals import Withdrawals
 from services.ticketing.catalog.gateways.rates import CentralBankRates
 from services.ticketing.catalog.http import Dependencies
 from services.ticketing.catalog.storage import MongoOutdatedEvents
@@ -30,6 +31,7 @@ class Catalog:
     feature: Feature
     events: EventUseCases
     ticket_types: TicketTypeUseCases
+    withdrawals: Withdrawals
     sale_settings: SaleSettings
 
 
@@ -66,7 +68,17 @@ def build(  # noqa: PLR0913 - one argument per collaborating feature
         transaction=core.transaction,
         clock=core.clock,
     )
+    withdrawals = Withdrawals(
+        events=core.events,
+        ticket_types=core.ticket_types,
+        ticket_type_writer=ticket_type_writer,
+        orders=core.orders,
+        outbox=core.outbox,
+        transaction=core.transaction,
+        clock=core.clock,
+    )
     ticket_types = TicketTypeUseCases(
+        withdrawals=withdrawals,
         events=core.events,
         events_client=events_client,
         users=core.users,
@@ -107,9 +119,15 @@ def build(  # noqa: PLR0913 - one argument per collaborating feature
             dependencies=Dependencies(
                 events=events, types=ticket_types, sale_settings=sale_settings
             ),
-            jobs={"prices": ticket_types.run, "event backfill": backfill.run},
+            jobs={
+                "prices": ticket_types.run,
+                "event backfill": backfill.run,
+                "withdrawals": withdrawals.run,
+            },
+            reapply_revocations=[withdrawals.restart_delays],
         ),
         events=events,
         ticket_types=ticket_types,
+        withdrawals=withdrawals,
         sale_settings=sale_settings,
     )

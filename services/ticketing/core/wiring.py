@@ -22,6 +22,7 @@ from services.kit.storage.mongo import Indexes, Mongo
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.kit.storage.shared_key import SharedKey
+from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import OrderUseCases
@@ -40,7 +41,14 @@ from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.fees import MAX_FEE_PERCENT, PaymentSettings
 from services.ticketing.core.gateways.pdf_printer import PdfPrinter
 from services.ticketing.core.http import Dependencies
-from services.ticketing.core.storage import allotments, events, ledger, orders, ticket_types
+from services.ticketing.core.storage import (
+    allotments,
+    counters,
+    events,
+    ledger,
+    orders,
+    ticket_types,
+)
 from services.ticketing.core.storage.allotments import MongoAllotments
 from services.ticketing.core.storage.events import MongoEvents
 from services.ticketing.core.storage.ledger import MongoLedger
@@ -163,6 +171,7 @@ class Core:
     stock: Stock
     orders: Orders
     ledger: Ledger
+    bulk_guard: BulkGuard
     link_tokens: Cursors
     pdf_printer: PdfPrinter
 
@@ -186,9 +195,13 @@ def build_core(
     link_key = SharedKey(database, "cancel-links")
     link_tokens = Cursors(link_key)
     delegations = Delegations(memberships=memberships, restrictions=restrictions)
+    bulk_guard = BulkGuard(
+        counters=counters.MongoHourlyCounters(database), outbox=outbox, clock=clock
+    )
     feature = Feature(
         dependencies=Dependencies(
             orders=OrderUseCases(orders=order_repository, events=event_repository, users=users),
+            bulk_guard=bulk_guard,
             cursors=link_tokens,
             trusted_proxies=TrustedProxies(settings.trusted_hops),
             payment_settings=payment_settings,
@@ -199,6 +212,7 @@ def build_core(
             allotments.INDEXES,
             orders.INDEXES,
             ledger.INDEXES,
+            counters.INDEXES,
             revocations.INDEXES,
         ],
         prepare=[link_key.prepare],
@@ -224,6 +238,7 @@ def build_core(
         stock=Stock(ticket_types=type_repository, allotments=allotment_repository),
         orders=order_repository,
         ledger=MongoLedger(database),
+        bulk_guard=bulk_guard,
         link_tokens=link_tokens,
         pdf_printer=PdfPrinter(),
     )
@@ -264,6 +279,8 @@ def build_payment_settings(settings: TicketingSettings) -> PaymentSettings:
             is_live=settings.payments_secret_key.startswith(LIVE_KEYS),
             requires_seller_approval=settings.require_seller_approval,
             payout_delay=timedelta(days=settings.payout_delay_days),
+            objection_period=timedelta(hours=settings.payout_objection_hours),
+            requires_second_factor=settings.payout_require_second_factor,
             debt_limit=settings.payout_debt_limit,
             fee_rate=money.basis_points(
                 "PLATFORM_FEE_PERCENT", settings.platform_fee_percent, maximum=MAX_FEE_PERCENT

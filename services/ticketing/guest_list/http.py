@@ -26,6 +26,7 @@ from services.kit.http.schemas import DATE_TIME, CursorPage, Input, Timestamp, V
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text, utc
+from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.domain.emails import email_address, valid_language
 from services.ticketing.core.domain.orders import GuestKind, Order
 from services.ticketing.core.http.parameters import Number
@@ -112,7 +113,7 @@ class GuestListController(Controller):
     security = BEARER
 
     @get(
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="List the guest list",
         operation_id="listGuests",
         opt=team_permission(Permission.MANAGE_DOOR),
@@ -122,11 +123,14 @@ class GuestListController(Controller):
         event_id: FromPath[str],
         caller: Caller,
         guests: Guests,
+        bulk_guard: NamedDependency[BulkGuard],
         limit: Number = None,
         cursor: FromQuery[str | None] = None,
     ) -> GuestPage:
         """Return the entries and their arrivals to the event's creator, newest first."""
-        return await _page(guests, caller, event_id, "guest-list", cursor_window(limit, cursor))
+        page = await _page(guests, caller, event_id, "guest-list", cursor_window(limit, cursor))
+        await bulk_guard.count_rows(caller, len(page.items))
+        return page
 
     @post(
         responses=documented(
@@ -220,7 +224,7 @@ class ComplimentaryController(Controller):
     security = BEARER
 
     @get(
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="List complimentary tickets",
         operation_id="listComplimentaryTickets",
         opt=team_permission(Permission.EDIT_EVENTS),
@@ -230,11 +234,14 @@ class ComplimentaryController(Controller):
         event_id: FromPath[str],
         caller: Caller,
         guests: Guests,
+        bulk_guard: NamedDependency[BulkGuard],
         limit: Number = None,
         cursor: FromQuery[str | None] = None,
     ) -> GuestPage:
         """Return the recipients and their arrivals to the event's creator, newest first."""
-        return await _page(guests, caller, event_id, "complimentary", cursor_window(limit, cursor))
+        page = await _page(guests, caller, event_id, "complimentary", cursor_window(limit, cursor))
+        await bulk_guard.count_rows(caller, len(page.items))
+        return page
 
     @post(
         responses=documented(

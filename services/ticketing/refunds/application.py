@@ -14,6 +14,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.core.application import outgoing_messages
+from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.holder_messages import holder_updated
 from services.ticketing.core.application.order_writer import OrderWriter
@@ -54,6 +55,7 @@ class RefundUseCases:
     orders: Orders
     allotments: Allotments
     order_writer: OrderWriter
+    bulk_guard: BulkGuard
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -64,7 +66,7 @@ class RefundUseCases:
         """Refund the given tickets of an order, or all unused tickets if `ticket_ids` is None.
 
         Raises:
-            ForbiddenError: the caller did not create the event.
+            ForbiddenError: the caller did not create the event, or many refunds need step-up.
             NotFoundError: no such order.
             InvalidError: a ticket does not belong to the order.
             ConflictError: a ticket is not refundable or was given away, or the payment is disputed.
@@ -74,6 +76,7 @@ class RefundUseCases:
             order = await self._get_for_seller(caller, order_id)
             _check_undisputed(order)
             refunded = await self._revoke(order, ticket_ids, "REFUNDED")
+            await self.bulk_guard.count_refund(caller)
             await audit.record_team_action(self.outbox, caller, "order.refund", order_id)
             return refunded
 
@@ -85,7 +88,7 @@ class RefundUseCases:
         """Refund an amount in major units, once per idempotency key. The tickets stay valid.
 
         Raises:
-            ForbiddenError: the caller did not create the event.
+            ForbiddenError: the caller did not create the event, or many refunds need step-up.
             NotFoundError: no such order.
             InvalidError: the amount is zero, or more than is left of the payment.
             KeyReusedError: the key was used for another amount.
@@ -102,6 +105,7 @@ class RefundUseCases:
                 return order
             _check_undisputed(order)
             changed = orders.with_amount_refunded(order, minor_amount, digest)
+            await self.bulk_guard.count_refund(caller)
             await audit.record_team_action(self.outbox, caller, "order.refund", order_id)
             return await self._write(order, changed, "amount")
 

@@ -151,7 +151,7 @@ class RefundController(Controller):
     @post(
         "/refund",
         status_code=200,
-        responses=documented(400, 401, 403, 404, 409, 422, 503),
+        responses=documented(400, 401, 404, 409, 422, 503, codes={403: ["step-up-required"]}),
         summary="Refund an order",
         opt={
             **team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
@@ -171,7 +171,8 @@ class RefundController(Controller):
         """Refund tickets or an amount asynchronously. Only the event's creator can do this.
 
         Refunded tickets are revoked, and their refund includes the booking fee. After the event's
-        payout, a refund is deducted from the organizer's next payout.
+        payout, a refund is deducted from the organizer's next payout. More than 10 refunds by one
+        organization in an hour need step-up.
         """
         body = data or RefundInput()
         if body.amount is None:

@@ -26,6 +26,7 @@ def build(core: Core, *, order_writer: OrderWriter) -> Refunds:
         orders=core.orders,
         allotments=core.allotments,
         order_writer=order_writer,
+        bulk_guard=core.bulk_guard,
         outbox=core.outbox,
         transaction=core.management_commit,
         clock=core.clock,

@@ -40,7 +40,10 @@ class PrivacyController(Controller):
     @get(
         "/{user_id:str}/export",
         security=BEARER,
-        responses=documented(401, 403, 404, 429, codes={503: ["export-too-large"]}) | ARCHIVE,
+        responses=documented(
+            401, 404, 429, codes={403: ["step-up-required"], 503: ["export-too-large"]}
+        )
+        | ARCHIVE,
         operation_id="exportPersonalData",
         summary="Export personal data",
     )
@@ -48,6 +51,8 @@ class PrivacyController(Controller):
         self, user_id: FromPath[str], caller: Caller, exports: NamedDependency[Exports]
     ) -> Stream:
         """Download the caller's data from all services as a ZIP file. Returns 503 if any fails."""
+        caller.check_self(user_id)
+        caller.check_step_up()
         archive = await exports.create_archive(caller, user_id)
         headers = {
             **PRIVATE,

@@ -17,11 +17,24 @@ export async function signIn(page: Page, role: Role): Promise<string> {
         headers: { "Content-Type": "application/json" },
         body: JSON.stringify(credentials),
       });
-      return response.json();
+      const body = await response.json();
+      // Like the sign-in form, store the token that makes step-up unnecessary at first.
+      const stepUp = { token: body.stepUpToken, expiresAt: Date.now() + 9 * 60_000 };
+      sessionStorage.setItem("step-up", JSON.stringify(stepUp));
+      return body;
     },
     { username: USERNAMES[role], password: PASSWORD },
   );
   return session.id;
+}
+
+/** Fills in the step-up dialog whenever it blocks an action or an assertion. */
+async function confirmPasswordOnRequest(page: Page): Promise<void> {
+  const dialog = page.getByRole("dialog", { name: "Confirm it's you" });
+  await page.addLocatorHandler(dialog, async () => {
+    await dialog.getByLabel("Password", { exact: true }).fill(PASSWORD);
+    await dialog.getByRole("button", { name: "Continue" }).click();
+  });
 }
 
 /** Registers the user `<role>-<runId>` through the sign-up form in a new browser context. */
@@ -31,6 +44,9 @@ export async function signUp(
   runId: string,
 ): Promise<Page> {
   const page = await (await browser.newContext()).newPage();
+  await confirmPasswordOnRequest(page);
+  // A new tab does not share the step-up token.
+  page.context().on("page", (tab) => void confirmPasswordOnRequest(tab).catch(() => undefined));
   const name = `${role.toLowerCase()}-${runId}`;
   await page.goto("/en/sign-up");
   await page.getByRole("radio", { name: role === "Member" ? role : "Organizer" }).check();

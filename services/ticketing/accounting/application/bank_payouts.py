@@ -13,6 +13,7 @@ from services.contracts.messages import PayoutUpdated
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Transaction
+from services.ticketing.accounting.application.payout_guard import PayoutGuard
 from services.ticketing.accounting.domain.bank_payouts import BankPayout, unresolved_failures
 from services.ticketing.accounting.domain.sellers import Seller
 from services.ticketing.accounting.gateways.stripe_connect import StripeConnect
@@ -28,11 +29,15 @@ log = logs.get(__name__)
 
 @dataclass(frozen=True, kw_only=True)
 class BankPayoutMonitor:
-    """Stores a seller's failed bank payouts, and notifies the seller once of each."""
+    """Stores a seller's failed bank payouts, and notifies the seller once of each.
+
+    The job also looks for new bank accounts, so that a pause starts long before the next payout.
+    """
 
     sellers: MongoSellers
     settlements: MongoSettlements
     provider: StripeConnect
+    guard: PayoutGuard
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -49,11 +54,16 @@ class BankPayoutMonitor:
             return False
         # Stripe limits read requests, so only accounts that can have a payout are polled.
         since = now - WATCH_PERIOD
-        if seller.failed_bank_payouts or await self.settlements.has_transfer(seller.id, since):
-            try:
+        is_paid = seller.failed_bank_payouts or await self.settlements.has_transfer(
+            seller.id, since
+        )
+        try:
+            if is_paid or seller.bank_keys is None or await self.settlements.has_unpaid(seller.id):
+                seller = await self.guard.check_bank_accounts(seller)
+            if is_paid:
                 await self.check(seller)
-            except UnavailableError as error:
-                log.warning("bank payout check postponed", seller=seller.id, error=str(error))
+        except UnavailableError as error:
+            log.warning("bank payout check postponed", seller=seller.id, error=str(error))
         return True
 
     async def check(self, seller: Seller) -> Seller:

@@ -117,7 +117,10 @@ class PayoutCommands:
         return await self.transaction(work)
 
     async def _check_not_held(self, settlement: Settlement) -> None:
-        if (await self.settlements.holds()).covers(settlement):
+        holds = await self.settlements.holds()
+        if settlement.seller_id in holds.pauses:
+            raise ConflictError("the payout is paused, because the payout details have changed")
+        if holds.is_held(settlement):
             raise ConflictError("the payout is on hold: reverse the moderation decision first")
         if settlement.is_held_for_debt:
             raise ConflictError("the payout is on hold for a debt: release it in the admin area")

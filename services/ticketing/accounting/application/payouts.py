@@ -14,6 +14,7 @@ from services.kit.storage.ports import Transaction
 from services.ticketing.accounting.application.bookkeeping import Bookkeeping
 from services.ticketing.accounting.application.debt_recovery import DebtRecovery, SellerIdentities
 from services.ticketing.accounting.application.funds import UNCHECKED_FUNDS, Funds, PayoutFunds
+from services.ticketing.accounting.application.payout_guard import PayoutGuard
 from services.ticketing.accounting.application.sellers import SellerUseCases
 from services.ticketing.accounting.application.settlement_writer import SettlementWriter
 from services.ticketing.accounting.domain import settlements
@@ -53,6 +54,7 @@ class PayoutUseCases:
     ticket_types: TicketTypes
     sellers: MongoSellers
     seller_use_cases: SellerUseCases
+    guard: PayoutGuard
     settlements: MongoSettlements
     settlement_writer: SettlementWriter
     bookkeeping: Bookkeeping
@@ -121,9 +123,15 @@ class PayoutUseCases:
         elif (await self._get(event_id)).debt > settlement.debt:
             await self.settlements.wake(event_id)  # More was refunded during the recovery.
 
-    async def _prepare_payout(self, settlement: Settlement) -> Funds:
-        """Fetch the seller's account, book the event's orders, and return the funds to pay from."""
+    async def _prepare_payout(self, settlement: Settlement) -> Funds | None:
+        """Fetch the seller's account, book the event's orders, and return the funds to pay from.
+
+        Return None while payouts are paused.
+        """
         seller = await self.seller_use_cases.refresh(await self.sellers.get(settlement.seller_id))
+        seller = await self.guard.check_bank_accounts(seller)
+        if seller.is_paused(self.clock()):
+            return None
         await self.identities.remember(seller)
         if not self._sends_transfers or seller.account_state == "active":
             await self.bookkeeping.book_event(settlement.id)
@@ -182,8 +190,11 @@ class PayoutUseCases:
         now = self.clock()
         before = await self._get(event_id)
         after = await self._with_due_date(before)
-        if (await self.settlements.holds()).covers(after):
+        holds = await self.settlements.holds()
+        if holds.covers(after):
             await self._postpone(before, after, now)
+            if (pause := holds.pauses.get(after.seller_id)) and pause.ends_at > now:
+                await self.settlements.wake(event_id, pause.ends_at)
             return None
         if after.is_due and after.owed > 0 and funds is None:
             await self.settlements.schedule(event_id, now)

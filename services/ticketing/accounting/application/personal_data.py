@@ -58,6 +58,8 @@ class SellerData:
                     "details": msgspec.to_builtins(seller.details),
                     "verification": msgspec.to_builtins(seller.verification),
                     "payoutsOnHold": seller.has_payout_hold,
+                    "payoutPause": msgspec.to_builtins(seller.pause),
+                    "bankAccountHashes": list(seller.bank_keys or ()),
                     "accountId": seller.account_id or None,
                     "accountState": seller.account_state,
                     "failedBankPayouts": msgspec.to_builtins(seller.failed_bank_payouts),

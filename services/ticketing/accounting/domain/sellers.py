@@ -2,7 +2,7 @@
 
 import hashlib
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime
 from typing import Final, Literal
 
@@ -56,6 +56,29 @@ class SellerDetails(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         )
 
 
+class PayoutPause(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """The pause of payouts after changes of the payout details (ADR 98).
+
+    `details`, `account_id`, `account_state` and `bank_keys` are the seller's values before the
+    first change. A further change only extends the pause, so an objection undoes all of them.
+
+    Args:
+        has_objection: whether an owner has objected to one of the changes.
+        disputed_bank_keys: the bank accounts that were new at an objection.
+        is_disputed: whether payouts stay paused after `ends_at`, because the objection left the
+            seller without details or with a disputed bank account.
+    """
+
+    ends_at: datetime
+    details: SellerDetails | None = None
+    account_id: str = ""
+    account_state: AccountState = "none"
+    bank_keys: tuple[str, ...] | None = None
+    has_objection: bool = False
+    disputed_bank_keys: tuple[str, ...] = ()
+    is_disputed: bool = False
+
+
 class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
     """An organization that sells tickets.
 
@@ -75,6 +98,10 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         unlinked_ids: sellers with a common key that an administrator found to be unrelated.
         link_keys: hashes of the mailboxes, names, VAT numbers and bank accounts that the seller has
             used. Unlike `identity_keys`, they only inform the administrator who reviews a seller.
+        bank_keys: hashes of the connected account's bank accounts when they were last fetched.
+            None for an account of release 0.2.0 that has not been checked yet.
+        pause: the latest pause of payouts. It stays stored after its end.
+        discarded_account_id: the last connected account that an owner has objected to.
     """
 
     id: str
@@ -90,6 +117,9 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     identity_keys: tuple[str, ...] = ()
     unlinked_ids: tuple[str, ...] = ()
     link_keys: tuple[str, ...] = ()
+    bank_keys: tuple[str, ...] | None = None
+    pause: PayoutPause | None = None
+    discarded_account_id: str = ""
 
     @property
     def is_denied(self) -> bool:
@@ -155,6 +185,13 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
             return self
         return replace(self, verification=self.verification.with_identity(self.identity(user), now))
 
+    def with_approval_restored(self, user: User, now: datetime) -> "Seller":
+        """Return a copy that needs no review if it has its approved values again."""
+        identity = self.identity(user)
+        if self.verification is None or self.verification.approved != identity:
+            return self.with_changes_submitted(user, now)
+        return replace(self, verification=self.verification.decided("approve", identity, None, now))
+
     def with_review_requested(self, user: User, now: datetime) -> "Seller":
         """Return a copy that is in the review queue, unless it is already verified."""
         if self.verification is not None and self.verification.state in {"pending", "verified"}:
@@ -169,8 +206,71 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         """Return a copy without the user ID, the details and the verification."""
         digest = user_digest(self.user_id)
         return replace(
-            self, user_id="", deleted_user_digest=digest, details=None, verification=None
+            self,
+            user_id="",
+            deleted_user_digest=digest,
+            details=None,
+            verification=None,
+            pause=self.pause and replace(self.pause, details=None),
         )
+
+    def is_paused(self, now: datetime) -> bool:
+        """Return whether payouts are paused because the payout details have changed."""
+        return self.pause is not None and (self.pause.is_disputed or now < self.pause.ends_at)
+
+    def paused(self, before: "Seller", now: datetime, *, until: datetime) -> "Seller":
+        """Return a copy whose payouts are paused, because it differs from `before`."""
+        if before.pause is not None and before.is_paused(now):
+            return self.with_pause(replace(before.pause, ends_at=until))
+        pause = PayoutPause(
+            ends_at=until,
+            details=before.details,
+            account_id=before.account_id,
+            account_state=before.account_state,
+            bank_keys=before.bank_keys,
+        )
+        return replace(self, pause=pause)
+
+    def with_objection(self) -> "Seller":
+        """Return a copy with the details and the connected account from before the pause.
+
+        Only the provider's pages can change a bank account, so a new one becomes disputed.
+        """
+        pause = self.pause
+        if pause is None:
+            return self
+        new_keys = set(self.bank_keys or ()) - set(pause.bank_keys or ())
+        disputed_keys = new_keys.union(pause.disputed_bank_keys)
+        restored = replace(self, details=pause.details)
+        if self.account_id != pause.account_id:
+            restored = replace(
+                restored,
+                account_id=pause.account_id,
+                account_state=pause.account_state,
+                bank_keys=pause.bank_keys,
+                discarded_account_id=self.account_id,
+            )
+        return restored.with_pause(
+            replace(pause, has_objection=True, disputed_bank_keys=tuple(sorted(disputed_keys)))
+        )
+
+    def with_bank_keys(self, keys: Collection[str]) -> "Seller":
+        """Return a copy with the bank accounts that the provider has reported."""
+        changed = replace(self, bank_keys=tuple(sorted(keys)))
+        return changed.with_pause(self.pause) if self.pause and self.pause.is_disputed else changed
+
+    def resumed(self, now: datetime) -> "Seller":
+        """Return a copy whose pause has ended, whatever the owners have objected to."""
+        if self.pause is None:
+            return self
+        ended = replace(self.pause, ends_at=now, has_objection=False, disputed_bank_keys=())
+        return self.with_pause(ended)
+
+    def with_pause(self, pause: PayoutPause) -> "Seller":
+        """Return a copy with a pause whose `is_disputed` matches the current payout details."""
+        has_disputed_bank = not set(pause.disputed_bank_keys).isdisjoint(self.bank_keys or ())
+        is_disputed = pause.has_objection and (self.details is None or has_disputed_bank)
+        return replace(self, pause=replace(pause, is_disputed=is_disputed))
 
     def with_account_status(self, status: AccountStatus) -> "Seller":
         """Return a copy whose account state follows from the provider's status."""

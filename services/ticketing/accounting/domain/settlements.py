@@ -9,6 +9,7 @@ import msgspec
 from msgspec.structs import replace
 
 from services.ticketing.accounting.domain.provider_records import PayoutTransfer
+from services.ticketing.accounting.domain.sellers import PayoutPause
 from services.ticketing.core.domain.events import Event, end_time
 from services.ticketing.core.domain.totals import Totals
 
@@ -204,13 +205,24 @@ class Settlement(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
 
 
 class PayoutHolds(msgspec.Struct, frozen=True, kw_only=True):
-    """The events and sellers whose payouts an administrator holds."""
+    """The events and sellers whose payouts are stopped.
+
+    Args:
+        event_ids: the events whose payouts an administrator holds.
+        seller_ids: the sellers whose payouts an administrator holds.
+        pauses: the current pauses after a change of the payout details, by seller ID.
+    """
 
     event_ids: frozenset[str]
     seller_ids: frozenset[str]
+    pauses: Mapping[str, PayoutPause] = {}
 
     def covers(self, settlement: Settlement) -> bool:
         """Return whether a settlement must not be paid out."""
+        return self.is_held(settlement) or settlement.seller_id in self.pauses
+
+    def is_held(self, settlement: Settlement) -> bool:
+        """Return whether an administrator holds a settlement."""
         return settlement.id in self.event_ids or settlement.seller_id in self.seller_ids
 
 

@@ -92,7 +92,7 @@ class StripeConnect:
     async def create_account(self, seller: Seller) -> str:
         """Create a connected account from a seller's details, and return its ID.
 
-        For 30 days, the same details and the same previous `account_id` return the same ID.
+        For 30 days, the same details and the same previous accounts return the same ID.
 
         Raises:
             InvalidError: the details are missing, or Stripe rejects them.
@@ -100,7 +100,8 @@ class StripeConnect:
         if seller.details is None:
             raise InvalidError("details: expected the seller's details", field="details")
         params = _account_params(seller.id, seller.details)
-        digest = hashlib.sha256(msgspec.json.encode([seller.account_id, params])).hexdigest()
+        previous_ids = seller.account_id + seller.discarded_account_id
+        digest = hashlib.sha256(msgspec.json.encode([previous_ids, params])).hexdigest()
         options: stripe.RequestOptions = {"idempotency_key": f"account:{digest}"}
         accounts = self._payments.client.v2.core.accounts
         try:

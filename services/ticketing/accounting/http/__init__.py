@@ -5,6 +5,7 @@ from typing import TypedDict
 from services.kit.http.api_docs.openapi import Parameters, described
 from services.ticketing.accounting.application.bank_refunds import BankRefunds
 from services.ticketing.accounting.application.debt_cases import DebtCases
+from services.ticketing.accounting.application.payout_guard import PayoutGuard
 from services.ticketing.accounting.application.reports import MoneyReports
 from services.ticketing.accounting.application.sellers import SellerUseCases
 from services.ticketing.accounting.application.verifications import VerificationUseCases
@@ -50,3 +51,4 @@ class Dependencies(TypedDict):
     money_reports: MoneyReports
     verifications: VerificationUseCases
     debt_cases: DebtCases
+    payout_guard: PayoutGuard

@@ -16,6 +16,7 @@ from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.schemas import CursorPage, ReasonsInput, View, about
 from services.kit.identity.memberships import check_impartial
 from services.ticketing.accounting.application.debt_cases import DebtCases, NamedCase, Ruling
+from services.ticketing.accounting.application.payout_guard import PayoutGuard
 from services.ticketing.accounting.domain.debts import DebtDecision
 from services.ticketing.accounting.domain.identities import IdentityKind, shared_kinds
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, MoneyView, money
@@ -141,6 +142,29 @@ class AdminDebtController(AdminController):
         seller = await debt_cases.seller_of(event_id)
         await check_impartial(caller, seller.user_id, state.memberships)
         await debt_cases.advance_payout(caller, event_id)
+
+    @post(
+        "/payouts/{event_id:str}/resumption",
+        status_code=204,
+        responses=documented(400, 401, 404, 503, codes={403: ["own-case", "step-up-required"]}),
+        summary="Resume paused payouts",
+        operation_id="resumePayouts",
+    )
+    async def resume_payouts(
+        self,
+        event_id: FromPath[str],
+        caller: Caller,
+        debt_cases: Cases,
+        payout_guard: NamedDependency[PayoutGuard],
+        state: State,
+    ) -> None:
+        """End the pause that followed a change of the payout details, for all the seller's events.
+
+        First confirm the details with an owner, through a channel other than the account.
+        """
+        seller = await debt_cases.seller_of(event_id)
+        await check_impartial(caller, seller.user_id, state.memberships)
+        await payout_guard.resume(caller, seller.id)
 
 
 def _sums(amounts: Iterable[tuple[str, int]]) -> list[MoneyView]:

@@ -6,11 +6,16 @@ from typing import Annotated
 import msgspec
 
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
-from services.kit.runtime.clock import instant_text
+from services.kit.runtime.clock import instant_text, utc_now
 from services.kit.runtime.exchange_rates import units_per_dollar
 from services.ticketing.accounting.application.reports import Balance
-from services.ticketing.accounting.domain.sellers import AccountState, Seller
-from services.ticketing.accounting.domain.settlements import PayoutState, Settlement, State
+from services.ticketing.accounting.domain.sellers import AccountState, PayoutPause, Seller
+from services.ticketing.accounting.domain.settlements import (
+    PayoutHolds,
+    PayoutState,
+    Settlement,
+    State,
+)
 from services.ticketing.accounting.domain.verifications import DenialReason, VerificationState
 from services.ticketing.core.domain.fees import PaymentSettings, PayoutMode
 from services.ticketing.core.domain.money import DIGITS, major
@@ -81,6 +86,18 @@ class FailedBankPayoutView(View, frozen=True, kw_only=True):
     failure: Annotated[str, about("The provider's error code.", "account_closed")]
 
 
+class PayoutPauseView(View, frozen=True, kw_only=True):
+    """A pause of payouts after a change of the payout details."""
+
+    ends_at: Annotated[
+        Timestamp | None,
+        about("Absent after an objection, until the details are set again."),
+    ] = None
+
+
+Pause = Annotated[PayoutPauseView | None, about("Absent unless payouts are paused.")]
+
+
 class SellerView(View, frozen=True, kw_only=True):
     """An organization's details as a seller, and its payout account."""
 
@@ -88,6 +105,7 @@ class SellerView(View, frozen=True, kw_only=True):
     account_state: Annotated[AccountState, about("Only an `active` account receives payouts.")]
     verification: Annotated[VerificationView | None, about("Absent until it is requested.")] = None
     payouts_on_hold: Annotated[bool, about("True if an administrator holds all payouts.")] = False
+    payout_pause: Pause = None
     failed_bank_payouts: Annotated[
         list[FailedBankPayoutView] | None,
         about("The last bank payout in each currency, if it failed. Absent if there is none."),
@@ -164,6 +182,7 @@ class SettlementView(View, frozen=True, kw_only=True):
     owed: Annotated[float, about("Still to be paid out.")]
     payouts: Annotated[list[PayoutView], about("The payout attempts, oldest first.")]
     is_on_hold: Annotated[bool, about("True if an administrator holds further payouts.")] = False
+    payout_pause: Pause = None
     is_held_for_debt: Annotated[
         bool, about("True if the payout waits for a debt in another currency or account.")
     ] = False
@@ -222,8 +241,15 @@ def seller_view(seller: Seller | None) -> SellerView:
         account_state=seller.account_state,
         verification=verification,
         payouts_on_hold=seller.has_payout_hold,
+        payout_pause=_pause_view(seller.pause) if seller.is_paused(utc_now()) else None,
         failed_bank_payouts=failed_bank_payouts or None,
     )
+
+
+def _pause_view(pause: PayoutPause | None) -> PayoutPauseView | None:
+    if pause is None:
+        return None
+    return PayoutPauseView(ends_at=None if pause.is_disputed else instant_text(pause.ends_at))
 
 
 def balance_view(balance: Balance) -> BalanceView:
@@ -239,7 +265,7 @@ def balance_view(balance: Balance) -> BalanceView:
     )
 
 
-def settlement_view(settlement: Settlement, *, is_on_hold: bool) -> SettlementView:
+def settlement_view(settlement: Settlement, holds: PayoutHolds) -> SettlementView:
     """Convert a settlement to its response schema."""
     amount = partial(major, code=settlement.currency)
     totals = settlement.totals
@@ -247,7 +273,8 @@ def settlement_view(settlement: Settlement, *, is_on_hold: bool) -> SettlementVi
         event_id=settlement.id,
         event_title=settlement.title,
         state=settlement.state,
-        is_on_hold=is_on_hold,
+        is_on_hold=holds.is_held(settlement),
+        payout_pause=_pause_view(holds.pauses.get(settlement.seller_id)),
         is_held_for_debt=settlement.is_held_for_debt,
         announced_end=instant_text(settlement.announced_end) if settlement.announced_end else None,
         currency=settlement.currency,

@@ -38,6 +38,7 @@ from services.ticketing.core.http.parameters import Number
 
 AMOUNT_COLUMNS = ("received", "refunded", "lost", "net", "vat", "fee", "held")
 COLUMNS = ("kind", "reference", "date", "documents", *AMOUNT_COLUMNS, "owed", "currency")
+STRONG_AUTHENTICATION = ("second-factor-required", "step-up-required")
 Reports = NamedDependency[MoneyReports]
 Sellers = NamedDependency[SellerUseCases]
 
@@ -75,7 +76,7 @@ class SellerController(Controller):
 
     @put(
         "/seller",
-        responses=documented(401, 503, codes={400: ["reserved-name"], 403: ["step-up-required"]}),
+        responses=documented(401, 503, codes={400: ["reserved-name"], 403: STRONG_AUTHENTICATION}),
         summary="Update the seller's details",
         opt=team_permission(Permission.MANAGE_PAYOUTS),
         operation_id="updateSeller",
@@ -83,7 +84,10 @@ class SellerController(Controller):
     async def update(
         self, user_id: FromPath[str], data: JSONBody[SellerInput], caller: Caller, sellers: Sellers
     ) -> SellerView:
-        """Set the details for future receipts. Without details, receipts show the profile name."""
+        """Set the details for future receipts. Without details, receipts show the profile name.
+
+        A change pauses payouts for a period in which the owners can object.
+        """
         details = SellerDetails(
             legal_name=data.legal_name,
             address=data.address,
@@ -98,9 +102,12 @@ class SellerController(Controller):
         status_code=200,
         responses=documented(
             401,
-            403,
             503,
-            codes={400: ["seller-rejected"], 409: ["seller-details-required", "payouts-manual"]},
+            codes={
+                400: ["seller-rejected"],
+                403: STRONG_AUTHENTICATION,
+                409: ["seller-details-required", "payouts-manual"],
+            },
         ),
         summary="Start payout onboarding",
         opt=team_permission(Permission.MANAGE_PAYOUTS),
@@ -123,7 +130,9 @@ class SellerController(Controller):
         "/seller/dashboard-link",
         status_code=200,
         responses=documented(
-            401, 403, 503, codes={409: ["payout-account-required", "payouts-manual"]}
+            401,
+            503,
+            codes={403: STRONG_AUTHENTICATION, 409: ["payout-account-required", "payouts-manual"]},
         ),
         summary="Create a link to the payout dashboard",
         opt=team_permission(Permission.MANAGE_PAYOUTS),
@@ -170,9 +179,7 @@ class SellerController(Controller):
             await money_reports.list_settlements(caller, user_id, window), window
         )
         holds = await money_reports.payout_holds()
-        return SettlementPage.of(
-            page, lambda item: payout_schemas.settlement_view(item, is_on_hold=holds.covers(item))
-        )
+        return SettlementPage.of(page, lambda item: payout_schemas.settlement_view(item, holds))
 
 
 class SettlementController(Controller):
@@ -196,7 +203,7 @@ class SettlementController(Controller):
         """Return the settlement. It exists from shortly after the event's first payment."""
         settlement = await money_reports.get_settlement(caller, event_id)
         holds = await money_reports.payout_holds()
-        return payout_schemas.settlement_view(settlement, is_on_hold=holds.covers(settlement))
+        return payout_schemas.settlement_view(settlement, holds)
 
     @get(
         "/pdf",

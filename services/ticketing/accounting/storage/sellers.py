@@ -24,6 +24,8 @@ INDEXES: mongo.Indexes = {
         IndexModel("deletedUserDigest", sparse=True),
         IndexModel("linkKeys", sparse=True),
         IndexModel("hasPayoutHold", sparse=True),
+        IndexModel("pause.endsAt", sparse=True),
+        IndexModel("pause.isDisputed", sparse=True),
         IndexModel("bankCheckAt", partialFilterExpression=HAS_ACCOUNT),
         IndexModel(
             ["verification.state", *OLDEST_CHANGE], partialFilterExpression=HAS_VERIFICATION
@@ -96,6 +98,15 @@ class MongoSellers:
         async for row in self._rows.find(query):
             yield from_document(row, Seller)
 
+    async def paused_ids(self, at: datetime) -> Sequence[str]:
+        """Return the IDs of the sellers whose payouts were paused at a time."""
+        return await self._rows.distinct("_id", paused(at))
+
+    async def schedule_bank_check(self, seller_id: str, at: datetime) -> None:
+        """Set when a seller's bank accounts are checked next, in the caller's transaction."""
+        change = {"$set": {"bankCheckAt": at}}
+        await self._rows.update_one({"_id": seller_id}, change, session=mongo.session())
+
     async def claim_bank_check(self, now: datetime, *, until: datetime) -> Seller | None:
         """Claim a seller whose bank payouts are to be checked. The next check is due at `until`."""
         # `$not` also matches a seller that has never been checked.
@@ -107,3 +118,8 @@ class MongoSellers:
         """Store a seller that was read in the same transaction."""
         update = merge_update(seller, to_document(seller))
         await self._rows.update_one({"_id": seller.id}, update, session=mongo.session())
+
+
+def paused(now: datetime) -> Document:
+    """Return the filter that is equivalent to `Seller.is_paused`."""
+    return {"$or": [{"pause.endsAt": {"$gt": now}}, {"pause.isDisputed": True}]}

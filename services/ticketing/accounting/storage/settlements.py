@@ -8,10 +8,12 @@ from pymongo import ASCENDING, DESCENDING, IndexModel
 
 from services.contracts.moderation import MeasureType, TargetType
 from services.kit.http.paging import Window
+from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo, restrictions
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
+from services.ticketing.accounting.domain.sellers import Seller
 from services.ticketing.accounting.domain.settlements import PayoutHolds, Settlement
 from services.ticketing.accounting.storage import sellers
 from services.ticketing.core.storage.orders import BATCH, IMMEDIATELY
@@ -37,7 +39,8 @@ INDEXES: mongo.Indexes = {
 class MongoSettlements:
     """The MongoDB repository of settlements."""
 
-    def __init__(self, database: Mongo) -> None:
+    def __init__(self, database: Mongo, *, clock: Clock = utc_now) -> None:
+        self._clock = clock
         self._rows = database[COLLECTION]
         self._sellers = database[sellers.COLLECTION]
         self._restrictions = database[restrictions.COLLECTION]
@@ -88,8 +91,15 @@ class MongoSettlements:
         """Read the payout holds from the database, in the current transaction."""
         session = mongo.session()
         event_ids = await self._restrictions.distinct("targetId", HELD_EVENTS, session=session)
-        seller_ids = await self._sellers.distinct("_id", {"hasPayoutHold": True}, session=session)
-        return PayoutHolds(event_ids=frozenset(event_ids), seller_ids=frozenset(seller_ids))
+        now = self._clock()
+        query = {"$or": [{"hasPayoutHold": True}, sellers.paused(now)]}
+        rows = self._sellers.find(query, {"hasPayoutHold": 1, "pause": 1}, session=session)
+        stopped = [from_document(row, Seller) async for row in rows]
+        return PayoutHolds(
+            event_ids=frozenset(event_ids),
+            seller_ids=frozenset(seller.id for seller in stopped if seller.has_payout_hold),
+            pauses={item.id: item.pause for item in stopped if item.pause and item.is_paused(now)},
+        )
 
     async def claim_due(self, now: datetime) -> Settlement | None:
         """Claim a settlement for processing. Other workers skip it until the claim expires."""
@@ -105,6 +115,11 @@ class MongoSettlements:
         """Return whether money was sent to a seller's connected account after a time."""
         transfer = {"state": "sent", "destination": {"$gt": ""}, "createdAt": {"$gt": since}}
         query = {"sellerId": seller_id, "payouts": {"$elemMatch": transfer}}
+        return await self._rows.find_one(query, {"_id": 1}) is not None
+
+    async def has_unpaid(self, seller_id: str) -> bool:
+        """Return whether a seller has a settlement that is waiting for a payout."""
+        query = {"sellerId": seller_id, "state": {"$ne": "sent"}}
         return await self._rows.find_one(query, {"_id": 1}) is not None
 
     def iter_by_seller(self, seller_id: str) -> AsyncIterator[Settlement]:
@@ -130,6 +145,6 @@ def on_hold(holds: PayoutHolds) -> Document:
         "state": {"$in": ["accruing", "due", "failed"]},
         "$or": [
             {"_id": {"$in": list(holds.event_ids)}},
-            {"sellerId": {"$in": list(holds.seller_ids)}},
+            {"sellerId": {"$in": [*holds.seller_ids, *holds.pauses]}},
         ],
     }

@@ -122,7 +122,7 @@ class AdminSalesController(AdminController):
     @post(
         "/events/{event_id:str}/refund",
         status_code=202,
-        responses=documented(400, 401, 403, 404, 409, 503),
+        responses=documented(400, 401, 404, 409, 503, codes={403: ["step-up-required"]}),
         summary="Refund all buyers of any event",
         operation_id="refundEventAsAdmin",
     )

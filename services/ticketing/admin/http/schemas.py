@@ -116,7 +116,7 @@ def entry_view(entry: Entry, currency: str) -> TimelineEntryView:
 def payout_view(listed: ListedPayout) -> AdminPayoutView:
     """Convert a settlement and its seller to their response schema."""
     return AdminPayoutView(
-        settlement=settlement_view(listed.settlement, is_on_hold=listed.is_on_hold),
+        settlement=settlement_view(listed.settlement, listed.holds),
         organizer_id=listed.seller.user_id or None,
         seller_name=listed.seller_name or None,
         account_state=listed.seller.account_state,

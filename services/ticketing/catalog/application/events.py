@@ -7,7 +7,8 @@ from datetime import datetime
 from services.contracts import moves
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.moderation import AdverseAction
-from services.kit import audit, statements
+from services.contracts.security import NoticeKind
+from services.kit import audit, security_notices, statements
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.statements import Reasons
@@ -123,6 +124,21 @@ class EventUseCases:
         ):
             for follower in self.followers:
                 await follower.follow(change)
+        opens_returns = after.is_on_sale and (change.is_move or change.is_restriction)
+        if opens_returns and await self.orders.currency(event_id) is not None:
+            await self._notify_owners(NoticeKind.EVENT_RETURNS_OPENED, event_id, after)
+
+    async def _notify_owners(
+        self, kind: NoticeKind, event_id: str, event: Event, actor_id: str | None = None
+    ) -> None:
+        await security_notices.request(
+            self.outbox,
+            kind,
+            event.creator_id,
+            actor_id=actor_id,
+            target_id=event_id,
+            target_label=event.title,
+        )
 
     async def set_refund_policy(
         self, caller: Identity, event_id: str, tiers: Sequence[Tier]
@@ -181,15 +197,17 @@ class EventUseCases:
         """Schedule the refund of all tickets of a cancelled or completed event.
 
         Raises:
-            ForbiddenError: the caller did not create the event.
+            ForbiddenError: the caller did not create the event, or has not stepped up.
             NotFoundError: the event is unknown.
             ConflictError: the event is still on sale.
         """
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
+        caller.check_step_up()
 
         async def work() -> None:
             await self._refund_all(event_id, event)
+            await self._notify_owners(NoticeKind.EVENT_REFUNDED, event_id, event, caller.actor_id)
             await audit.record_team_action(self.outbox, caller, "event.refund", event_id)
 
         await self.transaction(work)
@@ -200,9 +218,11 @@ class EventUseCases:
         """Schedule the refunds of any organizer's event. The caller must be an administrator.
 
         Raises:
+            ForbiddenError: the caller has not stepped up.
             NotFoundError: the event is unknown.
             ConflictError: the event is still on sale.
         """
+        caller.check_step_up()
 
         async def work() -> None:
             event = await self.events.get(event_id)

@@ -28,6 +28,7 @@ from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.catalog.application.ports import EventsClient, PayoutAccounts
 from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
+from services.ticketing.catalog.application.withdrawals import Withdrawals
 from services.ticketing.catalog.gateways.rates import CentralBankRates
 from services.ticketing.core.application.event_replica import get_event, store_event
 from services.ticketing.core.application.ports import Events, Orders, SellerApprovals, TicketTypes
@@ -88,6 +89,7 @@ class TicketTypeUseCases:
     users: Replica[User]
     ticket_types: TicketTypes
     ticket_type_writer: TicketTypeWriter
+    withdrawals: Withdrawals
     stock: Stock
     orders: Orders
     rates: CentralBankRates
@@ -337,7 +339,7 @@ class TicketTypeUseCases:
             self.payment_settings.check_currency(requested)
         return event_currency or requested
 
-    async def withdraw(self, caller: Identity, type_id: str) -> None:
+    async def withdraw(self, caller: Identity, type_id: str, *, may_delay: bool = True) -> None:
         """Take a ticket type off sale and refund its sold tickets.
 
         Raises:
@@ -348,11 +350,13 @@ class TicketTypeUseCases:
 
         async def work() -> None:
             ticket_type = await self._get_ticket_type(caller, type_id)
-            await self._lock_own_event(caller, ticket_type.event_id)
-            await self._withdraw([ticket_type])
-            await audit.record_team_action(
-                self.outbox, caller, "ticket-type.withdraw", type_id, ticket_type.name
+            event_id = ticket_type.event_id
+            event = await self._lock_own_event(caller, event_id)
+            is_done = await self.withdrawals.request(
+                caller, event_id, event, [ticket_type], may_delay=may_delay
             )
+            action = "ticket-type.withdraw" if is_done else "ticket-type.schedule-withdrawal"
+            await audit.record_team_action(self.outbox, caller, action, type_id, ticket_type.name)
 
         await self.transaction(work)
 
@@ -365,25 +369,13 @@ class TicketTypeUseCases:
         """
 
         async def work() -> None:
-            await self._lock_own_event(caller, event_id)
-            await self._withdraw(await self.ticket_types.list_by_event(event_id))
-            await audit.record_team_action(
-                self.outbox, caller, "event.withdraw-ticket-types", event_id
-            )
+            event = await self._lock_own_event(caller, event_id)
+            types = await self.ticket_types.list_by_event(event_id)
+            is_done = await self.withdrawals.request(caller, event_id, event, types)
+            action = "event.withdraw-ticket-types" if is_done else "event.schedule-withdrawal"
+            await audit.record_team_action(self.outbox, caller, action, event_id)
 
         await self.transaction(work)
-
-    async def _withdraw(self, types: Sequence[TicketType]) -> None:
-        for ticket_type in types:
-            if ticket_type.held or await self.orders.has_used_tickets(ticket_type):
-                raise ConflictError(
-                    f"{ticket_type.name}: has tickets that are used or awaiting payment"
-                )
-        for ticket_type in types:
-            await self.ticket_type_writer.withdraw(ticket_type)
-        await self.ticket_types.schedule_refunds(
-            [ticket_type.id for ticket_type in types], "CANCELLED"
-        )
 
     async def get(self, visitor: Identity | None, type_id: str) -> TicketType:
         """Return a ticket type.

@@ -23,6 +23,11 @@ ROUTES = (
     register_event,
 )
 PARAMETERS: Parameters = {
+    "immediate": described(
+        "Without a step-up token, fail with `step-up-required` instead of delaying the refunds.",
+        example=False,
+        type="boolean",
+    ),
     "minPrice": described(f"Minimum ticket price. {PRICE}", "0", format="number from 0 on"),
     "maxPrice": described(f"Maximum ticket price. {PRICE}", "20", format="number from 0 on"),
     "currency": described("ISO 4217 currency code. The default is USD.", "USD", format="currency"),

@@ -6,7 +6,7 @@ from typing import Any
 
 from litestar import Controller, Request, delete, get, post, put
 from litestar.di import NamedDependency
-from litestar.params import FromPath, JSONBody
+from litestar.params import FromPath, FromQuery, JSONBody
 
 from services.contracts.teams import Permission
 from services.kit.caching.response_cache import (
@@ -134,15 +134,26 @@ class TicketTypeController(Controller):
     @delete(
         "/{type_id:str}",
         security=BEARER,
-        responses=documented(401, 403, 404, 409, 503),
+        responses=documented(400, 401, 404, 409, 503, codes={403: ["step-up-required"]}),
         summary="Withdraw a ticket type",
         opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND, checks_event=True),
         operation_id="withdrawTicketType",
         legacy=True,
     )
-    async def withdraw(self, type_id: FromPath[str], caller: Caller, types: Types) -> None:
-        """Take a ticket type off sale and refund its sold tickets."""
-        await types.withdraw(caller, type_id)
+    async def withdraw(
+        self,
+        type_id: FromPath[str],
+        caller: Caller,
+        types: Types,
+        *,
+        immediate: FromQuery[bool] = False,
+    ) -> None:
+        """Take a ticket type off sale and refund its sold tickets.
+
+        Without a step-up token, a withdrawal that causes refunds takes effect after 24 hours,
+        unless an owner objects or a ticket is checked in.
+        """
+        await types.withdraw(caller, type_id, may_delay=not immediate)
 
 
 class EventController(Controller):
@@ -260,7 +271,11 @@ class EventController(Controller):
         legacy=True,
     )
     async def withdraw(self, event_id: FromPath[str], caller: Caller, types: Types) -> None:
-        """Take all ticket types of the event off sale and refund their sold tickets."""
+        """Take all ticket types of the event off sale and refund their sold tickets.
+
+        Without a step-up token, a withdrawal that causes refunds takes effect after 24 hours,
+        unless an owner objects or a ticket is checked in.
+        """
         await types.withdraw_all(caller, event_id)
 
     @put(
@@ -286,7 +301,7 @@ class EventController(Controller):
         "/{event_id:str}/refund",
         status_code=202,
         security=BEARER,
-        responses=documented(401, 403, 404, 409, 503),
+        responses=documented(401, 404, 409, 503, codes={403: ["step-up-required"]}),
         summary="Refund all tickets of an event",
         opt={**team_permission(Permission.REFUND), **ALLOWS_SUSPENDED},
         operation_id="refundEvent",

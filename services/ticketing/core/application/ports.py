@@ -142,6 +142,10 @@ class TicketTypes(Protocol):
         """Record that all tickets of a type marked for refund have been revoked."""
         ...
 
+    async def list_due_withdrawals(self, now: datetime, limit: int | None) -> Sequence[TicketType]:
+        """Return the ticket types whose delayed withdrawal is due."""
+        ...
+
     async def event_ids_by_price(
         self, ranges: Sequence[PriceRange], window: Window, excluded_ids: Collection[str] = ()
     ) -> Sequence[str]:
@@ -364,6 +368,18 @@ class Ledger(Protocol):
 
     async def balances(self, event_id: str) -> Mapping[str, int]:
         """Return the balance of each ledger account for an event, in minor units."""
+        ...
+
+
+class HourlyCounters(Protocol):
+    """Counters that start at zero every hour."""
+
+    async def add(self, key: str, amount: int, now: datetime) -> int:
+        """Increase a counter in the caller's transaction, and return its new value."""
+        ...
+
+    async def reset(self, key: str, now: datetime) -> None:
+        """Set a counter to zero."""
         ...
 
 

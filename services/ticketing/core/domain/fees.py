@@ -34,6 +34,9 @@ class PaymentSettings(msgspec.Struct, frozen=True, kw_only=True):
         is_live: whether the provider moves real money.
         requires_seller_approval: whether only verified organizations can add paid tickets.
         payout_delay: the time from the end of an event to its payout.
+        objection_period: how long owners can object to a change of the payout details. Zero
+            disables the pause of payouts.
+        requires_second_factor: whether only a user with a second factor can control payouts.
         debt_limit: the debt up to which a seller's buyers are refunded without an administrator,
             in major units of the default currency.
         fee_rate: the percentage of the platform fee, in basis points.
@@ -45,6 +48,8 @@ class PaymentSettings(msgspec.Struct, frozen=True, kw_only=True):
     is_live: bool = False
     requires_seller_approval: bool = False
     payout_delay: timedelta = timedelta(days=3)
+    objection_period: timedelta = timedelta(0)
+    requires_second_factor: bool = False
     debt_limit: int = 500
     fee_rate: int = 0
     fixed_fees: Mapping[str, int] = {}

@@ -73,6 +73,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         buyer_limit: the maximum number of tickets per buyer, across all orders.
         is_open: whether the event is published and the ticket type is not withdrawn.
         is_unlisted: whether the event is unlisted, and so left out of the search by price.
+        withdrawal_due_at: when the type is withdrawn, unless an owner objects (ADR 98).
         overbooked: by how many tickets the capacity was set below the taken ones. ``free``
             can be negative by this much, so that released tickets are not sold again.
         event_start: the event start (UTC) that the sale end and the phases are relative to.
@@ -99,6 +100,7 @@ class TicketType(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     is_open: bool = False
     is_unlisted: bool = False
     is_withdrawn: bool = False
+    withdrawal_due_at: datetime | None = None
     version: int = 1
     overbooked: int = 0
     event_start: datetime | None = None

@@ -10,6 +10,7 @@ from services.kit.http.api_docs.openapi import (
 )
 from services.kit.http.client_address import TrustedProxies
 from services.kit.http.cursors import Cursors
+from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.application.orders import OrderUseCases
 from services.ticketing.core.domain.fees import PaymentSettings
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, EXAMPLE_TICKET
@@ -45,6 +46,7 @@ class Dependencies(TypedDict):
     """The objects that this package provides to route handlers, by argument name."""
 
     orders: OrderUseCases
+    bulk_guard: BulkGuard
     cursors: Cursors
     trusted_proxies: TrustedProxies
     payment_settings: PaymentSettings

@@ -42,6 +42,9 @@ INDEXES: mongo.Indexes = {
         IndexModel("isOpen", partialFilterExpression={"isOpen": True}),
         IndexModel("repriceAt", partialFilterExpression={"repriceAt": {"$type": "date"}}),
         IndexModel("saleStart", partialFilterExpression={"saleStart": {"$type": "date"}}),
+        IndexModel(
+            "withdrawalDueAt", partialFilterExpression={"withdrawalDueAt": {"$type": "date"}}
+        ),
         IndexModel(["hasStock", "free"]),
         IndexModel("awaitsWaitingLists", partialFilterExpression={"awaitsWaitingLists": True}),
         IndexModel(
@@ -264,6 +267,13 @@ class MongoTicketTypes:
     async def finish_refunds(self, type_id: str) -> None:
         """Record that all tickets of a type marked for refund have been revoked."""
         await self._rows.update_one({"_id": type_id}, {"$unset": {"scheduledRefund": ""}})
+
+    async def list_due_withdrawals(self, now: datetime, limit: int | None) -> Sequence[TicketType]:
+        """Return the ticket types whose delayed withdrawal is due."""
+        rows = self._rows.find(
+            {"withdrawalDueAt": {"$type": "date", "$lte": now}, "isWithdrawn": False}
+        )
+        return [from_document(row, TicketType) async for row in rows.limit(limit or 0)]
 
     async def event_ids_by_price(
         self, ranges: Sequence[PriceRange], window: Window, excluded_ids: Collection[str] = ()

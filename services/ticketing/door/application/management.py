@@ -106,10 +106,13 @@ class DoorManagement:
         """Add a device, and return it with its pairing URL.
 
         Raises:
+            ForbiddenError: the caller has not stepped up.
             InvalidError: the gate does not exist.
             ConflictError: the event is over or has too many devices, or the gate is taken.
         """
         event = await self._event(caller, event_id)
+        # A device downloads the attendee list, and it outlives the caller's session.
+        caller.check_step_up()
         now = self.clock()
         pairing_code = secrets.token_urlsafe(PAIRING_CODE_BYTES)
         device = Device(

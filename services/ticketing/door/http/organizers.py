@@ -64,7 +64,10 @@ class DoorController(Controller):
     @post(
         "/devices",
         opt=MANAGE_DOOR,
-        responses=documented(404, codes={409: ["gate-taken", "device-limit", "door-closed"]}),
+        responses=documented(
+            404,
+            codes={403: ["step-up-required"], 409: ["gate-taken", "device-limit", "door-closed"]},
+        ),
         summary="Add a door device",
         operation_id="addDoorDevice",
     )

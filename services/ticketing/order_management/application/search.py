@@ -51,8 +51,9 @@ class OrganizerOrderUseCases:
     async def export(
         self, caller: Identity, criteria: OrderCriteria
     ) -> AsyncIterator[OrderDetails]:
-        """Return an iterator over all matching orders. Raises the same errors as `search`."""
+        """Return an iterator over all matching orders. Needs step-up. See `search` for errors."""
         event_ids = await self._event_ids(caller, criteria)
+        caller.check_step_up()
         await self.read_audit.record_export(caller, *_audited("export-orders", criteria))
         return self._iter_orders(event_ids, criteria)
 

@@ -17,6 +17,7 @@ from services.kit.http.paging import page_size
 from services.kit.http.schemas import CursorPage, Date, NaiveTimestamp, View, about
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
+from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.domain.money import major
 from services.ticketing.core.domain.orders import OrderDetails
 from services.ticketing.core.domain.ticket_codes import ticket_id_in
@@ -114,7 +115,7 @@ class OrganizerOrderController(Controller):
 
     @get(
         "/organizations/{user_id:str}/orders",
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="Search the orders of an organizer",
         opt=team_permission(Permission.READ_ORDERS, checks_event=True),
         operation_id="searchOrganizerOrders",
@@ -125,6 +126,7 @@ class OrganizerOrderController(Controller):
         caller: Caller,
         organizer_orders: OrganizerOrders,
         cursors: NamedDependency[Cursors],
+        bulk_guard: NamedDependency[BulkGuard],
         event_id: EventId = None,
         order_state: State = None,
         text: SearchText = "",
@@ -145,6 +147,7 @@ class OrganizerOrderController(Controller):
             after = msgspec.json.decode(cursors.decode(scope, cursor), type=Position)
         size = page_size(limit)
         items, position = await organizer_orders.search(caller, criteria, after, size)
+        await bulk_guard.count_rows(caller, len(items))
         return OrderSearchPage(
             items=[order_view(details, viewer_id=None) for details in items],
             ticket_id=ticket_id_in(text) if items else None,
@@ -155,7 +158,7 @@ class OrganizerOrderController(Controller):
     @get(
         "/organizations/{user_id:str}/orders/csv",
         media_type=CSV,
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="Export orders as CSV",
         opt={**team_permission(Permission.READ_ORDERS, checks_event=True), **DENIES_SUSPENDED},
         operation_id="exportOrganizerOrders",

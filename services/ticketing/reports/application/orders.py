@@ -48,6 +48,10 @@ class OrderLists:
         items = [OrderDetails(order, buyers.get(order.user_id, User())) for order in orders]
         return [as_seen_by(caller, details) for details in items], total
 
+    async def has_check_ins(self, event_id: str) -> bool:
+        """Return whether a ticket of an event has been checked in."""
+        return await self.order_search.has_check_ins(event_id)
+
     async def has_orders(self, event_id: str) -> bool:
         """Return whether tickets of an event are held or were ever sold."""
         return await self.order_search.has_orders(event_id)

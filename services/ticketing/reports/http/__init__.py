@@ -7,11 +7,16 @@ from services.kit.http.report_parameters import REPORT_PARAMETERS
 from services.ticketing.reports.application.orders import OrderLists
 from services.ticketing.reports.application.sales import SalesUseCases
 from services.ticketing.reports.application.sales_overview import SalesOverviewUseCases
-from services.ticketing.reports.http.orders import ORDER_STATUSES, OrderListController, has_orders
+from services.ticketing.reports.http.orders import (
+    ORDER_STATUSES,
+    OrderListController,
+    has_check_ins,
+    has_orders,
+)
 from services.ticketing.reports.http.sales import SalesController
 from services.ticketing.reports.http.sales_overview import SalesOverviewController
 
-ROUTES = (SalesController, SalesOverviewController, OrderListController, has_orders)
+ROUTES = (SalesController, SalesOverviewController, OrderListController, has_check_ins, has_orders)
 PARAMETERS: Parameters = {
     **REPORT_PARAMETERS,
     "name": described(

@@ -7,7 +7,7 @@ from litestar import Controller, get
 from litestar.di import NamedDependency
 from litestar.params import FromPath, FromQuery, QueryParameter
 
-from services.contracts.orders import HAS_ORDERS_PATH
+from services.contracts.orders import HAS_CHECK_INS_PATH, HAS_ORDERS_PATH
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import (
@@ -20,6 +20,7 @@ from services.kit.http.paging import Window, cursor_window, page_from_total
 from services.kit.http.personal_data import check_service
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
+from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.domain.orders import OrderStatus
 from services.ticketing.core.http import schemas
 from services.ticketing.core.http.parameters import EventId, Number, SearchText, choice
@@ -41,7 +42,7 @@ class OrderListController(Controller):
 
     @get(
         "/events/{event_id:str}/orders",
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="List the orders of an event",
         opt=team_permission(Permission.READ_ORDERS),
         operation_id="listEventOrders",
@@ -51,6 +52,7 @@ class OrderListController(Controller):
         event_id: FromPath[str],
         caller: Caller,
         order_lists: Lists,
+        bulk_guard: NamedDependency[BulkGuard],
         status: Status = None,
         text: SearchText = "",
         limit: Number = None,
@@ -59,7 +61,9 @@ class OrderListController(Controller):
         """Return the event's orders to its creator. `orderStatus=PENDING` lists unpaid orders."""
         status = choice("orderStatus", status, ORDER_STATUSES)
         order_filter = OrderFilter(event_id=event_id, status=status, query=text)
-        return await _page(order_lists, caller, order_filter, cursor_window(limit, cursor))
+        page = await _page(order_lists, caller, order_filter, cursor_window(limit, cursor))
+        await bulk_guard.count_rows(caller, len(page.items))
+        return page
 
     @get(
         "/users/{user_id:str}/orders",
@@ -98,3 +102,12 @@ async def has_orders(
     """Return whether tickets of an event are held or were ever sold."""
     check_service(request, caller)
     return await order_lists.has_orders(event_id)
+
+
+@get(HAS_CHECK_INS_PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)
+async def has_check_ins(
+    request: AnyRequest, event_id: FromPath[str], caller: Caller, order_lists: Lists
+) -> bool:
+    """Return whether a ticket of an event has been checked in."""
+    check_service(request, caller)
+    return await order_lists.has_check_ins(event_id)

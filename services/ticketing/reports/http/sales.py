@@ -13,6 +13,7 @@ from services.kit.http.app import BEARER, DENIES_SUSPENDED, Caller, reject_unkno
 from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
+from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.http.csv import BYTE_ORDER_MARK, CSV, csv_line, escape_formulas
 from services.ticketing.core.http.parameters import Name, Number
 from services.ticketing.reports.application.sales import SalesUseCases
@@ -55,7 +56,7 @@ class SalesController(Controller):
 
     @get(
         "/attendees",
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="List attendees",
         opt=team_permission(Permission.MANAGE_DOOR),
         operation_id="listAttendees",
@@ -65,6 +66,7 @@ class SalesController(Controller):
         event_id: FromPath[str],
         caller: Caller,
         sales: Reports,
+        bulk_guard: NamedDependency[BulkGuard],
         limit: Number = None,
         cursor: FromQuery[str | None] = None,
         name: Name = "",
@@ -72,6 +74,7 @@ class SalesController(Controller):
         """Return valid and used tickets in purchase order, to the creator or a collaborator."""
         page_window = cursor_window(limit, cursor)
         attendees, total = await sales.attendees(caller, event_id, name, page_window)
+        await bulk_guard.count_rows(caller, len(attendees))
         return AttendeePage.of(
             page_from_total(attendees, page_window, total),
             lambda attendee: sales_schemas.attendee(attendee, caller),
@@ -81,7 +84,7 @@ class SalesController(Controller):
     @get(
         "/attendees/csv",
         media_type=CSV,
-        responses=documented(401, 403, 404, 503),
+        responses=documented(401, 404, 503, codes={403: ["step-up-required"]}),
         summary="Export attendees as CSV",
         opt={**team_permission(Permission.MANAGE_DOOR), **DENIES_SUSPENDED},
         operation_id="exportAttendees",

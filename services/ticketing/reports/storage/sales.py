@@ -47,6 +47,11 @@ class MongoSales:
     def __init__(self, database: Mongo) -> None:
         self._rows = database[orders.COLLECTION]
 
+    async def has_check_ins(self, event_id: str) -> bool:
+        """Return whether a ticket of an event has been checked in."""
+        query = {"eventId": event_id, "tickets.status": "USED"}
+        return await self._rows.find_one(query, {"_id": 1}) is not None
+
     async def has_orders(self, event_id: str) -> bool:
         """Return whether tickets of an event are held or were ever sold."""
         query = {

@@ -9,7 +9,7 @@ import FilterChips from "@/admin/components/FilterChips.vue";
 import PagedList from "@/admin/components/PagedList.vue";
 import { useChoice } from "@/admin/filters";
 import DebtCases from "@/admin/payouts/DebtCases.vue";
-import { advancePayout } from "@/admin/payouts/debts";
+import { advancePayout, resumePayouts } from "@/admin/payouts/debts";
 import UnmatchedTransactions from "@/admin/payouts/UnmatchedTransactions.vue";
 import { useAdminList } from "@/admin/queries";
 import { body, ticketing } from "@/api/client";
@@ -52,6 +52,11 @@ async function advance(eventId: string): Promise<string> {
   await advancePayout(eventId);
   return t("admin.decision.saved");
 }
+
+async function resume(eventId: string): Promise<string> {
+  await resumePayouts(eventId);
+  return t("admin.decision.saved");
+}
 </script>
 
 <template>
@@ -82,6 +87,9 @@ async function advance(eventId: string): Promise<string> {
               <StatusBadge v-if="settlement.isOnHold || settlement.isHeldForDebt" tone="bad">{{
                 t("admin.payouts.onHold")
               }}</StatusBadge>
+              <StatusBadge v-else-if="settlement.payoutPause && settlement.owed > 0" tone="bad">{{
+                t("payouts.paused")
+              }}</StatusBadge>
               <PayoutStatus :state="settlement.state" />
             </span>
           </p>
@@ -106,6 +114,24 @@ async function advance(eventId: string): Promise<string> {
         >
           <p>{{ t("admin.payouts.advanceHint") }}</p>
         </ActionDialog>
+        <template v-if="settlement.payoutPause && settlement.owed > 0">
+          <p class="notice">
+            {{
+              settlement.payoutPause.endsAt
+                ? t("admin.payouts.pausedUntil", {
+                    date: formatDateTime(settlement.payoutPause.endsAt),
+                  })
+                : t("admin.payouts.disputed")
+            }}
+          </p>
+          <ActionDialog
+            :label="t('admin.payouts.resume')"
+            :subject="settlement.eventId"
+            :send="resume"
+          >
+            <p>{{ t("admin.payouts.resumeHint") }}</p>
+          </ActionDialog>
+        </template>
       </PagedList>
     </AdminSection>
   </AdminLayout>

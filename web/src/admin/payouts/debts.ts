@@ -43,6 +43,12 @@ export function advancePayout(eventId: string) {
   return body(ticketing.POST("/admin/payouts/{event_id}/advance", { params }));
 }
 
+/** Ends the pause that followed a change of the payout details of an event's seller. */
+export function resumePayouts(eventId: string) {
+  const params = { path: { event_id: eventId } };
+  return body(ticketing.POST("/admin/payouts/{event_id}/resumption", { params }));
+}
+
 /** Formats one amount for each currency, such as `€20 + $5`. */
 export function formatAmounts(amounts: DebtCase["debts"]): string {
   return amounts.map(({ amount, currency }) => formatMoney(amount, currency)).join(" + ");

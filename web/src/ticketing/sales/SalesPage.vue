@@ -5,7 +5,7 @@ import { useRoute } from "vue-router";
 import { useEvent } from "@/events/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { formatDay, formatTimeRange } from "@/kit/time";
+import { formatDateTime, formatDay, formatTimeRange } from "@/kit/time";
 import MeasureNotice from "@/moderation/MeasureNotice.vue";
 import { can, organizerId } from "@/teams/acting";
 import { useSaleTerms } from "@/ticketing/queries";
@@ -58,6 +58,9 @@ const { data: terms } = useSaleTerms(() => id);
           </template>
         </EventLinks>
       </div>
+      <p v-if="event.cancellationDueAt" class="notice">
+        {{ t("workspace.cancellationPending", { date: formatDateTime(event.cancellationDueAt) }) }}
+      </p>
       <MeasureNotice
         v-if="event.isHidden || terms?.salesStopped"
         :kind="event.isHidden ? 'hidden' : 'salesStopped'"

@@ -4,6 +4,7 @@ import { nextTick, ref, useTemplateRef } from "vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { can } from "@/teams/acting";
+import PauseNotice from "@/workspace/payouts/PauseNotice.vue";
 import PayoutAccount from "@/workspace/payouts/PayoutAccount.vue";
 import { useSeller } from "@/workspace/payouts/queries";
 import SellerForm from "@/workspace/payouts/SellerForm.vue";
@@ -40,6 +41,7 @@ function onSaved(): void {
       :aria-label="t('payouts.account')"
     >
       <h2>{{ t("payouts.account") }}</h2>
+      <PauseNotice v-if="seller.data.value?.payoutPause" :pause="seller.data.value.payoutPause" />
       <p v-if="payoutMode === 'manual'" class="panel">{{ t("payouts.manual") }}</p>
       <QueryResult v-else v-slot="{ data }" :query="seller">
         <PayoutAccount :seller="data" class="panel" />

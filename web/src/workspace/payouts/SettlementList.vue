@@ -42,6 +42,9 @@ const settlements = computed(() => uniqueItems(list.data.value, ({ eventId }) =>
               <StatusBadge v-if="settlement.isOnHold || settlement.isHeldForDebt" tone="bad">{{
                 t("payouts.onHold")
               }}</StatusBadge>
+              <StatusBadge v-else-if="settlement.payoutPause && settlement.owed > 0" tone="bad">{{
+                t("payouts.paused")
+              }}</StatusBadge>
               <span v-if="settlement.dueAt" class="quiet small">{{
                 t("payouts.dueAt", { date: formatDateTime(settlement.dueAt) })
               }}</span>

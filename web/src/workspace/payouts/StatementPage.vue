@@ -8,6 +8,7 @@ import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
 import MeasureNotice from "@/moderation/MeasureNotice.vue";
 import { organizerId } from "@/teams/acting";
+import PauseNotice from "@/workspace/payouts/PauseNotice.vue";
 import PayoutList from "@/workspace/payouts/PayoutList.vue";
 import PayoutStatus from "@/workspace/payouts/PayoutStatus.vue";
 import { downloadStatement, usePaymentSettings, useSettlement } from "@/workspace/payouts/queries";
@@ -49,6 +50,7 @@ const hint = computed(() => {
             }}</span>
           </p>
           <MeasureNotice v-if="data.isOnHold" kind="payoutHeld" :owner-id="organizerId" />
+          <PauseNotice v-else-if="data.payoutPause && data.owed > 0" :pause="data.payoutPause" />
           <p v-else-if="hint" class="notice">{{ hint }}</p>
           <div class="panel"><StatementTable :settlement="data" /></div>
           <p class="quiet small">{{ t("statement.vatHint") }}</p>

@@ -8,7 +8,8 @@ export function useRemoveEvent() {
   return useMutation({
     mutation: async ({ id, isPublished }: { id: string; isPublished: boolean }) => {
       // `ifStatus` prevents cancelling a draft that was published in the meantime.
-      const query = { ifStatus: isPublished ? "PUBLISHED" : "DRAFT" } as const;
+      // With `immediate`, an event that has orders prompts for the password instead of waiting.
+      const query = { immediate: true, ifStatus: isPublished ? "PUBLISHED" : "DRAFT" } as const;
       try {
         await body(events.DELETE("/{event_id}", { params: { path: { event_id: id }, query } }));
       } catch (error) {

@@ -126,8 +126,10 @@ export async function saveTicketTypes(
 }
 
 async function deleteTicketType(id: string): Promise<void> {
+  // With `immediate`, a type that has sold tickets prompts for the password instead of waiting.
+  const params = { path: { type_id: id }, query: { immediate: true } };
   try {
-    await body(ticketing.DELETE("/ticket-types/{type_id}", { params: { path: { type_id: id } } }));
+    await body(ticketing.DELETE("/ticket-types/{type_id}", { params }));
   } catch (error) {
     // A 404 means that an earlier request deleted the ticket type but its response was lost.
     if (!(error instanceof ApiError && error.status === 404)) throw error;
