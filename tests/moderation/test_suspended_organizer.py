@@ -53,7 +53,9 @@ async def test_suspended_team_refunds_cancels_and_removes_member_but_edits_nothi
 async def test_suspended_organizer_runs_door_and_finds_orders_but_gets_no_names(
     backend: Backend,
 ) -> None:
-    door = await Door.open(backend)
+    cohost = await backend.register("organization")
+    door = await Door.open(backend, collaboratorIds=[cohost.id])
+    await backend.accept_invitation(cohost, door.sale.event_id)
     club = door.sale.club
     event = f"/events/{door.sale.event_id}"
     scanned, by_id = await door.tickets(2)
@@ -72,6 +74,7 @@ async def test_suspended_organizer_runs_door_and_finds_orders_but_gets_no_names(
         await door.send("POST", f"/tickets/{by_id.id}/admission"),
         await door.send("GET", "scans"),
         await door.send("GET", f"{event}/attendees?name={name}"),
+        await backend.ticketing("GET", f"{event}/attendees", headers=cohost.auth),
         await door.send("GET", f"{event}/orders"),
         await door.send("GET", f"{orders}?query={name}"),
         await door.send("GET", f"/orders/{scanned.order_id}"),

@@ -33,6 +33,13 @@ class DoorAccess:
         if await self.is_paused(caller.as_user(), event_id, event):
             raise ForbiddenError(PAUSED_CO_HOST)
 
+    def hides_names(self, event: Event) -> bool:
+        """Return whether the event's creator is suspended, so that buyers' names are withheld.
+
+        This also applies to co-hosts, because a co-host can be the creator's second account.
+        """
+        return event.creator_id in self.restrictions.active.suspended_users
+
     async def is_paused(self, organization_id: str, event_id: str, event: Event) -> bool:
         """Return whether the member who invited a co-host may no longer edit the event."""
         return await self.delegations.is_lapsed(

@@ -64,7 +64,7 @@ class DoorReports:
         )
         earlier_ids = [scan.effect.conflicts_with for scan in scans if scan.effect.conflicts_with]
         tickets = await self.queries.tickets({scan.ticket_id for scan in scans if scan.ticket_id})
-        if caller.is_suspended:
+        if self.management.door_access.hides_names(event):
             tickets = {key: replace(ticket, attendee_name="") for key, ticket in tickets.items()}
         return ScanList(
             page=page_from_lookahead(scans, window),

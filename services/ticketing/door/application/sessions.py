@@ -36,7 +36,7 @@ class DeviceSession(msgspec.Struct, frozen=True, kw_only=True):
 
     Args:
         expires_at: when the device expires, in epoch milliseconds.
-        hides_names: whether this is a lead device of a suspended organization.
+        hides_names: whether this is a lead device at a suspended organization's event.
     """
 
     device: Device
@@ -144,7 +144,6 @@ class DeviceSessions:
         expires_at = settings.closes_at(event)
         # A collaborator who leaves the event or is hidden loses its devices too.
         is_authorized = event.allows_door_access(device.organization_id, self.restrictions.active)
-        is_suspended = device.organization_id in self.restrictions.active.suspended_users
         return DeviceSession(
             device=device,
             status=device.status(now, expires_at) if is_authorized else "revoked",
@@ -154,5 +153,5 @@ class DeviceSessions:
             public_keys=self.keys.public_keys(),
             expires_at=expires_at,
             now=now,
-            hides_names=device.is_lead and is_suspended,
+            hides_names=device.is_lead and self.door_access.hides_names(event),
         )

@@ -142,7 +142,7 @@ class AdmissionController(Controller):
         body = data or AdmissionInput()
         presented = UnsignedTicket(ticket_id, body.generation)
         admission = await admissions.admit(caller, presented, body.event_id, key=key)
-        return admission_view(admission, caller)
+        return admission_view(admission, caller, admissions)
 
     @delete(
         "/admission",
@@ -188,14 +188,18 @@ class ScannedCodeController(Controller):
         code = ticket_codes.parse(data.code)
         if code is None:
             raise InvalidError("code: expected a ticket code", code="unreadable-code", field="code")
-        return admission_view(await admissions.admit(caller, code, data.event_id, key=key), caller)
+        admission = await admissions.admit(caller, code, data.event_id, key=key)
+        return admission_view(admission, caller, admissions)
 
 
-def admission_view(admission: Admission, caller: Identity) -> AdmissionView:
+def admission_view(
+    admission: Admission, caller: Identity, admissions: AdmissionUseCases
+) -> AdmissionView:
     """Convert a check-in result to what the caller may see of it."""
     # The other event can belong to another organization, or be outside the member's event limit.
     is_hidden = caller.actor_id is not None and admission.rejection_reason == "other-event"
-    shows_name = caller.can(Permission.MANAGE_DOOR) and not is_hidden and not caller.is_suspended
+    hides_names = admissions.door_access.hides_names(admission.event)
+    shows_name = caller.can(Permission.MANAGE_DOOR) and not is_hidden and not hides_names
     return AdmissionView(
         ticket_id=admission.ticket.id,
         admitted=admission.rejection_reason is None,

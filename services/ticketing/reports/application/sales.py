@@ -3,13 +3,15 @@
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import dataclass
 
+from msgspec.structs import replace
+
 from services.kit.audit import ReadAudit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
-from services.ticketing.core.domain import buyer_limits
+from services.ticketing.core.domain import buyer_limits, holders
 from services.ticketing.core.domain.ticket_types import currency_of
 from services.ticketing.reports.domain import Attendee, Sales
 from services.ticketing.reports.storage.sales import MongoSales
@@ -62,8 +64,12 @@ class SalesUseCases:
             caller, "event.view-attendees", event_id, owner_id=event.creator_id
         )
         if name.strip():
-            return await self.sales_queries.search_attendees(event_id, name, window)
-        return await self.sales_queries.attendees(event_id, window)
+            attendees, total = await self.sales_queries.search_attendees(event_id, name, window)
+        else:
+            attendees, total = await self.sales_queries.attendees(event_id, window)
+        if self.door_access.hides_names(event):
+            attendees = [_without_name(attendee) for attendee in attendees]
+        return attendees, total
 
     async def iter_attendees(self, caller: Identity, event_id: str) -> AsyncIterator[Attendee]:
         """Return an iterator over all attendees of an event, in purchase order.
@@ -77,3 +83,10 @@ class SalesUseCases:
         caller.check_step_up()
         await self.read_audit.record_export(caller, "event.export-attendees", event_id)
         return self.sales_queries.iter_attendees(event_id)
+
+
+def _without_name(attendee: Attendee) -> Attendee:
+    order, ticket = attendee
+    if order.guest is not None:
+        return attendee
+    return holders.without_names(order), replace(ticket, attendee_name="")

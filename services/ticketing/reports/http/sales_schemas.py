@@ -71,7 +71,7 @@ class AttendeeView(View, frozen=True, kw_only=True):
     attendee_name: Annotated[
         str,
         about(
-            "Name printed on the ticket. Empty for a suspended organizer, except for its guests."
+            "Name printed on the ticket. Empty for buyers while the event's creator is suspended."
         ),
     ]
     type: Annotated[str, about("Name of the ticket type.")]
@@ -149,7 +149,7 @@ def attendee(order_and_ticket: Attendee, caller: Identity) -> AttendeeView:
         ticket_id=view.id,
         order_id=view.order_id,
         order_number=view.order_number,
-        attendee_name="" if caller.is_suspended and not order.guest else view.attendee_name,
+        attendee_name=view.attendee_name,
         type=view.type,
         price=view.price if shows_price else None,
         status=view.status,
