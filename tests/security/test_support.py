@@ -8,8 +8,10 @@ from unittest.mock import AsyncMock, Mock
 import httpx
 import pytest
 
-from client import Person
+from client import Client, Person
 from in_process.backend import Backend
+from local import demo_administrator
+from moderation.administrators import administrator
 from moderation.steps import Administrator, body_of, error_of
 from security.steps import notice_email, object_to
 from security.test_notices import add_member
@@ -78,6 +80,7 @@ async def test_reset_removes_all_factors_and_sessions_only_after_the_waiting_per
     assert account.sessions
     await run_resets(backend)
     assert (account.second_factors, account.sessions) == ([], [])
+    assert await notice_email(backend, user, NoticeKind.SECOND_FACTOR_REMOVED)
 
     assert body_of(await agent.call("GET", user, "access"))["factors"] == []
     response = await agent.call("POST", user, "second-factor-reset")
@@ -154,3 +157,15 @@ async def test_staff_and_own_accounts_are_out_of_reach(backend: Backend, agent: 
     for user, code in targets:
         for method, path in (("DELETE", "sessions"), ("POST", "second-factor-reset")):
             assert error_of(await agent.call(method, user, path)) == (403, code)
+
+
+async def test_keycloak_reports_staff_roles_and_ends_sessions(product: Client) -> None:
+    admin = Administrator(product, await administrator(product))
+    user = await product.register()
+    (agent,) = await admin.items("/users", query=demo_administrator.SUPPORT_USERNAME)
+    assert error_of(await admin.get(f"/users/{agent['id']}/access")) == (403, "staff-account")
+
+    path = f"/admin/users/{user.id}/sessions"
+    assert (await product.users("DELETE", path, headers=admin.person.auth)).status_code == 204
+    response = await product.users("POST", "/refresh", json={"refreshToken": user.refresh})
+    assert response.status_code == 400

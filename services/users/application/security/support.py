@@ -147,6 +147,9 @@ class Support:
         async def work() -> None:
             await self.resets.remove(reset)
             await audit.record(self.outbox, ActionAudited(action=action, target_id=reset.id))
+            if account is not None:
+                kind = NoticeKind.SECOND_FACTOR_REMOVED
+                await security_notices.request(self.outbox, kind, reset.id)
 
         await self.transaction(work)
         outcome = "completed" if account else "dropped"
