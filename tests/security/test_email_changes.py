@@ -2,6 +2,7 @@
 
 import re
 import uuid
+from datetime import timedelta
 from typing import Any
 from unittest.mock import patch
 
@@ -21,9 +22,10 @@ from security.steps import (
     sign_in,
 )
 from services.contracts.errors import UnavailableError
-from services.contracts.messages import NoticeCreated
+from services.contracts.messages import NoticeCreated, SecurityNoticeRequested
 from services.contracts.security import NoticeKind
 from services.kit.restore_hooks import Finding
+from services.kit.runtime.clock import instant_text, utc_now
 from services.users.storage.email_changes import COLLECTION
 from teams.steps import join, post_invitation, verified
 
@@ -145,6 +147,22 @@ async def test_undo_leaves_an_old_second_factor_in_place(backend: Backend) -> No
     await undo(backend, email)
     assert [factor.id for factor in keycloak_account(backend, person).second_factors] == ["old"]
     assert (await sign_in(backend, person)).status_code == 401
+
+
+async def test_undo_invalidates_the_attackers_link_that_removes_second_factors(
+    backend: Backend,
+) -> None:
+    victim = await verified(backend)
+    email = await change(backend, victim, new_address())
+    request = SecurityNoticeRequested(
+        kind=NoticeKind.TWO_FACTOR_ENABLED,
+        account_id=victim.id,
+        objection_deadline=instant_text(utc_now() + timedelta(days=1)),
+    )
+    await backend.dependency("users", "security_notices").receive(request, victim.id)
+    attackers_email = await notice_email(backend, victim, NoticeKind.TWO_FACTOR_ENABLED)
+    await undo(backend, email)
+    assert error(await object_to(backend, attackers_email)) == (409, "objection-closed")
 
 
 async def test_old_address_is_reserved_while_it_can_undo(backend: Backend) -> None:

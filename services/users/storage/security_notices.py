@@ -50,6 +50,15 @@ class MongoSecurityNotices:
         )
         await self._objections.add(notice_id)
 
+    async def close_objections(self, account_id: str, kind: str, since: datetime) -> None:
+        """Reject further objections to an account's notices of one kind from `since` or later."""
+        about_account = {"recipientIds": account_id, "accountId": account_id}
+        await self._rows.update_many(
+            {**about_account, "kind": kind, "createdAt": {"$gte": since}},
+            {"$set": {"objectionDeadline": None}},
+            session=mongo.session(),
+        )
+
     async def lost_objections(self) -> AsyncIterator[SecurityNotice]:
         """Yield the restored notices that a recipient objected to after the target."""
         async for notice_id in self._objections.restored():

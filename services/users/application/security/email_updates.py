@@ -75,7 +75,10 @@ class EmailUpdates:
         await self.store.save(replace(change, is_undone=True))
         await self.users.replace(replace(user, deletion=None))
         await self.moderation.unlink(user.id, case_ids)
-        await self.teams.revoke_recent_grants(user.id, _suspect_since(change))
+        since = _suspect_since(change)
+        await self.teams.revoke_recent_grants(user.id, since)
+        # With such a link, the attacker could later remove the factors that the user sets up.
+        await self.notices.store.close_objections(user.id, NoticeKind.TWO_FACTOR_ENABLED, since)
         await self.intents.open(EMAIL, user.id)
 
     async def recover(self, user_id: str, _: Mapping[str, Any]) -> None:

@@ -6,7 +6,7 @@ import type { ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
-import { hasVerifiedEmail, isAdministrator, session, userId } from "@/users/session";
+import { hasVerifiedEmail, isStaff, session, userId } from "@/users/session";
 import SubmitButton from "@/users/SubmitButton.vue";
 import { useVerificationEmail } from "@/users/verification";
 
@@ -44,7 +44,7 @@ function mapError({ code, field }: ApiError): FormErrors | undefined {
         {{ t("users.resendVerification") }}
       </button>
     </p>
-    <p v-if="isAdministrator" class="notice">{{ t("emailChange.administrator") }}</p>
+    <p v-if="isStaff" class="notice">{{ t("emailChange.administrator") }}</p>
     <FormField v-slot="{ bind }" :label="t('emailChange.new')" :error="errors.email">
       <input
         v-bind="bind"
