@@ -46,6 +46,7 @@ STORED = {
     },
     "version": 3,
     "handle": "anna",
+    "deletion": None,
     "folded": ["anna", "cafe anna"],
     "signIn": ["anna", "anna@example.com"],
 }
