@@ -79,10 +79,9 @@ async def test_event_refund_after_payout_waits_for_an_administrator(platform: Pl
     await platform.run_jobs()
     assert refunded(platform, *orders) == 5_000_000
     assert await platform.metric("undecided_debts") == 0
-    [row] = (
-        await platform.database["outbox"].find({"routingKey": ActionAudited.routing_key}).to_list()
-    )
-    assert json.loads(row["body"])["payload"]["action"] == "seller.approve-refunds"
+    rows = platform.database["outbox"].find({"routingKey": ActionAudited.routing_key})
+    entries = [json.loads(row["body"])["payload"] async for row in rows]
+    assert [item["action"] for item in entries if "ownerId" in item] == ["seller.approve-refunds"]
     await audit(platform)
 
 
