@@ -56,7 +56,7 @@ class TeamPolicy:
         return any(factor.type != RECOVERY_CODES for factor in factors)
 
     async def set(self, caller: Identity, organization_id: str, *, required: bool) -> None:
-        """Switch the policy on or off. Idempotent.
+        """Switch the policy on or off.
 
         Raises:
             ForbiddenError: the caller does not manage this team, switches the policy on without
@@ -72,12 +72,11 @@ class TeamPolicy:
         action = "team.require-second-factor" if required else "team.waive-second-factor"
 
         async def work() -> None:
-            if not await self.teams.try_set_second_factor_policy(
+            has_changed = await self.teams.try_set_second_factor_policy(
                 organization_id, required=required
-            ):
-                return
+            )
             await audit_team_change(self.outbox, actor_id, organization_id, action, organization_id)
-            if not required:
+            if has_changed and not required:
                 await security_notices.request(
                     self.outbox, NoticeKind.TEAM_POLICY_RELAXED, organization_id, actor_id=actor_id
                 )
