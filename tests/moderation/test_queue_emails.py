@@ -4,11 +4,15 @@ from typing import Any
 
 import pytest
 
-from client import Person, eventually
+from client import Client, Person, eventually
 from in_process.backend import Backend
+from local import demo_administrator
+from moderation.administrators import administrator
 from moderation.steps import Administrator, appeal, body_of, notice, report
 from services.contracts.roles import ADMIN
+from services.kit.storage.mongo import Mongo
 from services.users.application.moderation.queue_emails import MIN_INTERVAL, QUOTA_KEY
+from services.users.storage.accounts import MongoCounters
 from teams.steps import join, verify_email
 
 
@@ -66,3 +70,20 @@ async def test_administrators_get_one_email_per_interval_and_none_about_themselv
     other = body_of(await notice(backend, (await notice_ids(backend, team_admin))[-1]))
     assert other["paragraphs"][:-1] == counts[:2]
     await moderator.resolve(troll.id, "reversed")
+
+
+async def test_report_is_emailed_to_the_administrator_in_keycloak(product: Client) -> None:
+    troll = await product.register()
+    await administrator(product)
+    earlier = len(await product.mails(demo_administrator.EMAIL))
+    database = Mongo(product.servers.environment("users")["MONGO_URL"], service="test")
+    await MongoCounters(database).reset(QUOTA_KEY)
+    await database.close()
+
+    body_of(await report(product, "profile", troll.id))
+
+    async def is_emailed() -> bool:
+        mails = await product.mails(demo_administrator.EMAIL)
+        return len(mails) > earlier and "Cases with new reports" in str(mails)
+
+    await eventually(is_emailed)

@@ -224,7 +224,6 @@ def build(
         debts=books.debts,
         users=core.users,
         restrictions=core.restrictions,
-        provider=StripeRecovery(provider) if provider else None,
         transaction=core.transaction,
     )
     seller_use_cases = SellerUseCases(
@@ -234,7 +233,6 @@ def build(
         provider=connect if uses_connect else None,
         guard=payout_guard,
         bank_payouts=bank_payouts,
-        links=links,
         return_urls=return_urls,
         outbox=core.outbox,
         transaction=core.transaction,

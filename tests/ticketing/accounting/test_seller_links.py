@@ -34,7 +34,8 @@ async def test_review_lists_suspended_and_indebted_accounts_even_after_their_del
     await submit(backend, applicant, vatNumber="00743110157")
     sellers = backend.databases["ticketing"]["sellers"]
     (bank_key,) = identities.bank_keys([uuid.uuid4().hex])
-    await sellers.update_one({"userId": applicant.id}, {"$push": {"linkKeys": bank_key}})
+    repository = backend.dependency("ticketing", "verifications").sellers
+    await repository.save((await repository.find_by_user(applicant.id)).with_bank_keys([bank_key]))
     debt = {"debts": {"EUR": 1250}, "identityKeys": [bank_key]}
     await sellers.update_one({"userId": debtor.id}, {"$set": debt})
     await backend.restrict("profile", suspended.id, "suspend")

@@ -1,15 +1,13 @@
 """Links a seller under review to suspended and indebted accounts, also deleted ones (ADR 96)."""
 
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from typing import NamedTuple
 
-from services.contracts.errors import UnavailableError
 from services.kit.storage.ports import Replica, Restrictions, Transaction
 from services.ticketing.accounting.domain import identities
 from services.ticketing.accounting.domain.sellers import Seller, user_digest
-from services.ticketing.accounting.gateways.stripe_recovery import StripeRecovery
 from services.ticketing.accounting.storage.debts import MongoDebts
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.core.domain.events import User
@@ -26,34 +24,22 @@ class Link(NamedTuple):
 
 @dataclass(frozen=True, kw_only=True)
 class SellerLinks:
-    """Stores and compares link keys. `provider` is None without a payment provider."""
+    """Stores and compares link keys."""
 
     sellers: MongoSellers
     debts: MongoDebts
     users: Replica[User]
     restrictions: Restrictions
-    provider: StripeRecovery | None
     transaction: Transaction
 
     async def prepare(self) -> None:
         """Store the keys of the sellers that are from release 0.2.0."""
         async for seller in self.sellers.iter_without_link_keys():
-            await self._store(seller.id, set())
+            await self.transaction(partial(self._store, seller.id))
 
-    async def remember_bank_accounts(self, seller: Seller) -> None:
-        """Store the keys of a seller's bank accounts, unless the provider is unavailable."""
-        if self.provider is not None and seller.account_id:
-            with suppress(UnavailableError):
-                fingerprints = await self.provider.bank_fingerprints(seller.account_id)
-                await self._store(seller.id, identities.bank_keys(fingerprints))
-
-    async def _store(self, seller_id: str, bank_keys: set[str]) -> None:
-        async def work() -> None:
-            seller = await self.sellers.get(seller_id)
-            user = await self.users.get(seller.user_id) or User()
-            await self.sellers.save(seller.with_link_keys(user, bank_keys))
-
-        await self.transaction(work)
+    async def _store(self, seller_id: str) -> None:
+        seller = await self.sellers.get(seller_id)
+        await self.sellers.save(seller.with_link_keys(User()))
 
     async def find(self, seller: Seller) -> Sequence[Link]:
         """Return the suspended or indebted accounts that have a key in common with a seller."""

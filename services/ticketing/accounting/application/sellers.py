@@ -17,7 +17,6 @@ from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.ticketing.accounting.application.bank_payouts import BankPayoutMonitor
 from services.ticketing.accounting.application.payout_guard import PayoutGuard
-from services.ticketing.accounting.application.seller_links import SellerLinks
 from services.ticketing.accounting.domain import vat_numbers
 from services.ticketing.accounting.domain.sellers import Seller, SellerDetails
 from services.ticketing.accounting.gateways.stripe_connect import StripeConnect
@@ -39,7 +38,6 @@ class SellerUseCases:
     users: Replica[User]
     provider: StripeConnect | None
     bank_payouts: BankPayoutMonitor | None
-    links: SellerLinks
     guard: PayoutGuard
     return_urls: ReturnUrls
     outbox: Outbox
@@ -199,7 +197,6 @@ class SellerUseCases:
                 await self.settlements.wake_blocked(seller.id)
             return changed
 
-        await self.links.remember_bank_accounts(seller)
         return await self.transaction(work)
 
     async def may_charge(self, user_id: str) -> bool:

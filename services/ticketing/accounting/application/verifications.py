@@ -76,9 +76,7 @@ class VerificationUseCases:
             await audit.record_team_action(self.outbox, caller, "verification.request", user_id)
             return changed
 
-        requested = await self.transaction(work)
-        await self.links.remember_bank_accounts(requested)
-        return requested
+        return await self.transaction(work)
 
     async def apply_profile_change(self, user_id: str) -> None:
         """Return a renamed organization to the review queue. This is idempotent."""

@@ -2,7 +2,7 @@
 
 import hashlib
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Mapping
 from datetime import datetime
 from typing import Final, Literal
 
@@ -164,9 +164,9 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
             return False
         return verification.approved == self.identity(user)
 
-    def with_link_keys(self, user: User, bank_keys: Iterable[str] = ()) -> "Seller":
-        """Return a copy that also has the keys of the current details and email addresses."""
-        keys = {user.mailbox_key, *bank_keys} - {""}
+    def with_link_keys(self, user: User) -> "Seller":
+        """Return a copy that also has the keys of the current details, addresses and banks."""
+        keys = {user.mailbox_key, *(self.bank_keys or ())} - {""}
         if details := self.details:
             keys.add(identities.mailbox_key(details.email))
             keys |= identities.legal_keys(
@@ -256,7 +256,7 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
 
     def with_bank_keys(self, keys: Collection[str]) -> "Seller":
         """Return a copy with the bank accounts that the provider has reported."""
-        changed = replace(self, bank_keys=tuple(sorted(keys)))
+        changed = replace(self, bank_keys=tuple(sorted(keys))).with_link_keys(User())
         return changed.with_pause(self.pause) if self.pause and self.pause.is_disputed else changed
 
     def resumed(self, now: datetime) -> "Seller":
