@@ -162,5 +162,7 @@ nav:
       - chaos-results.md
       - search.md
       - privacy.md
+      - threat-model.md
+      - asvs.md
       - security-logging.md
       - Decision records: adr/README.md

@@ -212,6 +212,23 @@ async def test_password_reset_ends_all_sessions_and_is_emailed(product: Client) 
     await wait_for_email(product, person, "Password changed")
 
 
+async def test_password_reset_leaves_the_second_factor_in_place(product: Client) -> None:
+    person = await product.register()
+    await turn_on_second_factor(product, person)
+    await reset_password(product, person, "third-horse-9!")
+    response = await sign_in(product, person, password="third-horse-9!")
+    assert (response.status_code, "one-time code" in response.text) == (401, True)
+
+
+async def test_new_sign_in_ends_the_previous_session_of_the_browser(product: Client) -> None:
+    person = await product.register()
+    browser = Browser(product, {"eventonight_session": person.refresh})
+    body = {"username": person.username, "password": PASSWORD}
+    (await browser.send("POST", "/api/users/session", json=body)).raise_for_status()
+    response = await product.users("POST", "/refresh", json={"refreshToken": person.refresh})
+    assert response.status_code == 400
+
+
 async def test_owner_takes_the_account_back_from_an_attacker_who_added_a_factor(
     product: Client,
 ) -> None:

@@ -44,6 +44,26 @@ async def test_a_missing_field_is_400_in_plain_text(backend: Backend, missing: s
     assert missing in response.text
 
 
+async def register_with_password(product: Client, password: str) -> int:
+    name = uuid.uuid4().hex
+    body = {
+        "username": name,
+        "email": f"{name}@example.com",
+        "password": password,
+        "role": "member",
+    }
+    return (await product.users("POST", "/register", json=body)).status_code
+
+
+@pytest.mark.parametrize("password", ["password123", "EvenToNight2027!"])
+async def test_guessable_password_is_rejected(product: Client, password: str) -> None:
+    assert await register_with_password(product, password) == 400
+
+
+async def test_passphrase_of_lower_case_words_is_accepted(product: Client) -> None:
+    assert await register_with_password(product, "dancing until the first tram") == 201
+
+
 async def test_weak_password_returns_400_naming_field(product: Client) -> None:
     body = {"username": uuid.uuid4().hex, "email": f"{uuid.uuid4().hex}@example.com"}
     response = await product.users(

@@ -24,10 +24,7 @@ from services.users.domain import (
     User,
 )
 
-POLICY = (
-    "New password. The default policy requires at least 8 characters, including a lower-case "
-    "letter, a digit and a special character."
-)
+POLICY = "New password. The default policy requires 8 characters and rejects common passwords."
 PASSWORD = "notteBuona24!"  # noqa: S105 - the public password of the demo accounts
 NEW_PASSWORD = "buonaNotte25!"  # noqa: S105 - an example
 OTP = about("One-time code. Required if the account uses two-factor authentication.", "")
