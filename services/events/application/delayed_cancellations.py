@@ -52,7 +52,7 @@ class DelayedCancellations:
 
     async def _process(self, event_id: str, *, has_taken_place: bool) -> None:
         event = await self.events.get(event_id)
-        pending = event and event.pending_cancellation
+        pending = event.pending_cancellation if event else None
         if event is None or pending is None or pending.due_at > self.clock():
             return
         if has_taken_place or event.status is Status.CANCELLED:
