@@ -14,7 +14,7 @@ export function useEventSearch(filters: () => EventFilters) {
 /** Cancels an event, which refunds its buyers. An event that has ended is only refunded. */
 export async function refundEvent(
   { eventId, isCancellable }: Pick<AdminEvent, "eventId" | "isCancellable">,
-  request: { reason: string; caseId: string; facts: string; reference: string },
+  request: { reason: string; caseId: string; facts?: string; reference?: string },
 ): Promise<void> {
   const options = { params: { path: { event_id: eventId } }, body: request };
   if (isCancellable) await body(events.POST("/admin/events/{event_id}/cancellation", options));
