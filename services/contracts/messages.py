@@ -921,6 +921,7 @@ class SecurityNoticeRequested(Message, frozen=True, kw_only=True, rename="camel"
     """
 
     routing_key: ClassVar[str] = "security.notice.requested"
+    subject_fields: ClassVar[tuple[str, ...]] = ("account_id",)
 
     kind: str
     account_id: str
@@ -934,6 +935,7 @@ class SecurityNoticeObjected(Message, frozen=True, kw_only=True, rename="camel")
     """A recipient of a security notice has objected. The service that requested it must react."""
 
     routing_key: ClassVar[str] = "security.notice.objected"
+    subject_fields: ClassVar[tuple[str, ...]] = ("account_id",)
 
     kind: str
     account_id: str

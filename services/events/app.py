@@ -107,7 +107,6 @@ def build(settings: Settings) -> Service:
     removed_co_hosts = Revocations(database, "co-host")
     co_hosts = CoHosts(
         events=events,
-        profiles=profiles,
         delegations=delegations,
         revocations=removed_co_hosts,
         outbox=context.outbox,

@@ -128,7 +128,6 @@ class Context:
             canceller=canceller,
             co_hosts=CoHosts(
                 events=self.events,
-                profiles=self.profiles,
                 delegations=Delegations(
                     memberships=NoMemberships(), restrictions=self.restrictions
                 ),

@@ -131,11 +131,11 @@ async def _remaining_traces(product: Client, populated: PopulatedAccount) -> lis
     """Return the remaining traces of a user, except those that are retained by design.
 
     The outbox retains the user ID for a week. The erasure intent retains it for a minute, until the
-    follow-up pass. Recent chat messages remain reportable.
+    follow-up pass, and the audit log for two years. Recent chat messages remain reportable.
     """
     person = populated.person
     traces = await Traces(product.servers, populated.texts).everywhere()
-    allowed = {f"users_db.outbox: {person.id}"} | {
+    allowed = {f"users_db.outbox: {person.id}", f"users_db.audit_log: {person.id}"} | {
         f"{database}.{collection}: {person.id}"
         for database in (
             "eventonight_events",

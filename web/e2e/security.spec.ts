@@ -74,7 +74,10 @@ test(
     await tab.goto("/en/settings/security");
     await tab.getByRole("button", { name: "End all other sessions" }).click();
     const popup = tab.waitForEvent("popup");
-    await tab.getByRole("dialog").getByRole("button", { name: /passkey/ }).click();
+    await tab
+      .getByRole("dialog")
+      .getByRole("button", { name: /passkey/ })
+      .click();
     await useRecoveryCode(await popup, secondCode);
     await expect(tab.getByText("Access revoked").first()).toBeVisible();
     await laptop.reload();

@@ -33,7 +33,6 @@ class CoHosts:
     """Checks that a co-host is not paused, and records who gains and loses access."""
 
     events: EventRepository
-    profiles: Replica[Profile]
     delegations: Delegations
     revocations: RevocationLog
     outbox: Outbox
@@ -54,22 +53,18 @@ class CoHosts:
         self, caller: Identity, event: Event, invitee_ids: Sequence[str]
     ) -> None:
         """Audit new invitations and notify the owners, in the caller's transaction."""
-        if not invitee_ids:
-            return
         for invitee_id in invitee_ids:
             await audit.record_team_action(
                 self.outbox, caller, "co-host.invite", invitee_id, event_id=event.id
             )
-        profiles = await self.profiles.get_many(invitee_ids)
-        names = ", ".join(profile.name for profile in profiles.values())
-        await security_notices.request(
-            self.outbox,
-            NoticeKind.CO_HOST_INVITED,
-            event.creator_id,
-            actor_id=caller.actor_id,
-            target_id=event.id,
-            target_label=f"{names} ({event.title})" if event.title else names,
-        )
+            await security_notices.request(
+                self.outbox,
+                NoticeKind.CO_HOST_INVITED,
+                event.creator_id,
+                actor_id=caller.actor_id,
+                target_id=invitee_id,
+                target_label=event.title,
+            )
 
     async def record_removal(self, caller: Identity, old: Event, co_host_id: str) -> None:
         """Audit that the creator removes a co-host, and make the removal outlast a restore."""

@@ -18,6 +18,7 @@ RETENTION = timedelta(days=90)
 NOTICE_INDEXES: Indexes = {
     COLLECTION: [
         IndexModel("recipientIds"),
+        IndexModel("targetId"),
         IndexModel("createdAt", expireAfterSeconds=int(RETENTION.total_seconds())),
     ]
 }
@@ -81,7 +82,7 @@ class MongoSecurityNotices:
             session=mongo.session(),
         )
         await self._rows.update_many(
-            {**of_user, "targetId": user_id},
+            {"targetId": user_id},
             {"$set": {"targetId": DELETED_USER_ID}},
             session=mongo.session(),
         )

@@ -124,7 +124,8 @@ def test_every_parameter_has_description_constraint_and_example(service: str) ->
     for name, parameter in parameters(service):
         assert parameter.get("description"), name
         assert "example" in parameter, name
-        assert bounds & {*parameter["schema"], *parameter["schema"].get("items", {})}, name
+        schema = parameter["schema"]
+        assert schema.get("type") == "boolean" or bounds & {*schema, *schema.get("items", {})}, name
 
 
 def fields_of_bodies(service: str) -> Iterator[tuple[str, dict[str, Any]]]:

@@ -58,7 +58,15 @@ async def http(realm: Realm) -> AsyncIterator[httpx.AsyncClient]:
 def keycloak(http: httpx.AsyncClient, folder: str = "") -> Keycloak:
     login = ConfidentialClient("users-service", "old", folder)
     tokens = ServiceTokens("http://k/realms/r", login, http)
-    return Keycloak("http://k", "r", issuer="http://k/r", login=login, tokens=tokens, client=http)
+    return Keycloak(
+        "http://k",
+        "r",
+        issuer="http://k/r",
+        redirect_uri="",
+        login=login,
+        tokens=tokens,
+        client=http,
+    )
 
 
 @pytest.mark.parametrize(
