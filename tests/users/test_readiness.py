@@ -27,7 +27,9 @@ async def test_users_service_is_not_ready_until_every_client_has_its_roles(
     base = identity.keycloak.url
     async with httpx.AsyncClient() as http:
         tokens = ServiceTokens(f"{base}/realms/readiness", login, http)
-        keycloak = Keycloak(base, "readiness", issuer=base, login=login, tokens=tokens, client=http)
+        keycloak = Keycloak(
+            base, "readiness", issuer=base, redirect_uri="", login=login, tokens=tokens, client=http
+        )
 
         async def is_ready() -> bool:
             checks = health.Health("users", {"keycloak": keycloak.ping})

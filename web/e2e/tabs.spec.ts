@@ -4,7 +4,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { horizontalOverflow } from "./kit/layout";
 import { waitUntilLoaded } from "./kit/pages";
-import { signUp, PASSWORD } from "./kit/accounts";
+import { signUp } from "./kit/accounts";
 import { onboard } from "./kit/payouts";
 
 const runId = Date.now().toString(36);

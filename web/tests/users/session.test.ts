@@ -10,7 +10,7 @@ vi.stubGlobal(
     postMessage() {}
   },
 );
-vi.stubGlobal("sessionStorage", new Map());
+vi.stubGlobal("sessionStorage", { clear() {}, removeItem() {} });
 
 beforeEach(() => {
   const store = new Map([["signed-in", "yes"]]);
