@@ -81,7 +81,8 @@ async def test_event_refund_after_payout_waits_for_an_administrator(platform: Pl
     assert await platform.metric("undecided_debts") == 0
     rows = platform.database["outbox"].find({"routingKey": ActionAudited.routing_key})
     entries = [json.loads(row["body"])["payload"] async for row in rows]
-    assert [item["action"] for item in entries if "ownerId" in item] == ["seller.approve-refunds"]
+    by_admin = [item for item in entries if item.get("actorId") == "admin"]
+    assert [item["action"] for item in by_admin] == ["seller.approve-refunds"]
     await audit(platform)
 
 
