@@ -12,7 +12,12 @@ const service = vi.fn(async (request: Request) =>
 );
 
 beforeEach(() => {
-  sessionStorage.clear();
+  const store = new Map<string, string>();
+  vi.stubGlobal("sessionStorage", {
+    getItem: (name: string) => store.get(name) ?? null,
+    setItem: store.set.bind(store),
+    removeItem: store.delete.bind(store),
+  });
   service.mockClear();
 });
 
