@@ -153,6 +153,10 @@ def _has_queued_messages(config: StackConfig) -> bool:
 
 def backdate(databases: Mapping[str, Database], entries: Sequence[Entry]) -> None:
     """Backdate the journal's records, except for events that a user has moved or deleted."""
+    # The demo's sellers were set up long ago, so the pause after their set-up has ended.
+    creator_ids = [entry.creator_id for entry in entries if isinstance(entry, Event)]
+    sellers = databases["ticketing"].sellers
+    sellers.update_many({"userId": {"$in": creator_ids}}, {"$unset": {"pause": ""}})
     interactions = databases["interactions"]
     for entry in entries:
         if isinstance(entry, Follow):

@@ -611,7 +611,7 @@ spec:
     provider: simulated
     url: http://127.0.0.1:8090
     secretRef: {name: payments}
-    payouts: {mode: connect, delayDays: 0, objectionHours: 0, requireSecondFactor: false}
+    payouts: {mode: connect, delayDays: 0, requireSecondFactor: false}
     fee:
       percent: "2.5"
       fixed: {EUR: "0.37", USD: "0.37"}
