@@ -180,7 +180,7 @@ async def test_token_of_deleted_account_cannot_write(backend: Backend) -> None:
     response = await backend.users("POST", path, files=avatar, headers=person.auth)
     assert response.status_code == 404
     export = await backend.users("GET", f"/{person.id}/export", headers=person.auth)
-    assert export.status_code == 404
+    assert export.status_code == 403  # The deleted account cannot step up.
 
 
 async def test_late_user_updated_message_does_not_restore_deleted_profile(product: Client) -> None:
