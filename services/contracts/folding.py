@@ -45,6 +45,11 @@ def _is_ignored(character: str) -> bool:
     )
 
 
+def is_same_name(query: str, name: str) -> bool:
+    """Return whether a query is a whole name, ignoring case, accents and spacing."""
+    return fold(query).split() == fold(name).split()
+
+
 def matches_words(query: str, text: str) -> bool:
     """Return whether every word of a query occurs in a text, in any order.
 

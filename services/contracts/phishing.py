@@ -2,7 +2,7 @@
 
 import re
 import unicodedata
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from typing import Final
 
 from anyascii import anyascii
@@ -34,9 +34,10 @@ _LOOKALIKES: Final = {
 _TO_LATIN: Final = {ord(char): latin for latin, chars in _LOOKALIKES.items() for char in chars}
 # A digit or symbol can stand for a letter or be a separator, so each name is read in several ways.
 _DIGITS: Final = str.maketrans("01345679", "oieasgtg")
-_READINGS: Final[tuple[dict[int, int], ...]] = (
+_READINGS: Final[tuple[Mapping[int, int | str], ...]] = (
     {},
     _DIGITS,
+    _DIGITS | str.maketrans({"2": "to"}),
     _DIGITS | str.maketrans("!|@$+", "iiast"),
 )
 

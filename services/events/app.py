@@ -199,6 +199,7 @@ def build(settings: Settings) -> Service:
         venues=venues,
     )
     message_use_cases = messaging.UseCases(
+        co_host_review=co_host_review,
         cancellations=cancellations,
         background=background,
         enforcement=enforcement,

@@ -35,6 +35,7 @@ from services.contracts.messages import (
 from services.contracts.roles import ORGANIZATION
 from services.contracts.security import NoticeKind
 from services.events.application.background_changes import BackgroundChanges
+from services.events.application.co_hosts import CoHostReview
 from services.events.application.delayed_cancellations import DelayedCancellations
 from services.events.application.enforcement import Enforcement
 from services.events.application.feed import FeedUseCases
@@ -54,6 +55,7 @@ class UseCases(NamedTuple):
 
     background: BackgroundChanges
     cancellations: DelayedCancellations
+    co_host_review: CoHostReview
     enforcement: Enforcement
     feed: FeedUseCases
     profiles: Replica[Profile]
@@ -227,3 +229,5 @@ async def _notice_objected(
 ) -> None:
     if message.kind == NoticeKind.EVENT_CANCELLATION_SCHEDULED and message.target_id:
         await use_cases.cancellations.apply_objection(message.target_id)
+    if message.kind == NoticeKind.CO_HOST_INVITED and message.target_id:
+        await use_cases.co_host_review.apply_objection(message.account_id, message.target_id)

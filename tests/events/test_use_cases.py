@@ -67,7 +67,7 @@ from services.contracts.roles import MEMBER, ORGANIZATION, SERVICE
 from services.events import messaging
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.cancellation import EventCanceller
-from services.events.application.co_hosts import CoHosts
+from services.events.application.co_hosts import CoHostReview, CoHosts
 from services.events.application.delayed_cancellations import DelayedCancellations
 from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
@@ -241,6 +241,7 @@ class Context:
             "rescheduling", self.feed.update_attendance_end, self.intents, self.database.transaction
         )
         use_cases = messaging.UseCases(
+            co_host_review=AsyncMock(CoHostReview),
             cancellations=self.cancellations,
             background=self.background,
             enforcement=self.enforcement,

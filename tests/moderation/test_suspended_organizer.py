@@ -83,6 +83,9 @@ async def test_suspended_organizer_runs_door_and_finds_orders_but_gets_no_names(
         assert scanned.id in response.text or by_id.id in response.text, response.url
         for secret in (name, door.holder.id, door.holder.username):
             assert secret not in response.text, response.url
+    for search in (f"{event}/attendees?name=", f"{orders}?query="):
+        response = await door.send("GET", search + name[:-1])
+        assert (response.status_code, scanned.id in response.text) == (200, False), search
     assert {row.get("name") for row in lead.tickets.values()} == {None, "Greta Guest"}
     chats = f"/users/{club.id}/conversations/search"
     assert body_of(await backend.chat("GET", chats, headers=club.auth))["items"] == []

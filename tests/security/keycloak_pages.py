@@ -97,7 +97,13 @@ async def turn_on_second_factor(client: Client, person: Person) -> tuple[str, li
     await browser.start(add="authenticator")
     await browser.enter_password(person)
     secret = await browser.add_authenticator("Phone")
-    return secret, await browser.save_recovery_codes()
+    await browser.complete()
+    await browser.start(add="recovery-codes")
+    await browser.enter_password(person)
+    await browser.submit(otp=one_time_code(secret, steps_ahead=1))
+    codes = await browser.save_recovery_codes()
+    await browser.complete()
+    return secret, codes
 
 
 async def reset_password(client: Client, person: Person, password: str) -> None:

@@ -148,12 +148,32 @@ async def test_paging_through_many_attendees_needs_step_up(club: Club) -> None:
     await club.backend.ticketing("POST", f"{path}/guests", json=guest, headers=headers)
     assert (await club.steal("ticketing", "GET /events/{event}/attendees")).is_success
     with patch.object(bulk_guard, "ROWS_PER_HOUR", 0):
-        for route in (f"{path}/attendees", f"{path}/orders", f"{path}/guests"):
+        lists = (f"{path}/attendees", f"{path}/orders", f"{path}/guests")
+        for route in (*lists, "/orders/{order}", "/orders/{order}/disputes"):
             response = await club.steal("ticketing", f"GET {route}")
             assert response.json()["code"] == "step-up-required", route
         assert (await club.steal("ticketing", "GET /organizations/{club}/orders")).is_error
         response = await club.backend.ticketing("GET", f"{path}/orders", headers=club.owner.auth)
         assert response.is_success
+
+
+async def test_co_host_that_a_stolen_token_invites_waits_and_can_be_removed(club: Club) -> None:
+    backend = club.backend
+    accomplice = await backend.register("organization")
+    await backend.drain()
+    event = (await club.steal("events", "GET /{event}")).json()
+    body = {name: event[name] for name in ("title", "date", "status", "location", "tags")}
+    body["collaboratorIds"] = [accomplice.id]
+    response = await club.steal("events", "PUT /{event}?immediate=true", json=body)
+    assert (response.status_code, "X-Step-Up-Token" in response.text) == (403, True)
+    (await club.steal("events", "PUT /{event}", json=body)).raise_for_status()
+
+    path = f"/{club.event_id}/collaboration"
+    response = await backend.events("PUT", path, headers=accomplice.auth)
+    assert (response.status_code, response.json()["code"]) == (409, "invitation-held")
+    await object_to(backend, await notice_email(backend, club.owner, "co-host-invited"))
+    await backend.drain()
+    assert (await backend.events("PUT", path, headers=accomplice.auth)).status_code == 404
 
 
 async def test_burst_of_refunds_needs_step_up_and_notifies_the_owners(club: Club) -> None:

@@ -77,32 +77,52 @@ async def test_new_authenticator_ends_other_sessions_and_is_emailed(product: Cli
     # The browser has not returned to the web app, as an attacker's would not.
     await wait_until_rejected(product, person.auth)
     await wait_for_email(product, person, "Two-factor authentication turned on")
-    await browser.save_recovery_codes()
     session = (await browser.complete()).json()
-    await wait_for_email(product, person, "New recovery codes")
     path = "/security/second-factors"
     response = await product.users("GET", path, headers=bearer(session["accessToken"]))
-    assert [(item["type"], item.get("remaining")) for item in response.json()["items"]] == [
-        ("otp", None),
-        ("recovery-authn-codes", 12),
+    assert [(item["type"], item["label"]) for item in response.json()["items"]] == [
+        ("otp", "Phone")
     ]
+
+
+async def test_recovery_codes_as_the_first_factor_can_be_undone_too(product: Client) -> None:
+    person = await product.register()
+    browser = Browser(product)
+    await browser.start(add="recovery-codes")
+    await browser.enter_password(person)
+    await browser.save_recovery_codes()
+    text = await wait_for_email(product, person, "Two-factor authentication turned on")
+    assert "/security-notices/" in text
+
+
+async def test_open_page_cannot_add_a_factor_after_the_owner_has_added_one(product: Client) -> None:
+    person = await product.register()
+    open_page = Browser(product)
+    await open_page.start(add="authenticator")
+    await open_page.enter_password(person)
+    await turn_on_second_factor(product, person)
+    await open_page.add_authenticator("Back door")
+    assert (open_page.page.status_code, "start again" in open_page.page.text) == (400, True)
 
 
 async def test_recovery_code_works_once_and_every_authenticator_signs_in(product: Client) -> None:
     person = await product.register()
-    first, codes = await turn_on_second_factor(product, person)
+    _, codes = await turn_on_second_factor(product, person)
+    await wait_for_email(product, person, "New recovery codes")
     browser = Browser(product)
-    await browser.start(add="authenticator")
-    await sign_in_with_recovery_code(browser, person, codes[0])
-    second = await browser.add_authenticator("Tablet")
-    assert claims((await browser.complete()).json()["accessToken"])["amr"] == ["otp"]
+    secrets = []
+    for code in codes[:2]:
+        await browser.start(add="authenticator")
+        await sign_in_with_recovery_code(browser, person, code)
+        secrets.append(await browser.add_authenticator(code))
+        assert claims((await browser.complete()).json()["accessToken"])["amr"] == ["otp"]
     await wait_for_email(product, person, "Second factor added")
 
     # The open browser has no single sign-on, so it must present all credentials again.
     await browser.start(add="authenticator")
     await sign_in_with_recovery_code(browser, person, codes[0])
     assert "Invalid recovery" in browser.page.text
-    for secret in (second, first):
+    for secret in secrets:
         response = await sign_in(product, person, otp=one_time_code(secret, steps_ahead=1))
         assert claims(response.raise_for_status().json()["accessToken"])["amr"] == ["otp"]
 
@@ -233,10 +253,10 @@ async def test_owner_takes_the_account_back_from_an_attacker_who_added_a_factor(
     product: Client,
 ) -> None:
     person = await product.register()
+    _, codes = await turn_on_second_factor(product, person)
     open_page = Browser(product)
     await open_page.start(add="authenticator")
-    await open_page.enter_password(person)
-    await turn_on_second_factor(product, person)
+    await sign_in_with_recovery_code(open_page, person, codes[0])
     text = await wait_for_email(product, person, "Two-factor authentication turned on")
     ((path, token),) = re.findall(r"(/security-notices/\S+)#(\w+)", text)
     (await product.users("POST", f"{path}/objection", json={"token": token})).raise_for_status()

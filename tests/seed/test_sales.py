@@ -8,7 +8,7 @@ import httpx
 import pytest
 from msgspec.structs import replace
 
-from client import eventually, local_date
+from client import PASSWORD, eventually, local_date
 from in_process.backend import Backend, running
 from servers import Servers
 from services.kit.runtime.settings import load
@@ -78,8 +78,9 @@ async def returning_order(api: Api, sessions: dict[str, Session]) -> Any:
 
 @pytest.mark.parametrize("mode", ENVIRONMENTS)
 async def test_sale_seeded_twice_creates_orders_and_return_once(
-    installation: Backend, api: Api, mode: str
+    installation: Backend, api: Api, mode: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr("services.seed.api.PASSWORD", PASSWORD)
     club = await installation.register("organization")
     organizer = Session(club.id, club.auth)
     sessions = {EVENT.organizer: organizer, **await sign_up_buyers(installation, EVENT)}

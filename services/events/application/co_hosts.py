@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from functools import partial
 
 from services.contracts.errors import ForbiddenError, InvalidError
@@ -13,7 +14,7 @@ from services.contracts.leftovers import (
     LeftoverKey,
     check_reviewed,
 )
-from services.contracts.security import NoticeKind
+from services.contracts.security import REFUND_OBJECTION_PERIOD, NoticeKind
 from services.contracts.teams import PAUSED_CO_HOST, Permission
 from services.events.application import outgoing_messages
 from services.events.application.models import Profile
@@ -50,7 +51,7 @@ class CoHosts:
             raise ForbiddenError(PAUSED_CO_HOST)
 
     async def record_invitations(
-        self, caller: Identity, event: Event, invitee_ids: Sequence[str]
+        self, caller: Identity, event: Event, invitee_ids: Sequence[str], now: datetime
     ) -> None:
         """Audit new invitations and notify the owners, in the caller's transaction."""
         for invitee_id in invitee_ids:
@@ -64,6 +65,7 @@ class CoHosts:
                 actor_id=caller.actor_id,
                 target_id=invitee_id,
                 target_label=event.title,
+                objection_deadline=now + REFUND_OBJECTION_PERIOD,
             )
 
     async def record_removal(self, caller: Identity, old: Event, co_host_id: str) -> None:
@@ -176,6 +178,14 @@ class CoHostReview:
                 self.outbox, caller, "co-host.keep", key.id, event_id=event_id
             )
             await self.co_hosts.save(event.with_inviter(caller.acting_user(), [key.id]))
+
+    async def apply_objection(self, organization_id: str, co_host_id: str) -> None:
+        """Remove a disputed co-host from all of an organization's events, in the transaction."""
+        events = [event async for event in self.user_events.iter_with_co_hosts(organization_id)]
+        for listed in events:
+            event = await self.events.get(listed.id) if co_host_id in listed.co_host_ids else None
+            if event is not None:
+                await self.co_hosts.save(event.without_co_host(co_host_id))
 
     async def reapply_revocations(self, _: Restore, report: Report) -> None:
         """Remove the co-hosts that were removed after a restore's target."""

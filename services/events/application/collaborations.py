@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from msgspec.structs import replace
 
-from services.contracts.errors import NotFoundError
+from services.contracts.errors import ConflictError, NotFoundError
 from services.events.application.co_hosts import CoHosts
 from services.events.application.ports import EventRepository, UserEvents, UserRelations
 from services.events.domain.event import Event, Status
@@ -12,7 +12,7 @@ from services.events.domain.visibility import Visibility
 from services.kit import audit
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
-from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.clock import Clock, instant_text, utc_now
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
 
 
@@ -46,6 +46,7 @@ class CollaborationUseCases:
             ForbiddenError: the caller is a service, or its inviter has left the creator's team.
             NotFoundError: there is no invitation, the event is over, cancelled or hidden, the
                 caller is hidden, or the caller or the creator has blocked the other.
+            ConflictError: the event's owners can still object to an invitation without step-up.
         """
         user_id = caller.as_user()
         blocked_ids = await self.relations.blocked_ids(user_id)
@@ -64,6 +65,9 @@ class CollaborationUseCases:
             is_open = event.status_at(self.clock()) in {Status.DRAFT, Status.PUBLISHED}
             if not is_open or event.creator_id in blocked_ids:
                 raise NotFoundError("no such invitation")
+            if event.invitations_held_until and self.clock() < event.invitations_held_until:
+                message = f"this invitation can be accepted from {instant_text(event.invitations_held_until)}"
+                raise ConflictError(message, code="invitation-held")
             await self.co_hosts.save(
                 replace(
                     event,

@@ -27,7 +27,7 @@ from services.contracts.messages import (
     Message,
 )
 from services.contracts.roles import ORGANIZATION
-from services.contracts.security import NoticeKind
+from services.contracts.security import OBJECTION_GRACE, REFUND_OBJECTION_PERIOD, NoticeKind
 from services.events.application import outgoing_messages
 from services.events.application.cancellation import EventCanceller
 from services.events.application.co_hosts import CoHosts
@@ -243,7 +243,7 @@ class EventUseCases:
                 subjects=outgoing_messages.subjects(event),
             )
             await audit.record_team_action(self.outbox, caller, "event.create", event.id)
-            await self.co_hosts.record_invitations(caller, event, event.invited_ids)
+            await self.co_hosts.record_invitations(caller, event, event.invited_ids, self.clock())
             if event.poster is not None:
                 await self.poster.finish(event.id)
             return event
@@ -313,11 +313,17 @@ class EventUseCases:
         events = [visibility.redact(event).with_current_status(now) for event in page.items]
         return Page(events, page.window, page.has_more)
 
-    async def update(self, caller: Identity, event_id: str, values: EventValues) -> None:
-        """Update an event and publish `event.updated`. A cancellation can be delayed (ADR 98).
+    async def update(
+        self, caller: Identity, event_id: str, values: EventValues, *, may_delay: bool = True
+    ) -> None:
+        """Update an event and publish `event.updated`.
+
+        Without step-up, the cancellation of an event with orders is delayed, and so are its new
+        invitations (ADR 98).
 
         Raises:
-            ForbiddenError: the event does not exist, or the caller may not make this change.
+            ForbiddenError: the event does not exist, the caller may not make this change, or the
+                change needs step-up and `may_delay` is false.
             InvalidError: the change violates a business rule.
             ConflictError: the event is hidden, and its title or location would change.
             UnavailableError: the change depends on the event's orders, and ticketing is down.
@@ -328,6 +334,13 @@ class EventUseCases:
         is_restricted = rescheduling.find_violation(current, preview, self.clock()) is not None
         is_known_unsold = is_restricted and not await self._has_orders(current)
         causes_refunds = values.status is Status.CANCELLED and await self._may_have_orders(current)
+        # A co-host reads the attendees, and keeps that access after the inviter's session ends.
+        is_exposing = not set(preview.co_host_ids) <= set(current.co_host_ids)
+        holds_invitations = (
+            is_exposing and not caller.has_stepped_up and await self._may_have_orders(current)
+        )
+        if (causes_refunds or holds_invitations) and not may_delay:
+            caller.check_step_up()
 
         async def work() -> None:
             old = await self._get_editable(caller, event_id)
@@ -350,7 +363,10 @@ class EventUseCases:
             invitee_ids = [key for key in event.invited_ids if key not in old.invited_ids]
             await self._check_invitees(event.creator_id, invitee_ids)
             event = event.with_inviter(caller.acting_user(), invitee_ids)
-            await self.co_hosts.record_invitations(caller, event, invitee_ids)
+            if holds_invitations:
+                held_until = self.clock() + REFUND_OBJECTION_PERIOD + OBJECTION_GRACE
+                event = replace(event, invitations_held_until=held_until)
+            await self.co_hosts.record_invitations(caller, event, invitee_ids, self.clock())
             for co_host_id in old.co_host_ids:
                 if co_host_id not in event.co_host_ids:
                     await self.co_hosts.record_removal(caller, old, co_host_id)

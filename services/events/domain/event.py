@@ -145,6 +145,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         changed_at: when the event was last updated.
         ongoing: whether the event is in progress. Computed on read and never stored.
         invited_ids: organizations with a pending invitation, which grants no rights.
+        invitations_held_until: no invitee can accept before this time, so that owners can object.
         inviters: who invited each collaborator and invitee. Release 0.2.0 did not record them.
         announced_date: the start before any short-notice corrections. See `rescheduling`.
         sold_date: the start before the first edit that followed an order.
@@ -182,6 +183,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     ongoing: bool = False
     invited_ids: tuple[str, ...] = ()
     inviters: tuple[Inviter, ...] = ()
+    invitations_held_until: datetime | None = None
     announced_date: datetime | None = None
     sold_date: datetime | None = None
     sold_end_date: datetime | None = None

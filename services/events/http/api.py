@@ -186,7 +186,7 @@ PARAMETERS: Parameters = {
         format="name",
     ),
     "immediate": described(
-        "Without a step-up token, fail with `step-up-required` instead of delaying the refunds.",
+        "Without a step-up token, fail with `step-up-required` instead of delaying the effect.",
         example=False,
         type="boolean",
     ),

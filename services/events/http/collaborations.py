@@ -64,7 +64,7 @@ class CollaborationController(Controller):
     @put(
         "/{event_id:str}/collaboration",
         status_code=204,
-        responses=documented(401, 403, 404, 503),
+        responses=documented(401, 403, 404, 503, codes={409: ["invitation-held"]}),
         summary="Accept an invitation",
         opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="acceptInvitation",

@@ -168,7 +168,9 @@ class EventController(Controller):
         "/{event_id:str}",
         security=BEARER,
         responses=documented(
-            401, 403, 503, codes={400: ["event-has-orders"], 409: ["event-hidden"]}
+            401,
+            503,
+            codes={400: ["event-has-orders"], 403: ["step-up-required"], 409: ["event-hidden"]},
         ),
         summary="Update an event",
         opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND),
@@ -181,15 +183,17 @@ class EventController(Controller):
         data: JSONBody[EventInput],
         caller: Caller,
         events: NamedDependency[EventUseCases],
+        *,
+        immediate: FromQuery[bool] = False,
     ) -> Confirmation:
         """Replace an event.
 
         Omitted tags and an omitted date are removed. Other omitted fields are kept: use `clear` to
         remove them. Without `endDate`, the event keeps its duration. The time zone is kept unless
         the request has a time zone or a location. A cancellation can be delayed, as in
-        `deleteEvent`.
+        `deleteEvent`. Without step-up, an event with orders also holds new invitations for a day.
         """
-        await events.update(caller, event_id, schemas.event_values(data))
+        await events.update(caller, event_id, schemas.event_values(data), may_delay=not immediate)
         return Confirmation("Event updated successfully")
 
     @delete(

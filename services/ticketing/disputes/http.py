@@ -15,6 +15,7 @@ from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
+from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.domain.orders import Dispute, Order
 from services.ticketing.core.http.money_schemas import MoneyView, money
 from services.ticketing.core.http.parameters import Number
@@ -120,16 +121,21 @@ class DisputeController(Controller):
 
     @get(
         "/orders/{order_id:str}/disputes",
-        responses=documented(401, 403, 404, 503),
+        responses=documented(401, 404, 503, codes={403: ["step-up-required"]}),
         summary="Get the disputes of an order",
         operation_id="getOrderDisputes",
         opt=READ,
     )
     async def get_order(
-        self, order_id: FromPath[str], caller: Caller, disputes: Disputes
+        self,
+        order_id: FromPath[str],
+        caller: Caller,
+        disputes: Disputes,
+        bulk_guard: NamedDependency[BulkGuard],
     ) -> DisputedOrderView:
         """Return the order's disputes, and the evidence that the platform proposes."""
         order, evidence = await disputes.get(caller, order_id)
+        await bulk_guard.count_rows(caller, 1)
         return _view(order, evidence, disputes.clock())
 
     @post(

@@ -64,9 +64,12 @@ NESTED = {
 # Mapper fields that do not belong in its `config` object.
 NOT_SETTINGS = ("protocolMapper", "path")
 # A user can request any enabled action. These would change an account without notifying services.
-BYPASSING_ACTIONS = ("UPDATE_EMAIL", "delete_account", "delete_credential")
-# After a user's first authenticator, Keycloak also shows a set of recovery codes.
-WITH_RECOVERY_CODES = {"add-recovery-codes": "true"}
+BYPASSING_ACTIONS = (
+    "UPDATE_EMAIL",
+    "delete_account",
+    "delete_credential",
+    "webauthn-register-passwordless",
+)
 AS_IN_SECRET = "as in its Secret"  # noqa: S105 - A placeholder, not a password.
 
 
@@ -89,7 +92,6 @@ def desired(spec: Identity) -> Objects:
     objects["required-action", "CONFIGURE_TOTP"] = {
         "enabled": True,
         "defaultAction": spec.realm.otp_required,
-        "config": WITH_RECOVERY_CODES,
     }
     objects |= {
         ("required-action", alias): {"enabled": False, "defaultAction": False}

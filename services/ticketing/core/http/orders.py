@@ -8,6 +8,7 @@ from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.teams import team_permission
+from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.application.orders import OrderUseCases
 from services.ticketing.core.http import schemas
 from services.ticketing.core.http.schemas import OrderView
@@ -25,12 +26,21 @@ class OrderController(Controller):
 
     @get(
         "/",
-        responses=documented(401, 403, 404, 503),
+        responses=documented(401, 404, 503, codes={403: ["step-up-required"]}),
         summary="Get an order",
         opt=team_permission(Permission.READ_ORDERS, checks_event=True),
         operation_id="getOrder",
         legacy=True,
     )
-    async def order(self, order_id: FromPath[str], caller: Caller, orders: Orders) -> OrderView:
+    async def order(
+        self,
+        order_id: FromPath[str],
+        caller: Caller,
+        orders: Orders,
+        bulk_guard: NamedDependency[BulkGuard],
+    ) -> OrderView:
         """Return an order to its buyer or to the event's creator."""
-        return schemas.order_view(await orders.get(caller, order_id), caller.acting_user())
+        details = await orders.get(caller, order_id)
+        if not caller.is_account(details.order.user_id):
+            await bulk_guard.count_rows(caller, 1)
+        return schemas.order_view(details, caller.acting_user())

@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping
 import msgspec
 from pymongo import DESCENDING
 
-from services.contracts.folding import matches_words
+from services.contracts.folding import is_same_name, matches_words
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.core.domain import order_numbers, ticket_codes
@@ -54,6 +54,8 @@ class MongoOrganizerOrders:
         criteria: OrderCriteria,
         after: Position | None,
         limit: int,
+        *,
+        needs_whole_name: bool = False,
     ) -> OrderResults:
         """Return a page of the matching orders of these events, newest first."""
         conditions = [{"eventId": {"$in": list(event_ids)}}, STATES[criteria.state]]
@@ -76,7 +78,7 @@ class MongoOrganizerOrders:
             async for row in rows:
                 buyer = msgspec.convert(row["buyer"][0], User) if row["buyer"] else User()
                 details = OrderDetails(from_document(row, Order), buyer)
-                if not name or _has_name(details, name):
+                if not name or _has_name(details, name, is_whole=needs_whole_name):
                     if len(items) == limit:
                         return OrderResults(items, after)
                     items.append(details)
@@ -93,7 +95,8 @@ def _older_than(position: Position) -> Document:
     }
 
 
-def _has_name(details: OrderDetails, query: str) -> bool:
+def _has_name(details: OrderDetails, query: str, *, is_whole: bool) -> bool:
     order, buyer = details
     names = {buyer.name, buyer.username, *(ticket.attendee_name for ticket in order.tickets)}
-    return any(matches_words(query, name) for name in names)
+    matches = is_same_name if is_whole else matches_words
+    return any(matches(query, name) for name in names)

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from msgspec.structs import replace
 
+from services.contracts.folding import is_same_name
 from services.kit.audit import ReadAudit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
@@ -68,6 +69,9 @@ class SalesUseCases:
         else:
             attendees, total = await self.sales_queries.attendees(event_id, window)
         if self.door_access.hides_names(event):
+            if name.strip():  # Partial matches would reveal the names letter by letter.
+                attendees = [found for found in attendees if _may_find(found, name)]
+                total = len(attendees)
             attendees = [_without_name(attendee) for attendee in attendees]
         return attendees, total
 
@@ -83,6 +87,11 @@ class SalesUseCases:
         caller.check_step_up()
         await self.read_audit.record_export(caller, "event.export-attendees", event_id)
         return self.sales_queries.iter_attendees(event_id)
+
+
+def _may_find(attendee: Attendee, query: str) -> bool:
+    order, ticket = attendee
+    return order.guest is not None or is_same_name(query, ticket.attendee_name)
 
 
 def _without_name(attendee: Attendee) -> Attendee:

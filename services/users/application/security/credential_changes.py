@@ -23,10 +23,6 @@ RETENTION: Final = timedelta(days=3)
 OVERLAP: Final = timedelta(minutes=2)
 # The poller is woken before Keycloak receives a form. The delay also bounds the rate of polls.
 DELAY_SECONDS: Final = 1.0
-KINDS: Final = {
-    "password": NoticeKind.PASSWORD_CHANGED,
-    RECOVERY_CODES: NoticeKind.RECOVERY_CODES_CREATED,
-}
 
 log = logs.get(__name__)
 
@@ -71,19 +67,25 @@ class CredentialChanges:
         record = await self._accounts.find_by_subject(change.subject)
         if record is None:
             return
-        if change.type != RECOVERY_CODES:
+        notice = await self._notice(change, record.user_id)
+        if notice.kind != NoticeKind.RECOVERY_CODES_CREATED:
             until = int(change.occurred_at.timestamp())
             await self._accounts.revoke_sessions(change.subject, keep=change.session, until=until)
-        await self._notices.receive(await self._notice(change, record.user_id), change.id)
+        await self._notices.receive(notice, change.id)
         security_log.event("credential changed", account_id=record.user_id, type=change.type)
 
     async def _notice(self, change: CredentialChange, user_id: str) -> SecurityNoticeRequested:
-        """Return the notice. A first factor needs only the password, so it can be disputed."""
-        if change.type in KINDS:
-            return SecurityNoticeRequested(kind=KINDS[change.type], account_id=user_id)
+        """Return the notice. A first factor needs only the password, so it can be disputed.
+
+        Recovery codes count too: Keycloak demands them even if the account has no other factor.
+        """
+        if change.type == "password":
+            return SecurityNoticeRequested(kind=NoticeKind.PASSWORD_CHANGED, account_id=user_id)
         factors = await self._accounts.second_factors(change.subject)
         if sum(factor.created_at <= change.occurred_at for factor in factors) > 1:
-            return SecurityNoticeRequested(kind=NoticeKind.SECOND_FACTOR_ADDED, account_id=user_id)
+            is_codes = change.type == RECOVERY_CODES
+            kind = NoticeKind.RECOVERY_CODES_CREATED if is_codes else NoticeKind.SECOND_FACTOR_ADDED
+            return SecurityNoticeRequested(kind=kind, account_id=user_id)
         return SecurityNoticeRequested(
             kind=NoticeKind.TWO_FACTOR_ENABLED,
             account_id=user_id,

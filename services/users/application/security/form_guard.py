@@ -55,13 +55,14 @@ class FormGuard:
         for account in form.accounts:
             await self.throttle.count_as_failure(account, ip_address)
 
-    async def check_password_unchanged(self, tab_id: str) -> None:
-        """Stop a tab that got past a password which has since been replaced.
+    async def check_credentials_unchanged(self, tab_id: str) -> None:
+        """Stop a tab that authenticated before the account's newest password or second factor.
 
-        Keycloak would let an attacker who keeps such a page open set a new credential.
+        Keycloak would let an attacker who keeps such a page open set a new credential. Each tab
+        can therefore set only one.
 
         Raises:
-            InvalidError: the password of an account that the tab has named was changed or removed.
+            InvalidError: an account that the tab has named has a newer credential, or no password.
             UnavailableError: Keycloak is unreachable.
         """
         form = await self.records.form(tab_id)
@@ -69,8 +70,12 @@ class FormGuard:
             return
         for user_id in await self.users.get_many(form.accounts):
             record = await self.accounts.find_by_user_id(user_id)
-            changed_at = await self.accounts.password_changed_at(record.subject) if record else 0
-            if not 0 < changed_at <= form.started_at.timestamp():
+            if record is None:
+                raise _start_again()
+            changed_at = await self.accounts.password_changed_at(record.subject)
+            factors = await self.accounts.second_factors(record.subject)
+            has_newer_factor = any(factor.created_at > form.started_at for factor in factors)
+            if has_newer_factor or not 0 < changed_at <= form.started_at.timestamp():
                 raise _start_again()
 
     async def _account(self, typed_name: str) -> str:

@@ -41,7 +41,7 @@ async def guard_sign_in_form(
     body = await request.body()
     try:
         tab_id = _tab_id(uri.query) if uri.query or body else ""
-        await form_guard.check_password_unchanged(tab_id)
+        await form_guard.check_credentials_unchanged(tab_id)
         if uri.path.endswith("/required-action"):
             # These forms set a new credential, for a user who is already authenticated.
             credential_changes.poller.wake()

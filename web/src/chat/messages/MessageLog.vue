@@ -106,7 +106,7 @@ onUnmounted(() => observer?.disconnect());
       <div class="days">
         <div ref="top"><LoadMoreButton :list="{ ...older, loadNextPage }" /></div>
         <p v-if="!days.length" class="quiet first">
-          {{ t("chat.conversationStart", { name: partner.name }) }}
+          {{ t("chat.conversationStart", { name: partner.name || t("chat.deletedAccount") }) }}
         </p>
         <section v-for="group in days" :key="group.day" :aria-label="formatChatDay(group.day)">
           <h3>

@@ -30,8 +30,8 @@ const { mutate: object, isLoading } = useMutation({
 <template>
   <div class="page narrow stack">
     <QueryResult v-slot="{ data }" :query="notice" page>
-      <PageTitle :title="data.subject" />
-      <p>{{ data.body }}</p>
+      <PageTitle :title="data.objectedAt ? t('security.objectedTitle') : data.subject" />
+      <p :class="{ quiet: data.objectedAt }">{{ data.body }}</p>
       <template v-if="data.objectedAt">
         <p class="notice good" role="status">
           {{ t("security.objected", { time: formatDateTime(data.objectedAt) }) }}

@@ -59,7 +59,7 @@ const { mutate, isLoading } = useMutation({
         <legend class="strong">{{ t("leftovers.choose") }}</legend>
         <p class="quiet small">{{ t("leftovers.hint") }}</p>
         <div v-for="item in data.items" :key="leftoverKey(item)" class="item">
-          <label>
+          <label class="row small">
             <input
               type="checkbox"
               :checked="isSelected(item)"
@@ -98,6 +98,10 @@ const { mutate, isLoading } = useMutation({
 </template>
 
 <style scoped>
+.item label {
+  flex-wrap: nowrap;
+}
+
 .item {
   padding-block-start: 0.5rem;
   border-block-start: 1px solid var(--line);

@@ -55,7 +55,8 @@ async function isUntouched(event: Event, form: Form): Promise<boolean> {
 
 /** Updates an event from the form. Unchanged times keep their stored value, including seconds. */
 export function updateEvent(stored: Event, form: Form, status: string) {
-  const params = { path: { event_id: stored.eventId } };
+  // With `immediate`, a new co-host of an event with orders prompts for the password.
+  const params = { path: { event_id: stored.eventId }, query: { immediate: true } };
   const isMoved = !isEqual(form.when, toSchedule(stored, form.when.timeZone));
   const time = isMoved ? {} : { date: stored.date ?? null, endDate: stored.endDate ?? null };
   // The form shows a default time zone for an event without one. Do not save it unintentionally.
