@@ -30,6 +30,7 @@ class NoticeKind(StrEnum):
     UNVERIFIED_EMAIL_CHANGED = "unverified-email-changed"
     EMAIL_CHANGE_UNDONE = "email-change-undone"
     DELETION_SCHEDULED = "deletion-scheduled"
+    ACCOUNT_DELETED = "account-deleted"
     ORGANIZATION_DELETED = "organization-deleted"
     CO_HOST_INVITED = "co-host-invited"
     MEMBER_LEFT = "member-left"

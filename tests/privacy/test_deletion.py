@@ -84,6 +84,11 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     async def no_traces_left() -> bool:
         return not await _remaining_traces(product, populated)
 
+    async def is_emailed() -> bool:
+        mails = await product.mails(populated.person.email)
+        return any("account was deleted" in mail["subject"] for mail in mails)
+
+    await eventually(is_emailed)
     await eventually(no_traces_left, seconds=30, every=1.0)
     login = {"username": populated.person.username, "password": PASSWORD}
     assert (await product.users("POST", "/login", json=login)).status_code == 401

@@ -65,8 +65,9 @@ class CollaborationUseCases:
             is_open = event.status_at(self.clock()) in {Status.DRAFT, Status.PUBLISHED}
             if not is_open or event.creator_id in blocked_ids:
                 raise NotFoundError("no such invitation")
-            if event.invitations_held_until and self.clock() < event.invitations_held_until:
-                message = f"this invitation can be accepted from {instant_text(event.invitations_held_until)}"
+            held_until = event.invitations_held_until
+            if held_until and self.clock() < held_until:
+                message = f"this invitation can be accepted from {instant_text(held_until)}"
                 raise ConflictError(message, code="invitation-held")
             await self.co_hosts.save(
                 replace(

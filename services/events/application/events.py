@@ -7,6 +7,7 @@ import uuid
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from datetime import datetime
 from functools import cached_property, partial
 
 import msgspec
@@ -334,12 +335,8 @@ class EventUseCases:
         is_restricted = rescheduling.find_violation(current, preview, self.clock()) is not None
         is_known_unsold = is_restricted and not await self._has_orders(current)
         causes_refunds = values.status is Status.CANCELLED and await self._may_have_orders(current)
-        # A co-host reads the attendees, and keeps that access after the inviter's session ends.
-        is_exposing = not set(preview.co_host_ids) <= set(current.co_host_ids)
-        holds_invitations = (
-            is_exposing and not caller.has_stepped_up and await self._may_have_orders(current)
-        )
-        if (causes_refunds or holds_invitations) and not may_delay:
+        held_until = await self._invitation_hold(caller, current, preview)
+        if (causes_refunds or held_until) and not may_delay:
             caller.check_step_up()
 
         async def work() -> None:
@@ -363,9 +360,7 @@ class EventUseCases:
             invitee_ids = [key for key in event.invited_ids if key not in old.invited_ids]
             await self._check_invitees(event.creator_id, invitee_ids)
             event = event.with_inviter(caller.acting_user(), invitee_ids)
-            if holds_invitations:
-                held_until = self.clock() + REFUND_OBJECTION_PERIOD + OBJECTION_GRACE
-                event = replace(event, invitations_held_until=held_until)
+            event = replace(event, invitations_held_until=held_until or old.invitations_held_until)
             await self.co_hosts.record_invitations(caller, event, invitee_ids, self.clock())
             for co_host_id in old.co_host_ids:
                 if co_host_id not in event.co_host_ids:
@@ -388,6 +383,16 @@ class EventUseCases:
             # Do not wait for media to handle `event.published`: the poster must be visible now.
             with suppress(UnavailableError):
                 await self.poster_access.make_public(event_id)
+
+    async def _invitation_hold(self, caller: Identity, old: Event, new: Event) -> datetime | None:
+        """Return until when new invitees must wait, or None.
+
+        A co-host reads the attendees, and keeps that access after the inviter's session ends.
+        """
+        is_harmless = caller.has_stepped_up or set(new.co_host_ids) <= set(old.co_host_ids)
+        if is_harmless or not await self._may_have_orders(old):
+            return None
+        return self.clock() + REFUND_OBJECTION_PERIOD + OBJECTION_GRACE
 
     def _edited(self, caller: Identity, stored: Event, values: EventValues) -> Event:
         visibility = self._visibility()

@@ -19,6 +19,7 @@ NOTICE_INDEXES: Indexes = {
     COLLECTION: [
         IndexModel("recipientIds"),
         IndexModel("targetId"),
+        IndexModel("expiresAt", expireAfterSeconds=0),
         IndexModel("createdAt", expireAfterSeconds=int(RETENTION.total_seconds())),
     ]
 }
@@ -43,6 +44,10 @@ class MongoSecurityNotices:
         """Return a notice, or ``None``."""
         row = await self._rows.find_one({"_id": notice_id}, session=mongo.session())
         return from_document(row, SecurityNotice) if row else None
+
+    async def remove(self, notice_id: str) -> None:
+        """Delete a notice, if it exists."""
+        await self._rows.delete_one({"_id": notice_id}, session=mongo.session())
 
     async def set_objected(self, notice_id: str, objected_at: datetime) -> None:
         """Record the time of the first objection."""

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.messages import SecurityNoticeRequested
+from services.contracts.roles import ORGANIZATION
 from services.contracts.security import OBJECTION_GRACE, NoticeKind
 from services.contracts.teams import TeamRole
 from services.kit.identity.verifier import Identity
@@ -125,7 +126,7 @@ class DeletionRequests:
         return user_id is not None
 
     async def _delete(self, user_id: str, subject: str = "") -> str:
-        """Notify the owners and delete the profile. Return the ID of the receipt."""
+        """Notify an organization and its owners, and delete the profile. Return the receipt ID."""
         user = await self.users.get(user_id)
         for member in await self.teams.members(user_id):
             if user is not None and member.access.role == TeamRole.OWNER:
@@ -136,6 +137,8 @@ class DeletionRequests:
                     target_label=user.profile.name,
                 )
                 await self.notices.create(notice, uuid.uuid4().hex)
+        if user is not None and user.role == ORGANIZATION:
+            await self.notices.create_for_deleted(user, uuid.uuid4().hex)
         return await self.profile_deletion.delete_profile(user_id, subject)
 
     async def _remove_sign_in(self, user_id: str, subject: str = "") -> None:

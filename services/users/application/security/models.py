@@ -28,6 +28,8 @@ class SecurityNotice(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         recipient_ids: The recipients at the time of the change. An attacker who then removes the
             owners from the team cannot stop them from objecting.
         email: Replaces the account's current address, such as with the previous one.
+        language: The language of a deleted account.
+        expires_at: Shortens the notice's retention.
     """
 
     id: str
@@ -39,6 +41,8 @@ class SecurityNotice(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     target_id: str | None = None
     target_label: str | None = None
     email: str | None = None
+    language: str | None = None
+    expires_at: datetime | None = None
     objection_deadline: datetime | None = None
     objected_at: datetime | None = None
 

@@ -3,6 +3,7 @@
 import hmac
 from collections.abc import AsyncIterator, Mapping
 from dataclasses import dataclass
+from datetime import timedelta
 from functools import partial
 from pathlib import Path
 from typing import Final
@@ -12,6 +13,7 @@ from prometheus_client import Counter
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.languages import first_language
 from services.contracts.messages import (
+    DELETED_USER_ID,
     ActionAudited,
     NoticeCreated,
     SecurityNoticeObjected,
@@ -33,11 +35,13 @@ from services.users.application.moderation.digests import Digests
 from services.users.application.moderation.statements import contact_paragraphs, time_text
 from services.users.application.ports import Accounts, EmailChangeStore, NoticeStore, Teams, Users
 from services.users.application.security.models import SecurityNotice
+from services.users.domain import User
 
 TEXTS: Final = Catalog(Path(__file__).with_name("languages"))
 # The ID of an email is `security:<notice ID>:<recipient's user ID>`. A copy to an earlier
 # address of the recipient also has `:<ID of the change of address>`.
 EMAIL_PREFIX: Final = "security"
+DELETED_ADDRESS_RETENTION: Final = timedelta(days=1)
 NO_NOTICE: Final = "no such notice"
 # The target of these notices is a team member, who is also a recipient.
 ABOUT_MEMBER: Final = (NoticeKind.TEAM_ROLE_GRANTED, NoticeKind.OWNER_REMOVED)
@@ -123,6 +127,38 @@ class SecurityNotices:
                 await self.outbox.append(created, key=email_id, version=1)
         NOTICES.labels("created").inc()
 
+    async def create_for_deleted(self, user: User, notice_id: str) -> None:
+        """Request an email to an organization that the current transaction deletes.
+
+        The notice holds only the address and the language, and only until its email is composed.
+        """
+        notice = SecurityNotice(
+            id=notice_id,
+            kind=NoticeKind.ACCOUNT_DELETED,
+            account_id=DELETED_USER_ID,
+            recipient_ids=(),
+            created_at=self.clock(),
+            email=user.account.email,
+            language=user.account.language,
+            expires_at=self.clock() + DELETED_ADDRESS_RETENTION,
+        )
+        await self.store.insert(notice)
+        email_id = f"{EMAIL_PREFIX}:{notice_id}:{DELETED_USER_ID}"
+        await self.outbox.append(NoticeCreated(notice_id=email_id), key=email_id, version=1)
+
+    async def _compose_for_deleted(self, notice: SecurityNotice) -> NoticeEmail:
+        await self.store.remove(notice.id)
+        language = first_language(notice.language or "")
+        text = await self._describe(notice, language)
+        return NoticeEmail(
+            email=notice.email or "",
+            language=language,
+            subject=text.subject,
+            paragraphs=[text.body, *contact_paragraphs(language, self.contact_email)],
+            link_path="/help",
+            link_label=TEXTS.translate(language, "link.help"),
+        )
+
     async def _email_ids(self, notice: SecurityNotice, user_id: str) -> list[str]:
         """Return the IDs of a recipient's email, and of a copy for each address that can undo.
 
@@ -142,6 +178,8 @@ class SecurityNotices:
             UnavailableError: Keycloak is unreachable.
         """
         notice = await self.store.get(notice_id)
+        if notice is not None and notice.kind == NoticeKind.ACCOUNT_DELETED:
+            return await self._compose_for_deleted(notice)
         if notice is None or user_id not in notice.recipient_ids:
             raise NotFoundError(NO_NOTICE)
         contact = await self.contacts.get(user_id)
