@@ -348,13 +348,14 @@ async def test_faulty_peer_response_fails_export(
 
 
 async def test_export_with_unreachable_service_returns_503_naming_it(
-    builder: Builder, populated: PopulatedAccount
+    product: Client, builder: Builder, populated: PopulatedAccount
 ) -> None:
+    headers = await product.stepped_up(populated.person)
     service = builder.service(events="http://127.0.0.1:1")
     transport = httpx.ASGITransport(app=cast("Any", service.app))
     async with httpx.AsyncClient(transport=transport, base_url="http://users") as client:
         path = f"/{populated.person.id}/export"
-        response = await client.get(path, headers=populated.person.auth)
+        response = await client.get(path, headers=headers)
     assert response.status_code == 503
     assert response.headers["content-type"] == "application/problem+json"
     assert response.headers["retry-after"]

@@ -261,7 +261,11 @@ async def test_recovery_delivers_lost_messages_matches_accounts_and_reapplies_er
         for text in (*backup.populated.texts, *seller_texts)
         if text in repr(rows)
     }
-    assert remaining == {("outbox", erased_id), *(("receipts", text) for text in seller_texts)}
+    assert remaining == {
+        *((name, erased_id) for name in ("outbox", "audit_log", "retained_messages")),
+        ("retained_messages", backup.populated.chat_text),
+        *(("receipts", text) for text in seller_texts),
+    }
 
 
 async def test_recovery_lists_what_it_cannot_repair_and_stays_fenced_on_wrong_stock(
