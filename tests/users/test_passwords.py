@@ -94,6 +94,7 @@ async def test_only_one_of_two_concurrent_password_changes_succeeds(
 @pytest.mark.parametrize("end", ["new password", "sign-out"])
 async def test_token_of_revoked_session_cannot_export_or_delete(product: Client, end: str) -> None:
     person = await product.register()
+    headers = await product.stepped_up(person)
     if end == "sign-out":
         await product.users("POST", "/logout", json={"refreshToken": person.refresh})
     else:
@@ -101,7 +102,7 @@ async def test_token_of_revoked_session_cannot_export_or_delete(product: Client,
         owner = dataclasses.replace(person, access=other["accessToken"])
         assert await change(product, owner, PASSWORD, NEW_PASSWORD) == 204
     for method, path in (("GET", "/export"), ("DELETE", "")):
-        response = await product.users(method, f"/{person.id}{path}", headers=person.auth)
+        response = await product.users(method, f"/{person.id}{path}", headers=headers)
         assert response.status_code == 401, response.text
     assert (await product.users("GET", f"/{person.id}")).status_code == 200
 

@@ -174,6 +174,7 @@ test(
         /Event cancelled.*Fraud.*marta\.admin/,
         /Case decided.*Fraud.*marta\.admin/,
         /Report received/,
+        /Event created/,
       ]);
     });
 
