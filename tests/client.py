@@ -69,7 +69,8 @@ class StepUpAuth(httpx.Auth):
     async def async_auth_flow(
         self, request: httpx.Request
     ) -> AsyncGenerator[httpx.Request, httpx.Response]:
-        if STEP_UP_HEADER in request.headers or "Authorization" not in request.headers:
+        authorization = request.headers.get("Authorization", "")
+        if STEP_UP_HEADER in request.headers or not authorization or not authorization.isascii():
             yield request
             return
         if not self._needs_token(request):
@@ -82,7 +83,7 @@ class StepUpAuth(httpx.Auth):
             "POST",
             f"{self._users_url()}/step-up",
             json={"password": PASSWORD},
-            headers={"Authorization": request.headers["Authorization"], **random_ip_header()},
+            headers={"Authorization": authorization, **random_ip_header()},
             extensions=request.extensions,
         )
         if confirmation.is_success:

@@ -48,7 +48,8 @@ class Browser:
             return await self.send("GET", response.headers["location"])
         return response
 
-    async def start(self, **body: str) -> httpx.Response:
+    async def start(self, **fields: str) -> httpx.Response:
+        body = {"language": "en", **fields}
         response = await self.send("POST", "/api/users/session/authorization", json=body)
         return await self.send("GET", response.raise_for_status().json()["url"])
 

@@ -6,7 +6,7 @@ import msgspec
 from litestar.datastructures import UploadFile
 from msgspec import Meta
 
-from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
+from services.contracts.languages import LANGUAGES
 from services.contracts.messages import RetainedData
 from services.kit.http.schemas import Input, PageView, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
@@ -157,7 +157,7 @@ class LoginRequest(Input, frozen=True):
 class AuthorizationRequest(Input, frozen=True):
     """Options of a sign-in on Keycloak's page."""
 
-    language: Annotated[str, LANGUAGE] = DEFAULT_LANGUAGE
+    language: Annotated[str, LANGUAGE]
     username: Annotated[
         str, about("The name to fill in.", "alice95"), Meta(max_length=MAX_NAME)
     ] = ""
