@@ -37,7 +37,7 @@ _DIGITS: Final = str.maketrans("01345679", "oieasgtg")
 _READINGS: Final[tuple[Mapping[int, int | str], ...]] = (
     {},
     _DIGITS,
-    _DIGITS | str.maketrans({"2": "to"}),
+    {**_DIGITS, ord("2"): "to"},
     _DIGITS | str.maketrans("!|@$+", "iiast"),
 )
 

@@ -86,7 +86,7 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
 
     async def is_emailed() -> bool:
         mails = await product.mails(populated.person.email)
-        return any("account was deleted" in mail["subject"] for mail in mails)
+        return any("account della tua organizzazione" in mail["subject"] for mail in mails)
 
     await eventually(is_emailed)
     await eventually(no_traces_left, seconds=30, every=1.0)
