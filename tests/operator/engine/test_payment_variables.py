@@ -27,7 +27,6 @@ def test_settlement_settings_reach_only_ticketing() -> None:
     assert settlement_variables(payments) == {
         "PAYOUT_MODE": "connect",
         "PAYOUT_DELAY_DAYS": "0",
-        "PAYOUT_OBJECTION_HOURS": "0",
         "PAYOUT_REQUIRE_SECOND_FACTOR": "false",
         "PLATFORM_FEE_PERCENT": "2.5",
         "PLATFORM_FEE_FIXED": "EUR=0.37,USD=0.37",
