@@ -30,7 +30,7 @@ class LeftoverKey(msgspec.Struct, frozen=True, kw_only=True):
 
     Args:
         id: The ID of a co-host, device, promoter, promo code or batch. For guests, of the event.
-        added_by: The user who answers for the records, or None if they predate that field.
+        added_by: The user responsible for the records, or None if they predate that field.
     """
 
     kind: LeftoverKind

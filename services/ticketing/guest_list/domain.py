@@ -164,7 +164,7 @@ def edited(order: Order, name: str, quantity: int, valid_until: datetime | None)
 
 
 def attributed_to(order: Order, user_id: str) -> Order:
-    """Return a copy of an order with the user who answers for it."""
+    """Return a copy of an order with the user responsible for it."""
     return replace(order, guest=order.guest and replace(order.guest, added_by=user_id))
 
 

@@ -6,7 +6,7 @@ from services.ticketing.door.domain.devices import Device
 
 
 def device_entry(device: Device, event: Event, action: str, target_id: str) -> ActionAudited:
-    """Return an entry whose actor is the user who answers for the device."""
+    """Return an entry whose actor is the user responsible for the device."""
     is_co_host = device.organization_id != event.creator_id
     return ActionAudited(
         actor_id=device.responsible_id,

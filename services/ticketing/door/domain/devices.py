@@ -57,7 +57,7 @@ class Device(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
 
     @property
     def responsible_id(self) -> str:
-        """The user who answers for the device: a team member, or the organization's account."""
+        """The user responsible for the device: a team member, or the organization's account."""
         return self.added_by or self.organization_id
 
     def status(self, now: datetime, closes_at: int) -> DeviceStatus:

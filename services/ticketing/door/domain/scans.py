@@ -48,7 +48,7 @@ class Scan(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
         at: the corrected time of the scan.
         device_id: the device, or None for a check-in by an account.
         actor_id: the team member or co-host who checked the ticket in or undid it, until they are
-            erased. For an override, the user who answers for the device.
+            erased. For an override, the user responsible for the device.
         override_by: the name that the person who overrode a verdict entered on the device.
         undoes: the IDs of the scans that an undo cancels.
         count: the number of walk-ins.

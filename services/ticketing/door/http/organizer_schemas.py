@@ -275,7 +275,7 @@ class DoorLoggedScan(View, frozen=True, kw_only=True):
     device_id: Annotated[str | None, about("Absent for a check-in by an account.")] = None
     actor_id: Annotated[
         str | None,
-        about("ID of the member or co-host who made it, or who answers for an override's device."),
+        about("ID of the acting member or co-host, or the user responsible for the device."),
     ] = None
     device_name: Annotated[str | None, about("Name of the device.")] = None
     gate_id: Annotated[str | None, about("ID of the gate.")] = None

@@ -47,7 +47,7 @@ class SecurityNotice(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     objected_at: datetime | None = None
 
     def may_object(self, user_id: str) -> bool:
-        """Return whether a recipient gets a link to object.
+        """Return whether a recipient gets an objection link.
 
         Only the old address can undo a change of address. If an owner could, the account might
         return to a mailbox that no longer exists. Likewise, no owner can remove the account's
