@@ -4,7 +4,7 @@ import json
 import uuid
 from urllib.parse import urlsplit
 
-from client import picture
+from client import eventually, picture
 from scene import Call, RouteCase, Scene, json_request, request
 
 
@@ -55,10 +55,18 @@ async def _leftovers(scene: Scene, route_case: RouteCase) -> Call:
 
 @request("events POST /organizations/{organization_id}/leftovers/decisions")
 async def _decide_leftover(scene: Scene, route_case: RouteCase) -> Call:
-    # The scene's collaborator must stay, so this request removes another organization.
+    # The scene's organizations are shared with other requests, in which the owner blocks one.
     invitee_id = scene.users["organization"].id
     if route_case.allowed:
-        await scene.client.create_event(scene.owner, status="DRAFT", collaboratorIds=[invitee_id])
+        invitee_id = (await scene.client.register("organization")).id
+
+        async def is_invited() -> bool:
+            response = await scene.client.post_event(
+                scene.owner, status="DRAFT", collaboratorIds=[invitee_id]
+            )
+            return response.status_code == 201
+
+        await eventually(is_invited)
     item = {"kind": "co-host", "id": invitee_id, "addedBy": scene.owner.id, "count": 1}
     path = route_case.path.format(organization_id=scene.owner.id)
     return Call(path, {"json": {**item, "action": "revoke"}})
