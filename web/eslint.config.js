@@ -57,6 +57,17 @@ export default typescript.config(
     },
   },
   {
+    files: ["src/**"],
+    ignores: ["src/kit/storage.ts"],
+    rules: {
+      "no-restricted-globals": [
+        "error",
+        { name: "localStorage", message: "It can be blocked. Use deviceStorage." },
+        { name: "sessionStorage", message: "It can be blocked. Use tabStorage." },
+      ],
+    },
+  },
+  {
     files: ["src/api/**", "src/kit/**"],
     rules: {
       // `no-restricted-imports` does not check dynamic imports, import types or glob imports.

@@ -5,6 +5,7 @@ import { networkLimitCount } from "@/api/client";
 import { configureApi } from "@/api/context";
 import App from "@/App.vue";
 import { t } from "@/kit/language";
+import { tabStorage } from "@/kit/storage";
 import { showToast } from "@/kit/toasts";
 import "@/kit/theme";
 import { showSaveError } from "@/moderation/errors";
@@ -29,14 +30,15 @@ router.onError(async (_error, to) => {
     () => true,
     () => false,
   );
-  const lastReloadAt = Number(sessionStorage.getItem("reloaded"));
-  if (!isServerReachable || Date.now() - lastReloadAt < 60_000) {
+  const lastReloadAt = Number(tabStorage.getItem("reloaded"));
+  const isMounted = router.currentRoute.value.matched.length > 0;
+  // Without storage, a first page that always fails would reload forever.
+  const mayLoop = Date.now() - lastReloadAt < 60_000 || !(isMounted || tabStorage.isAvailable);
+  if (!isServerReachable || mayLoop) {
     const message = t(isServerReachable ? "problem.generic" : "problem.offlineRetry");
-    return router.currentRoute.value.matched.length
-      ? showToast(message, "bad")
-      : showFatalError(message);
+    return isMounted ? showToast(message, "bad") : showFatalError(message);
   }
-  sessionStorage.setItem("reloaded", String(Date.now()));
+  tabStorage.setItem("reloaded", String(Date.now()));
   location.assign(to.fullPath);
 });
 

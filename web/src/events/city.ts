@@ -1,14 +1,15 @@
 /** The city that the visitor is browsing, stored in localStorage. */
 import { ref, watch } from "vue";
+import { deviceStorage } from "@/kit/storage";
 
 const STORAGE_KEY = "city";
 
 /** The name of the selected city, or an empty string for all cities. */
-export const city = ref(localStorage.getItem(STORAGE_KEY) ?? "");
+export const city = ref(deviceStorage.getItem(STORAGE_KEY) ?? "");
 
 watch(city, (name) => {
-  if (name) localStorage.setItem(STORAGE_KEY, name);
-  else localStorage.removeItem(STORAGE_KEY);
+  if (name) deviceStorage.setItem(STORAGE_KEY, name);
+  else deviceStorage.removeItem(STORAGE_KEY);
 });
 
 /** Returns the route of the Explore page, filtered by the selected city. */

@@ -4,6 +4,8 @@
  * A new page focuses its heading. Going back or reloading restores the focused element, the scroll
  * position and the number of loaded list pages. Links in lists need stable IDs for this to work.
  */
+import { tabStorage } from "@/kit/storage";
+
 interface SavedPosition {
   /** The ID of the anchor element to restore at viewport offset `top`. Empty if there is none. */
   id: string;
@@ -16,7 +18,7 @@ interface SavedPosition {
 
 const STORAGE_KEY = "places";
 const savedPositions = new Map<number, SavedPosition>(
-  JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? "[]"),
+  tabStorage.getJson<[number, SavedPosition][]>(STORAGE_KEY),
 );
 let isFirstPage = true;
 let isReturn = false;
@@ -153,5 +155,5 @@ for (const name of ["keydown", "pointerdown", "wheel"]) {
 }
 window.addEventListener("pagehide", () => {
   pagePosition.save();
-  sessionStorage.setItem(STORAGE_KEY, JSON.stringify([...savedPositions]));
+  tabStorage.setItem(STORAGE_KEY, JSON.stringify([...savedPositions]));
 });

@@ -1,6 +1,7 @@
 /** Manages this device's Web Push subscription. */
 import { body, notifications } from "@/api/client";
 import { language } from "@/kit/language";
+import { deviceStorage } from "@/kit/storage";
 import { onDeliberateSignOut, userId } from "@/users/session";
 
 // Stores which user enabled push, because the browser's subscription is not tied to a user.
@@ -14,7 +15,7 @@ export async function deviceState(): Promise<DeviceState> {
     return "impossible";
   }
   if (Notification.permission === "denied") return "denied";
-  const isSubscriber = localStorage.getItem(SUBSCRIBER_KEY) === userId.value;
+  const isSubscriber = deviceStorage.getItem(SUBSCRIBER_KEY) === userId.value;
   return isSubscriber && (await getSubscription()) ? "on" : "off";
 }
 
@@ -27,7 +28,7 @@ async function getSubscription(): Promise<PushSubscription | null> {
 export async function enableWebPush(): Promise<DeviceState> {
   if ((await Notification.requestPermission()) !== "granted") return deviceState();
   await subscribe();
-  localStorage.setItem(SUBSCRIBER_KEY, userId.value);
+  deviceStorage.setItem(SUBSCRIBER_KEY, userId.value);
   return "on";
 }
 
@@ -44,7 +45,7 @@ async function subscribe(): Promise<void> {
 
 /** Re-registers the subscription when the user who enabled Web Push signs in again. */
 export async function resumeWebPush(): Promise<void> {
-  if (localStorage.getItem(SUBSCRIBER_KEY) !== userId.value) return;
+  if (deviceStorage.getItem(SUBSCRIBER_KEY) !== userId.value) return;
   const subscription = await getSubscription();
   if (subscription) await registerSubscription(subscription);
   else if (Notification.permission === "granted") await subscribe();
@@ -58,7 +59,7 @@ async function clearDevice(): Promise<void> {
 }
 
 onDeliberateSignOut(
-  () => localStorage.getItem(SUBSCRIBER_KEY) && clearDevice().catch(() => undefined),
+  () => deviceStorage.getItem(SUBSCRIBER_KEY) && clearDevice().catch(() => undefined),
 );
 
 async function registerSubscription(subscription: PushSubscription): Promise<void> {
@@ -73,7 +74,7 @@ async function registerSubscription(subscription: PushSubscription): Promise<voi
 
 /** Unsubscribes this device from Web Push. */
 export async function disableWebPush(): Promise<DeviceState> {
-  localStorage.removeItem(SUBSCRIBER_KEY);
+  deviceStorage.removeItem(SUBSCRIBER_KEY);
   const subscription = await getSubscription();
   if (subscription) {
     await subscription.unsubscribe();

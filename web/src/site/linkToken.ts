@@ -2,6 +2,7 @@
 import { ref, watch } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { ApiError } from "@/api/errors";
+import { tabStorage } from "@/kit/storage";
 
 /**
  * Returns the page's ID and token, and moves the token from the URL to the tab's storage.
@@ -13,14 +14,14 @@ export function useLinkToken(storagePrefix: string) {
   const router = useRouter();
   const id = String(route.params.id);
   const storageKey = `${storagePrefix}:${id}`;
-  const token = ref(sessionStorage.getItem(storageKey) ?? "");
+  const token = ref(tabStorage.getItem(storageKey) ?? "");
 
   watch(
     () => route.hash,
     (hash) => {
       if (!hash || hash === "#content" || route.params.id !== id) return;
       token.value = hash.slice(1);
-      sessionStorage.setItem(storageKey, token.value);
+      tabStorage.setItem(storageKey, token.value);
       void router.replace({ hash: "" });
     },
     { immediate: true },

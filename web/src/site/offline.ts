@@ -2,6 +2,7 @@
 import { watch } from "vue";
 import { useRouter } from "vue-router";
 import { t } from "@/kit/language";
+import { deviceStorage } from "@/kit/storage";
 import { showToast } from "@/kit/toasts";
 import { affectsTickets, usePushes, useSignals, type Push } from "@/notifications/realtime";
 import { pathWithoutLanguage } from "@/router";
@@ -22,12 +23,12 @@ export function useOfflineSupport(): void {
   usePushes((push) => affectsTickets(push) && refreshOfflineTickets(push).catch(() => undefined));
   useSignals(({ event }) => event === "resync" && prepareForOffline().catch(() => undefined));
   if ("serviceWorker" in navigator) useAppUpdates(navigator.serviceWorker);
-  if (localStorage.getItem(DOOR_DEVICE_KEY)) wipeExpiredDoorData().catch(() => undefined);
+  if (deviceStorage.getItem(DOOR_DEVICE_KEY)) wipeExpiredDoorData().catch(() => undefined);
 }
 
 /** Makes every page delete expired guest names, because staff may never reopen the scanner. */
 export function markDoorDevice(): void {
-  localStorage.setItem(DOOR_DEVICE_KEY, "yes");
+  deviceStorage.setItem(DOOR_DEVICE_KEY, "yes");
 }
 
 async function wipeExpiredDoorData(): Promise<void> {

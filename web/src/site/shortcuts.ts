@@ -1,6 +1,7 @@
 /** Global single-key shortcuts, which the user can disable. */
 import { ref, watch } from "vue";
 import type { Key } from "@/kit/language";
+import { deviceStorage } from "@/kit/storage";
 
 export interface Shortcut {
   key: string;
@@ -21,10 +22,10 @@ export const SHORTCUTS: Shortcut[] = [
 const DISABLED_KEY = "shortcuts-off";
 
 export const isShortcutListOpen = ref(false);
-export const shortcutsEnabled = ref(!localStorage.getItem(DISABLED_KEY));
+export const shortcutsEnabled = ref(!deviceStorage.getItem(DISABLED_KEY));
 
 watch(shortcutsEnabled, (isOn) =>
-  isOn ? localStorage.removeItem(DISABLED_KEY) : localStorage.setItem(DISABLED_KEY, "yes"),
+  isOn ? deviceStorage.removeItem(DISABLED_KEY) : deviceStorage.setItem(DISABLED_KEY, "yes"),
 );
 
 /** Returns the shortcuts available to a role. Pass `undefined` for a visitor. */

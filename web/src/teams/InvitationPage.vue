@@ -8,6 +8,7 @@ import { ApiError } from "@/api/errors";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t, tOr } from "@/kit/language";
+import { tabStorage } from "@/kit/storage";
 import { formatDateTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
 import { moderationError } from "@/moderation/errors";
@@ -22,7 +23,7 @@ const STORAGE_KEY = "team-invitation";
 
 const route = useRoute();
 const router = useRouter();
-const token = ref(sessionStorage.getItem(STORAGE_KEY) ?? "");
+const token = ref(tabStorage.getItem(STORAGE_KEY) ?? "");
 const returnHere = computed(() => ({ next: route.path }));
 
 // Move the token to storage. In the sign-in page's `next` parameter, it would reach server logs.
@@ -31,7 +32,7 @@ watch(
   (hash) => {
     if (!hash || hash === "#content") return;
     token.value = hash.slice(1);
-    sessionStorage.setItem(STORAGE_KEY, token.value);
+    tabStorage.setItem(STORAGE_KEY, token.value);
     void router.replace({ hash: "" });
   },
   { immediate: true },
@@ -61,7 +62,7 @@ const {
 } = useMutation({
   mutation: () => body(users.POST("/invitations/acceptance", { body: { token: token.value } })),
   onSuccess: async (membership) => {
-    sessionStorage.removeItem(STORAGE_KEY);
+    tabStorage.removeItem(STORAGE_KEY);
     selectTeam(membership);
     showToast(t("teams.joined", { name: membership.name }));
     await router.replace({ name: "dashboard" });
@@ -78,7 +79,7 @@ const problem = computed(() => {
 async function switchAccount(): Promise<void> {
   await signOut();
   // Signing out clears sessionStorage.
-  sessionStorage.setItem(STORAGE_KEY, token.value);
+  tabStorage.setItem(STORAGE_KEY, token.value);
 }
 </script>
 

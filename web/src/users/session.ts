@@ -10,6 +10,7 @@ import { computed, readonly, shallowRef } from "vue";
 import { enqueue } from "@/api/queue";
 import { body, sendRequest } from "@/api/request";
 import type { components, paths } from "@/api/types/users";
+import { deviceStorage, tabStorage } from "@/kit/storage";
 import { clearUserItems, setUserItem, getUserItem } from "@/kit/userStorage";
 import { openChallenge, setStepUpToken, shareStepUpToken } from "@/users/stepUp";
 
@@ -109,7 +110,7 @@ async function requestAccessToken(): Promise<string> {
 
 /** Returns whether a user is signed in, or may be once `restoreSession` completes. */
 export function mayBeSignedIn(): boolean {
-  return localStorage.getItem(SIGNED_IN_KEY) !== null;
+  return deviceStorage.getItem(SIGNED_IN_KEY) !== null;
 }
 
 /** Restores the session from the cookie, if there is one. All callers share one attempt. */
@@ -119,7 +120,9 @@ export function restoreSession(): Promise<void> {
 }
 
 async function restoreOnce(): Promise<void> {
-  if (mayBeSignedIn() && localStorage.getItem(PENDING_SIGN_OUT_KEY)) clearAllUserData();
+  // Some in-app browsers have cookies but no storage, so only the server knows of the session.
+  if (!deviceStorage.isAvailable) deviceStorage.setItem(SIGNED_IN_KEY, "yes");
+  if (mayBeSignedIn() && deviceStorage.getItem(PENDING_SIGN_OUT_KEY)) clearAllUserData();
   if (!mayBeSignedIn()) return void finishSignOut();
   await withTimeout(refreshAccessToken().catch(() => ""));
   if (mayBeSignedIn()) current.value ??= getUserItem<Session>(LAST_SESSION_KEY);
@@ -156,7 +159,7 @@ export async function register(registration: Registration): Promise<void> {
 
 /** Signs out in all tabs. If offline, the server session is ended after reconnecting. */
 export async function signOut(): Promise<void> {
-  localStorage.setItem(PENDING_SIGN_OUT_KEY, "yes");
+  deviceStorage.setItem(PENDING_SIGN_OUT_KEY, "yes");
   await withTimeout(finishSignOut());
   clearAllUserData();
   tabs.postMessage("left");
@@ -170,16 +173,16 @@ function withTimeout(request: Promise<unknown>): Promise<unknown> {
 /** Sends a pending sign-out to the server, which ends the session and deletes the cookie. */
 function finishSignOut(): Promise<unknown> {
   return enqueue("session", async () => {
-    if (!localStorage.getItem(PENDING_SIGN_OUT_KEY)) return;
+    if (!deviceStorage.getItem(PENDING_SIGN_OUT_KEY)) return;
     const result = await api.DELETE("/session").catch(() => undefined);
-    if (result?.response.ok) localStorage.removeItem(PENDING_SIGN_OUT_KEY);
+    if (result?.response.ok) deviceStorage.removeItem(PENDING_SIGN_OUT_KEY);
   });
 }
 
 /** Clears the session and all unsaved input, so that the device's next user sees none of it. */
 function clearAllUserData(): void {
   clearSession();
-  sessionStorage.clear();
+  tabStorage.clear();
   for (const listener of deliberateSignOutListeners) listener();
 }
 
@@ -195,11 +198,11 @@ function setSession({ stepUpToken, ...newSession }: Session, isNew = false): str
   expiresAt = Date.now() + newSession.expiresIn * 1_000;
   current.value = newSession;
   setUserItem(LAST_SESSION_KEY, { ...newSession, accessToken: "", expiresIn: 0 } satisfies Session);
-  localStorage.setItem(SIGNED_IN_KEY, "yes");
+  deviceStorage.setItem(SIGNED_IN_KEY, "yes");
   if (isNew) {
     setStepUpToken(stepUpToken ?? "");
     nextGeneration();
-    localStorage.removeItem(PENDING_SIGN_OUT_KEY);
+    deviceStorage.removeItem(PENDING_SIGN_OUT_KEY);
     tabs.postMessage("entered");
   }
   return newSession.accessToken;
@@ -212,7 +215,7 @@ function nextGeneration(): void {
 
 function clearSession(): void {
   nextGeneration();
-  localStorage.removeItem(SIGNED_IN_KEY);
+  deviceStorage.removeItem(SIGNED_IN_KEY);
   clearUserItems();
   setStepUpToken("");
   openChallenge.value?.end(false);

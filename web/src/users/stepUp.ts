@@ -1,6 +1,7 @@
 /** Step-up authentication: sensitive requests need a recently entered password (ADR 92). */
 import { shallowRef } from "vue";
 import { readApiError } from "@/api/errors";
+import { tabStorage } from "@/kit/storage";
 
 /** What the user must provide: the credentials again, or a sign-in with a second factor. */
 export type Challenge = "step-up" | "second-factor";
@@ -23,15 +24,15 @@ const tabs = new BroadcastChannel("step-up");
 let outcome: Promise<boolean> | undefined;
 
 function storedToken(): StoredToken | undefined {
-  const stored = JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? "null") as StoredToken | null;
+  const stored = tabStorage.getJson<StoredToken>(STORAGE_KEY);
   return stored && stored.expiresAt > Date.now() ? stored : undefined;
 }
 
 /** Stores a step-up token for this tab. An empty token deletes the stored one. */
 export function setStepUpToken(token: string, isNeeded = false): void {
-  if (!token) return sessionStorage.removeItem(STORAGE_KEY);
+  if (!token) return tabStorage.removeItem(STORAGE_KEY);
   const stored: StoredToken = { token, expiresAt: Date.now() + LIFETIME_MS, isNeeded };
-  sessionStorage.setItem(STORAGE_KEY, JSON.stringify(stored));
+  tabStorage.setItem(STORAGE_KEY, JSON.stringify(stored));
 }
 
 /** Returns the token to send with requests, or an empty string. */
@@ -44,7 +45,7 @@ export function stepUpToken(): string {
 export async function confirmIdentity(): Promise<boolean> {
   const stored = storedToken();
   if (!stored) return challenge("step-up");
-  sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ ...stored, isNeeded: true }));
+  tabStorage.setItem(STORAGE_KEY, JSON.stringify({ ...stored, isNeeded: true }));
   return true;
 }
 

@@ -3,6 +3,7 @@
 import { useRoute, useRouter } from "vue-router";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
+import { tabStorage } from "@/kit/storage";
 import { useQueue } from "@/ticketing/buying/queue";
 
 const route = useRoute();
@@ -10,10 +11,10 @@ const eventId = String(route.params.id);
 const storageKey = `queue:${eventId}`;
 // Move the token to storage. In the sign-in page's `next` parameter, it would reach server logs.
 if (route.hash && route.hash !== "#content") {
-  sessionStorage.setItem(storageKey, route.hash.slice(1));
+  tabStorage.setItem(storageKey, route.hash.slice(1));
   void useRouter().replace({ hash: "" });
 }
-const token = sessionStorage.getItem(storageKey) ?? "";
+const token = tabStorage.getItem(storageKey) ?? "";
 const { position, progress, hasEnded, error } = useQueue(eventId, token);
 </script>
 

@@ -8,6 +8,7 @@ import { shallowRef } from "vue";
 import { body, ticketing } from "@/api/client";
 import { ApiError, isNotFound } from "@/api/errors";
 import type { components } from "@/api/types/ticketing";
+import { tabStorage } from "@/kit/storage";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
 import { checkoutUrl, type Promotion } from "@/ticketing/buying/promotion";
 import { bearer, cancelGuestOrder, guestApi } from "@/ticketing/guest-checkout/api";
@@ -64,7 +65,7 @@ const revision = shallowRef(0);
 /** Returns the user's unpaid purchase for an event, or `null` if there is none. */
 export function loadPurchase(eventId: string): Purchase | null {
   if (userId.value) return getUserItem<Purchase>(storageKey(eventId));
-  return JSON.parse(sessionStorage.getItem(storageKey(eventId)) ?? "null") as Purchase | null;
+  return tabStorage.getJson<Purchase>(storageKey(eventId));
 }
 
 /** Stores the selected tickets. Only an identical earlier selection reuses its idempotency key. */
@@ -108,7 +109,7 @@ export function startNewOrder(eventId: string, items: Item[]): Purchase {
 
 export function clearPurchase(eventId: string): void {
   if (userId.value) removeUserItem(storageKey(eventId));
-  else sessionStorage.removeItem(storageKey(eventId));
+  else tabStorage.removeItem(storageKey(eventId));
   revision.value += 1;
 }
 
@@ -125,7 +126,7 @@ export function finishGuestPurchase(eventId: string, orderId: string): void {
   if (loadPurchase(eventId)?.hold?.orderId !== orderId) return;
   clearPurchase(eventId);
   forgetGuestBuyer();
-  sessionStorage.removeItem(visitorSelectionKey(eventId));
+  tabStorage.removeItem(visitorSelectionKey(eventId));
 }
 
 /**
@@ -283,7 +284,7 @@ export function buyerName(): string {
 
 function savePurchase(eventId: string, purchase: Purchase): Purchase {
   if (userId.value) setUserItem(storageKey(eventId), purchase);
-  else sessionStorage.setItem(storageKey(eventId), JSON.stringify(purchase));
+  else tabStorage.setItem(storageKey(eventId), JSON.stringify(purchase));
   revision.value += 1;
   return purchase;
 }

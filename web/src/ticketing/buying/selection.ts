@@ -1,5 +1,6 @@
 /** The tickets selected in the checkout, which survive a reload and a sign-in. */
 import { ref, watch, type Ref } from "vue";
+import { tabStorage } from "@/kit/storage";
 import {
   loadPurchase,
   saveSelection,
@@ -14,13 +15,13 @@ import { userId } from "@/users/session";
  */
 export function useSelection(eventId: string, defaultItems: Item[]): Ref<Item[]> {
   const visitorKey = visitorSelectionKey(eventId);
-  const visitorItems = JSON.parse(sessionStorage.getItem(visitorKey) ?? "null") as Item[] | null;
+  const visitorItems = tabStorage.getJson<Item[]>(visitorKey);
   const items = ref(visitorItems ?? loadPurchase(eventId)?.items ?? defaultItems);
 
   function save(): void {
-    if (!userId.value) return sessionStorage.setItem(visitorKey, JSON.stringify(items.value));
+    if (!userId.value) return tabStorage.setItem(visitorKey, JSON.stringify(items.value));
     saveSelection(eventId, items.value);
-    sessionStorage.removeItem(visitorKey);
+    tabStorage.removeItem(visitorKey);
   }
 
   if (visitorItems) save();

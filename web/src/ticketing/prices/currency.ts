@@ -4,15 +4,16 @@ import { computed, ref, watch } from "vue";
 import { body, ticketing } from "@/api/client";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
+import { deviceStorage } from "@/kit/storage";
 import { convertAmount, isLocalCurrency, regionOf } from "@/ticketing/prices/conversion";
 
 const STORAGE_KEY = "currency";
 export const NO_CONVERSION = "off";
 
 /** The chosen currency code, `NO_CONVERSION`, or an empty string to follow the browser's region. */
-export const currencyChoice = ref(localStorage.getItem(STORAGE_KEY) ?? "");
+export const currencyChoice = ref(deviceStorage.getItem(STORAGE_KEY) ?? "");
 
-watch(currencyChoice, (choice) => localStorage.setItem(STORAGE_KEY, choice));
+watch(currencyChoice, (choice) => deviceStorage.setItem(STORAGE_KEY, choice));
 
 /**
  * Converts prices from an event's currency to the buyer's.

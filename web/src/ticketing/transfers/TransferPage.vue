@@ -5,6 +5,7 @@ import { useRoute, useRouter } from "vue-router";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { locale, t } from "@/kit/language";
+import { tabStorage } from "@/kit/storage";
 import { formatDateTime, formatTimeRange, parseUtc } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
 import { typeName } from "@/ticketing/offers";
@@ -16,7 +17,7 @@ const STORAGE_KEY = "ticket-transfer";
 
 const route = useRoute();
 const router = useRouter();
-const token = ref(sessionStorage.getItem(STORAGE_KEY) ?? "");
+const token = ref(tabStorage.getItem(STORAGE_KEY) ?? "");
 const returnHere = computed(() => ({ next: route.path }));
 
 // Move the token to storage. In the sign-in page's `next` parameter, it would reach server logs.
@@ -25,7 +26,7 @@ watch(
   (hash) => {
     if (!hash || hash === "#content") return;
     token.value = hash.slice(1);
-    sessionStorage.setItem(STORAGE_KEY, token.value);
+    tabStorage.setItem(STORAGE_KEY, token.value);
     void router.replace({ hash: "" });
   },
   { immediate: true },
@@ -42,7 +43,7 @@ const start = computed(() => {
 });
 
 async function showTickets(): Promise<void> {
-  sessionStorage.removeItem(STORAGE_KEY);
+  tabStorage.removeItem(STORAGE_KEY);
   showToast(t("transfers.accepted"));
   await router.replace({ name: "tickets" });
 }

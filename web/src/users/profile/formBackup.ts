@@ -2,6 +2,7 @@
  * Backs up unsaved form input in sessionStorage, so that it survives a reload or session expiry.
  */
 import { reactive, watch } from "vue";
+import { tabStorage } from "@/kit/storage";
 import { session } from "@/users/session";
 
 interface Backup<T> {
@@ -17,7 +18,7 @@ interface Backup<T> {
 export function useFormBackup<T extends Record<string, string>>(name: string, saved: T) {
   const key = `unsaved-${name}`;
   const userId = session.value?.id ?? "";
-  const backup = JSON.parse(sessionStorage.getItem(key) ?? "null") as Backup<T> | null;
+  const backup = tabStorage.getJson<Backup<T>>(key);
   const isRestored = backup?.userId === userId;
   const values = reactive({ ...saved, ...(isRestored ? backup.edits : {}) }) as T;
 
@@ -44,14 +45,14 @@ export function useFormBackup<T extends Record<string, string>>(name: string, sa
   }
 
   function clearBackup(): void {
-    sessionStorage.removeItem(key);
+    tabStorage.removeItem(key);
   }
 
   function backUp(): void {
     const changes = Object.entries(values).filter(([field, value]) => value !== saved[field]);
     if (!changes.length) return clearBackup();
     const edits = Object.fromEntries(changes);
-    sessionStorage.setItem(key, JSON.stringify({ userId, edits }));
+    tabStorage.setItem(key, JSON.stringify({ userId, edits }));
   }
 
   if (backup && !isRestored) clearBackup();

@@ -2,6 +2,7 @@
 import { body, users } from "@/api/client";
 import type { components } from "@/api/types/users";
 import { language } from "@/kit/language";
+import { tabStorage } from "@/kit/storage";
 
 type AuthorizationRequest = components["schemas"]["AuthorizationRequest"];
 export type AddedFactor = NonNullable<AuthorizationRequest["add"]>;
@@ -17,11 +18,11 @@ export const CLOSE_WINDOW = "close";
 export async function authorize(next: string, username: string, add?: AddedFactor): Promise<void> {
   const request = { language: language.value, username, add };
   const { url } = await body(users.POST("/session/authorization", { body: request }));
-  sessionStorage.setItem(NEXT_KEY, next);
+  tabStorage.setItem(NEXT_KEY, next);
   location.assign(url);
 }
 
 /** Returns the `next` value that `authorize` stored in this tab. */
 export function nextAfterAuthorization(): string {
-  return sessionStorage.getItem(NEXT_KEY) ?? "/";
+  return tabStorage.getItem(NEXT_KEY) ?? "/";
 }

@@ -1,6 +1,7 @@
 /** Backs up unsaved editor changes in browser storage until the user signs out. */
 import type { Form } from "@/events/editor/form";
 import type { DraftAttempt } from "@/events/editor/saving/requests";
+import { tabStorage } from "@/kit/storage";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
 import { acting } from "@/teams/acting";
 import { onSignOut, userId } from "@/users/session";
@@ -18,7 +19,7 @@ const tabBackups = new Map<string, string>();
 
 // Session expiry clears user storage, so move backups to sessionStorage for the next sign-in.
 onSignOut(() => {
-  for (const [name, backup] of tabBackups) sessionStorage.setItem(name, backup);
+  for (const [name, backup] of tabBackups) tabStorage.setItem(name, backup);
   tabBackups.clear();
 });
 
@@ -34,10 +35,8 @@ export function saveBackup(eventId: string, backup: Backup): void {
 }
 
 export function loadBackup(eventId: string): Backup | null {
-  const sessionBackup = JSON.parse(
-    sessionStorage.getItem(storageKey(eventId)) ?? "null",
-  ) as Backup | null;
-  sessionStorage.removeItem(storageKey(eventId));
+  const sessionBackup = tabStorage.getJson<Backup>(storageKey(eventId));
+  tabStorage.removeItem(storageKey(eventId));
   const backup = getUserItem<Backup>(storageKey(eventId)) ?? sessionBackup;
   if (backup) saveBackup(eventId, backup);
   return backup;

@@ -11,6 +11,7 @@ import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
+import { tabStorage } from "@/kit/storage";
 import { formatCount } from "@/workspace/reports/numbers";
 import LinkField from "@/workspace/selling/LinkField.vue";
 import { shareUrl } from "@/workspace/selling/links";
@@ -19,7 +20,7 @@ const STORAGE_KEY = "promoter-token";
 
 const route = useRoute();
 const router = useRouter();
-const token = ref(sessionStorage.getItem(STORAGE_KEY) ?? "");
+const token = ref(tabStorage.getItem(STORAGE_KEY) ?? "");
 
 // Move the token to storage. In the sign-in page's `next` parameter, it would reach server logs.
 watch(
@@ -27,7 +28,7 @@ watch(
   (hash) => {
     if (!hash || hash === "#content") return;
     token.value = encodeURIComponent(hash.slice(1));
-    sessionStorage.setItem(STORAGE_KEY, token.value);
+    tabStorage.setItem(STORAGE_KEY, token.value);
     void router.replace({ hash: "" });
   },
   { immediate: true },
