@@ -66,6 +66,22 @@ async def test_earlier_slug_resolves_after_title_change_and_unlisting(backend: B
     assert (await read(backend, slugs[0]))["slug"] == f"notte-blu-{slugs[0][-8:]}"
 
 
+async def test_short_link_survives_title_change(backend: Backend) -> None:
+    organizer = await backend.register("organization")
+    event_id = await backend.create_event(organizer, title="Notte Rosa on the Beach of Rimini")
+    event = await read(backend, event_id)
+    assert event["shortPath"] == f"/e/notte-rosa-on-the-{event['slug'][-8:]}"
+    await update(backend, organizer, event_id, title="Notte Blu")
+    assert (await read(backend, event["shortPath"].removeprefix("/e/")))["eventId"] == event_id
+
+
+async def test_draft_has_no_short_link(backend: Backend) -> None:
+    organizer = await backend.register("organization")
+    event_id = await backend.create_event(organizer, status="DRAFT")
+    response = await backend.events("GET", f"/{event_id}", headers=organizer.auth)
+    assert "shortPath" not in response.raise_for_status().json()
+
+
 async def test_organizer_name_follows_rename_and_erasure(backend: Backend) -> None:
     organizer = await backend.register("organization")
     name, artist = (uuid.uuid4().hex for _ in range(2))

@@ -84,7 +84,9 @@ async def party(backend: Backend) -> Party:
 async def test_event_appears_in_public_lists_only_while_listed(
     backend: Backend, party: Party
 ) -> None:
-    assert "slug" not in await read(backend, party.id)
+    event = await read(backend, party.id)
+    assert "slug" not in event
+    assert event["shortPath"] == f"/e/{party.id}"
     assert await party.shown_to(party.follower, party.lists) == set()
     assert await backend.databases["events"]["search_words"].find_one({"_id": party.city}) is None
     await update(backend, party.organizer, party.id, unlisted=False)

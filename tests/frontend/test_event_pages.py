@@ -81,6 +81,15 @@ async def test_id_url_redirects_to_readable_url(
     assert (await site.get(location)).status_code == 200
 
 
+@pytest.mark.parametrize("path", ["/e/old-title?ref=ada&code=VIP", "/E/FULL-MOON", "/en/e/e1"])
+async def test_short_link_returns_event_page_without_redirect(
+    site: httpx.AsyncClient, path: str
+) -> None:
+    response = await site.get(path)
+    assert response.status_code == 200
+    assert f'rel="canonical" href="{ORIGIN}/en/events/full-moon"' in response.text
+
+
 async def test_sitemap_and_canonical_links_use_readable_urls(site: httpx.AsyncClient) -> None:
     sitemap = (await site.get("/sitemap.xml")).text
     for url in (f"{ORIGIN}/en/events/full-moon", f"{ORIGIN}/en/users/@luna"):

@@ -201,6 +201,7 @@ async def test_user_text_cannot_break_out_of_json_ld_script(site: httpx.AsyncCli
         ("/en/users/u1", 200),
         ("/verify/t1", 200),
         ("/en/events/gone", 404),
+        ("/e/gone", 404),
         ("/en/nowhere", 404),
         ("/xx", 404),
         ("/assets/main-0.js", 404),

@@ -4,6 +4,7 @@ import {
   createWebHistory,
   type RouteLocationNormalized,
   type Router,
+  type RouteRecordRaw,
 } from "vue-router";
 import { checkAdminAccess } from "@/admin/access";
 import { isLanguage, LANGUAGES, preferredLanguage, setLanguage } from "@/kit/language";
@@ -21,10 +22,19 @@ window.addEventListener("popstate", () => {
   isBack = true;
 });
 
+// An event's short link. The redirect keeps the query, which holds the promoter and the promo code.
+const shortLink: RouteRecordRaw = {
+  path: "e/:id",
+  redirect: ({ params }) => ({
+    name: "event",
+    params: { ...params, id: String(params.id).toLowerCase() },
+  }),
+};
+
 export const router: Router = createRouter({
   history: createWebHistory(),
   routes: [
-    { path: `/:language(${languagePattern})`, children: pages },
+    { path: `/:language(${languagePattern})`, children: [shortLink, ...pages] },
     // Add the preferred language to URLs without one, such as the URL in a ticket's QR code.
     {
       path: "/:rest(.*)",

@@ -15,6 +15,8 @@ from anyascii import anyascii
 ALPHABET: Final = "23456789bcdfghjkmnpqrstvwxz"
 CODE_LENGTH: Final = 8
 MAX_TITLE_PART: Final = 60
+# A short link must fit on one line of a poster.
+SHORT_TITLE_PART: Final = 20
 _SLUG: Final = re.compile(rf"[a-z0-9-]{{1,{MAX_TITLE_PART}}}-([{ALPHABET}]{{{CODE_LENGTH}}})")
 
 
@@ -23,13 +25,13 @@ def new_code() -> str:
     return "".join(secrets.choice(ALPHABET) for _ in range(CODE_LENGTH))
 
 
-def build(title: str | None, code: str) -> str:
+def build(title: str | None, code: str, max_title_part: int = MAX_TITLE_PART) -> str:
     """Return the slug for a title, transliterated to ASCII and shortened at a word boundary."""
     # Drop emoji first, because transliteration would spell out their names.
     text = "".join(" " if unicodedata.category(char) == "So" else char for char in title or "")
     words = "-".join(re.findall(r"[a-z0-9]+", anyascii(text).lower().replace("'", "")))
-    if len(words) > MAX_TITLE_PART:
-        words = words[:MAX_TITLE_PART].rsplit("-", 1)[0]
+    if len(words) > max_title_part:
+        words = words[: max_title_part + 1].rsplit("-", 1)[0][:max_title_part]
     return f"{words or 'event'}-{code}"
 
 

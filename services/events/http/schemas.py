@@ -212,6 +212,14 @@ class EventView(View, frozen=True, kw_only=True):
     slug: Annotated[
         str | None, about("Name of the event in URLs. Absent if the event was never listed.")
     ] = None
+    short_path: Annotated[
+        str | None,
+        about(
+            "Path of the event's short link on the website. It stays valid when the title changes, "
+            "and accepts the parameters `code` and `ref`. Absent for drafts and hidden events.",
+            "/e/notte-rosa-k7qm4x2p",
+        ),
+    ] = None
     organizer: Annotated[
         NamedView | None, about("The creator. Absent if the account was deleted.")
     ] = None
@@ -421,6 +429,7 @@ def view(event: Event, media: str) -> EventView:
         archived=event.is_archived or None,
         location=event.location,
         slug=event.slug_code and slugs.build(event.title, event.slug_code),
+        short_path=_short_path(event),
         organizer=_organizer(event),
         price_from=_price_from(event),
         sold_out=(event.status is not Status.CANCELLED and offers.is_sold_out(event.offers))
@@ -433,6 +442,15 @@ def view(event: Event, media: str) -> EventView:
         dress_code=event.dress_code,
         accessibility=event.accessibility,
     )
+
+
+def _short_path(event: Event) -> str | None:
+    if event.status is Status.DRAFT or event.is_hidden or event.id == domain.HIDDEN_EVENT.id:
+        return None
+    if event.slug_code is None:
+        # The event was never listed, so its link must be as hard to guess as its ID (ADR 53).
+        return f"/e/{event.id}"
+    return f"/e/{slugs.build(event.title, event.slug_code, slugs.SHORT_TITLE_PART)}"
 
 
 def _organizer(event: Event) -> NamedView | None:

@@ -115,7 +115,10 @@ class Pages:
         site_head = Head(summary=self.summaries.get(route.language, ""))
         head = await self._head(route, site_head) if route.is_known else None
         if head and head.slug and head.slug != route.path.rpartition("/")[2]:
-            return Moved(head.slug)
+            # A redirect would cost the visitors of a short link another round trip.
+            if not route.is_short_link:
+                return Moved(head.slug)
+            route = msgspec.structs.replace(route, path=f"events/{head.slug}")
         texts = TEXTS[route.language]
         html = render_page(
             self.shell, self.origin, route, head or site_head, theme, self.scripts, texts

@@ -124,11 +124,19 @@ class MapSource(msgspec.Struct, frozen=True):
 
 
 class Route(msgspec.Struct, frozen=True):
-    """A parsed page URL: the language, the remaining path, and whether there is a query string."""
+    """A parsed page URL.
+
+    Args:
+        language: the page's language.
+        path: the path without the language prefix.
+        has_query: whether the URL has a query string.
+        is_short_link: whether the URL is ``/e/<slug>``. `path` is then that of the event's page.
+    """
 
     language: str
     path: str
     has_query: bool = False
+    is_short_link: bool = False
 
     @property
     def page(self) -> str:
@@ -158,10 +166,15 @@ class Scripts(msgspec.Struct, frozen=True):
 
 def parse_route(path: str, language: str, *, has_query: bool = False) -> Route:
     """Parse a URL path. `language` is used if the path has no language prefix."""
-    first, _, rest = path.strip("/").partition("/")
-    if first in LANGUAGES:
-        return Route(first, rest, has_query)
-    return Route(language, path.strip("/"), has_query)
+    segments = path.strip("/").split("/")
+    if segments[0] in LANGUAGES:
+        language = segments.pop(0)
+    match segments:
+        # Phones capitalize typed text, and posters are often set in capitals.
+        case ["e" | "E", slug]:
+            return Route(language, f"events/{slug.lower()}", has_query, is_short_link=True)
+        case _:
+            return Route(language, "/".join(segments), has_query)
 
 
 def shortened(text: str) -> str:
