@@ -1,14 +1,25 @@
 /** Tests pages that stay open while time passes, the device sleeps or a new version is deployed. */
-import { expect, test } from "@playwright/test";
+import { expect, test, type Page } from "@playwright/test";
 import { visit } from "./kit/pages";
 import { signIn } from "./kit/accounts";
 
 const HOUR_MS = 3_600_000;
 
+/** Fakes the page's clock, and hides the server's time, with which the app would correct it. */
+async function installClock(page: Page): Promise<void> {
+  await page.clock.install();
+  await page.addInitScript(() => {
+    const get = Headers.prototype.get;
+    Headers.prototype.get = function (name) {
+      return name === "Date" ? null : get.call(this, name);
+    };
+  });
+}
+
 test("the buy button appears when the sale starts, even if the API is unavailable", async ({
   page,
 }) => {
-  await page.clock.install();
+  await installClock(page);
   const saleStart = new Date(Date.now() + HOUR_MS).toISOString();
   await page.route("**/ticket-types", async (route) => {
     const types: object[] = await (await route.fetch()).json();
@@ -26,7 +37,7 @@ test("the buy button appears when the sale starts, even if the API is unavailabl
 test("the price is polled after a price phase ends until the server returns the new price", async ({
   page,
 }) => {
-  await page.clock.install();
+  await installClock(page);
   const phases = [
     { price: 11, totalPrice: 11, until: new Date(Date.now() + HOUR_MS).toISOString() },
   ];
@@ -47,7 +58,7 @@ test("the price is polled after a price phase ends until the server returns the 
 test("the socket authenticates only once when it reconnects during a token refresh", async ({
   page,
 }) => {
-  await page.clock.install();
+  await installClock(page);
   const connections: { close: () => Promise<void>; packets: string[] }[] = [];
   await page.routeWebSocket(/socket\.io/, (connection) => {
     const packets: string[] = [];

@@ -68,7 +68,12 @@ async function deleteOldCaches() {
 }
 
 async function serveAsset(request) {
-  return (await caches.match(request, { ignoreVary: true })) ?? fetch(request);
+  return (await fromCache(request)) ?? fetch(request);
+}
+
+/** Returns a cached response. A damaged or denied cache must not take the online site down. */
+function fromCache(request, options = {}) {
+  return caches.match(request, { ignoreVary: true, ...options }).catch(() => undefined);
 }
 
 /**
@@ -79,7 +84,7 @@ async function servePage(event) {
     (preloaded) => preloaded ?? fetch(event.request),
   );
   event.waitUntil(networkResponse.catch(() => undefined));
-  const shell = await caches.match(SHELL, { cacheName: CACHE, ignoreVary: true });
+  const shell = await fromCache(SHELL, { cacheName: CACHE });
   if (!shell) return networkResponse;
   const timeout = new Promise((resolve) => setTimeout(resolve, NETWORK_TIMEOUT_MS));
   const response = await Promise.race([networkResponse.catch(() => undefined), timeout]);

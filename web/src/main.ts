@@ -1,3 +1,4 @@
+import "@/kit/polyfills";
 import { PiniaColada } from "@pinia/colada";
 import { createPinia } from "pinia";
 import { createApp, watch } from "vue";

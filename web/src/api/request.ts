@@ -1,5 +1,6 @@
 /** Low-level helpers that send API requests and unwrap their responses. */
 import { ApiError, toApiError } from "@/api/errors";
+import { syncClock } from "@/kit/clock";
 
 const TIMEOUT_MS = 20_000;
 
@@ -13,7 +14,11 @@ export async function sendRequest(request: Request, token = ""): Promise<Respons
   });
   if (token) timedRequest.headers.set("Authorization", `Bearer ${token}`);
   try {
-    return await fetch(timedRequest);
+    const sentAt = Date.now();
+    const response = await fetch(timedRequest);
+    const mayBeCached = response.headers.get("Cache-Control")?.includes("max-age");
+    if (!mayBeCached) syncClock(response.headers.get("Date"), sentAt);
+    return response;
   } catch (error) {
     if (request.signal.aborted) throw error;
     throw new ApiError(0, String(error));

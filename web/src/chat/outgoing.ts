@@ -6,6 +6,7 @@ import { ApiError } from "@/api/errors";
 import { enqueue } from "@/api/queue";
 import type { Message } from "@/chat/queries";
 import type { OutgoingMessage } from "@/chat/thread";
+import { serverNow } from "@/kit/clock";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { onSignOut, userId } from "@/users/session";
@@ -148,7 +149,7 @@ export function useOutgoing(partnerId: string) {
       ...message,
       partnerId,
       key: crypto.randomUUID(),
-      createdAt: new Date().toISOString(),
+      createdAt: new Date(serverNow()).toISOString(),
     };
     pending.value.filter(blocksQueue).forEach(resend);
     outgoing.value = [...outgoing.value, sent];

@@ -1,4 +1,5 @@
 /** Formats message timestamps in the user's time zone. */
+import { serverNow } from "@/kit/clock";
 import { t } from "@/kit/language";
 import { formatDay, daysAgo, parseUtc, formatTime } from "@/kit/time";
 
@@ -21,5 +22,7 @@ export function formatChatDay(date: string, style: "short" | "long" = "long"): s
 /** Formats a timestamp as a time if it is today, and as a day otherwise. */
 export function formatTimeOrDay(timestamp: string): string {
   const date = localDate(parseUtc(timestamp));
-  return date === localDate(new Date()) ? formatTime(timestamp) : formatChatDay(date, "short");
+  return date === localDate(new Date(serverNow()))
+    ? formatTime(timestamp)
+    : formatChatDay(date, "short");
 }

@@ -27,17 +27,29 @@ export const language = ref<Language>("en");
 /** The locale for dates and numbers: the browser's variant of the language, such as `en-IE`. */
 export const locale = computed(
   () =>
-    navigator.languages.find((tag) => tag.startsWith(`${language.value}-`)) ??
+    deviceLocales().find((tag) => tag.startsWith(`${language.value}-`)) ??
     (language.value === "en" ? "en-GB" : language.value),
 );
 
+/** Returns the browser's language tags, without those that `Intl` rejects, such as `en-US@posix`. */
+function deviceLocales(): string[] {
+  const tags = navigator.languages?.length ? navigator.languages : [navigator.language];
+  return tags.flatMap((tag) => {
+    try {
+      return Intl.getCanonicalLocales(tag);
+    } catch {
+      return [];
+    }
+  });
+}
+
 export function isLanguage(text: unknown): text is Language {
-  return typeof text === "string" && text in LANGUAGES;
+  return typeof text === "string" && Object.hasOwn(LANGUAGES, text);
 }
 
 /** Returns the saved language, or the browser's first supported language, or English. */
 export function preferredLanguage(): Language {
-  const candidates = [getCookie(COOKIE_NAME), ...navigator.languages.map((tag) => tag.slice(0, 2))];
+  const candidates = [getCookie(COOKIE_NAME), ...deviceLocales().map((tag) => tag.slice(0, 2))];
   return candidates.find(isLanguage) ?? "en";
 }
 

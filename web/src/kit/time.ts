@@ -4,6 +4,7 @@
  * Event times are shown in the venue's time zone, wherever the user is. An event that starts after
  * midnight is listed under the previous day, its night-of date.
  */
+import { serverNow } from "@/kit/clock";
 import { nextTask } from "@/kit/frames";
 import { locale } from "@/kit/language";
 
@@ -61,7 +62,7 @@ export function formatDay(event: EventTimes, style: "short" | "long" = "short"):
   const text = event.nightOf ?? event.date?.slice(0, 10);
   if (!text) return "";
   const midnight = new Date(`${text}T00:00:00Z`);
-  const isThisYear = midnight.getUTCFullYear() === new Date().getFullYear();
+  const isThisYear = midnight.getUTCFullYear() === new Date(serverNow()).getFullYear();
   return getFormatter({
     weekday: style,
     day: "numeric",
@@ -107,7 +108,7 @@ export function formatDateTime(text: string): string {
 }
 
 /** Formats a relative time such as `5 minutes ago`, or the date if it is over a week from now. */
-export function formatRelativeTime(text: string, now = Date.now()): string {
+export function formatRelativeTime(text: string, now = serverNow()): string {
   const minutes = Math.round((parseUtc(text).getTime() - now) / MINUTE);
   if (Math.abs(minutes) > 7 * 1_440) {
     return getFormatter({ dateStyle: "medium" }).format(parseUtc(text));
@@ -119,15 +120,17 @@ export function formatRelativeTime(text: string, now = Date.now()): string {
 }
 
 /** Returns the number of calendar days since a time, in the user's time zone. Yesterday is 1. */
-export function daysAgo(time: Date, now = Date.now()): number {
+export function daysAgo(time: Date, now = serverNow()): number {
   const midnight = (date: Date | number) => new Date(date).setHours(0, 0, 0, 0);
   // Round, because a day with a daylight saving change has 23 or 25 hours.
   return Math.round((midnight(now) - midnight(time)) / (1_440 * MINUTE));
 }
 
-/** Returns the device's IANA time zone, such as `Europe/Rome`. */
+/** Returns the device's IANA time zone, such as `Europe/Rome`, or `UTC` if it has no valid one. */
 export function deviceTimeZone(): string {
-  return Intl.DateTimeFormat().resolvedOptions().timeZone;
+  // Devices also report `undefined`, `Etc/Unknown` and offsets such as `+01:00`.
+  const { timeZone = "" } = Intl.DateTimeFormat().resolvedOptions();
+  return /^[A-Z]\w+\/(?!Unknown)/.test(timeZone) ? timeZone : "UTC";
 }
 
 /** Returns a space and the zone's name, or nothing if the viewer has the same UTC offset. */

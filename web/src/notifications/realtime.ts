@@ -8,6 +8,7 @@
  */
 import type { Socket } from "socket.io-client";
 import { onScopeDispose, shallowRef, watch } from "vue";
+import { openTabChannel } from "@/kit/tabs";
 import { resumeWebPush } from "@/notifications/webPush";
 import { accessToken, userId } from "@/users/session";
 
@@ -51,7 +52,7 @@ const TIMEOUT_MS = 10_000;
 const pushListeners = new Set<(push: Push) => unknown>();
 const signalListeners = new Set<(signal: Push) => unknown>();
 const subscriptions = new Set<{ id: string }>();
-const tabs = new BroadcastChannel("reading");
+const tabs = openTabChannel("reading");
 const socket = shallowRef<Socket>();
 let cursor = 0;
 

@@ -20,7 +20,7 @@ export async function deviceState(): Promise<DeviceState> {
 }
 
 async function getSubscription(): Promise<PushSubscription | null> {
-  const worker = await navigator.serviceWorker.getRegistration();
+  const worker = await navigator.serviceWorker.getRegistration().catch(() => undefined);
   return (await worker?.pushManager.getSubscription()) ?? null;
 }
 

@@ -22,7 +22,8 @@ export function useOfflineSupport(): void {
   );
   usePushes((push) => affectsTickets(push) && refreshOfflineTickets(push).catch(() => undefined));
   useSignals(({ event }) => event === "resync" && prepareForOffline().catch(() => undefined));
-  if ("serviceWorker" in navigator) useAppUpdates(navigator.serviceWorker);
+  const workers = serviceWorkers();
+  if (workers) useAppUpdates(workers);
   if (deviceStorage.getItem(DOOR_DEVICE_KEY)) wipeExpiredDoorData().catch(() => undefined);
 }
 
@@ -36,10 +37,26 @@ async function wipeExpiredDoorData(): Promise<void> {
   await wipeExpiredData();
 }
 
-/** Registers the service worker, which caches the app's code, fonts and languages. */
+/** Returns `undefined` in in-app browsers, and in sandboxed frames, where the property throws. */
+function serviceWorkers(): ServiceWorkerContainer | undefined {
+  try {
+    return navigator.serviceWorker;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Registers the service worker, which caches the app's code, fonts and languages.
+ *
+ * Never rejects, because tickets must be stored even if the browser denies the worker.
+ */
 export async function registerWorker(): Promise<void> {
   // Do not cache in development, where files change with every edit.
-  if (import.meta.env.PROD) await navigator.serviceWorker?.register(WORKER_URL);
+  if (!import.meta.env.PROD) return;
+  await serviceWorkers()
+    ?.register(WORKER_URL)
+    .catch(() => undefined);
 }
 
 async function prepareForOffline(): Promise<void> {
@@ -78,7 +95,7 @@ function useAppUpdates(workers: ServiceWorkerContainer): void {
   });
   document.addEventListener("visibilitychange", async () => {
     if (document.hidden) return;
-    const worker = await workers.getRegistration();
+    const worker = await workers.getRegistration().catch(() => undefined);
     await worker?.update().catch(() => undefined);
   });
   router.beforeEach((to, from) => {

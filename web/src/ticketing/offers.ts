@@ -1,5 +1,6 @@
 /** The current availability and price of ticket types, and their labels. */
 import { shallowRef, triggerRef, watch, watchEffect } from "vue";
+import { serverNow } from "@/kit/clock";
 import { t } from "@/kit/language";
 import { formatMoney, formatPrice } from "@/kit/money";
 import { parseUtc, formatDateTime } from "@/kit/time";
@@ -19,7 +20,7 @@ const MAX_WAIT_MS = 10_000;
 const REFETCH_MS = 1_000 + Math.random() * 1_000;
 const MAX_REFETCHES = 8;
 /** A reactive clock. `triggerRef(clock)` recomputes everything that has read the time. */
-const clock = shallowRef(() => Date.now());
+const clock = shallowRef(serverNow);
 
 /** Updates the labels and refetches the types when a sale starts, ends or changes price. */
 export function useSaleClock(types: () => TicketType[], refetch: () => unknown): void {

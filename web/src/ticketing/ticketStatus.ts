@@ -1,4 +1,5 @@
 /** Helpers for ticket statuses. */
+import { serverNow } from "@/kit/clock";
 import { t, type Key } from "@/kit/language";
 import { parseUtc } from "@/kit/time";
 import type { Ticket } from "@/ticketing/types";
@@ -19,7 +20,7 @@ export function isPaid({ status }: Ticket): boolean {
  *
  * A check-in without the ticket's code counts only from `start`, the start of its event.
  */
-export function isUnused(ticket: Ticket, start?: string | null, now = Date.now()): boolean {
+export function isUnused(ticket: Ticket, start?: string | null, now = serverNow()): boolean {
   if (ticket.status.value === "ACTIVE") return true;
   return Boolean(ticket.isUsedWithoutCode && start && now < parseUtc(start).getTime());
 }

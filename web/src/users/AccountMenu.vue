@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The account menu of the signed-in user, or a sign-in link for visitors. */
-import { computed, useTemplateRef } from "vue";
+import { computed, ref, useTemplateRef } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { t } from "@/kit/language";
 import { canForAllEvents } from "@/teams/acting";
@@ -19,6 +19,14 @@ const AUTH_ROUTES = new Set(["signIn", "signUp", "forgotten"]);
 const route = useRoute();
 const router = useRouter();
 const menu = useTemplateRef("menu");
+// Safari has popovers since version 17. In older versions, the button shows and hides the menu.
+const hasPopover = "popover" in HTMLElement.prototype;
+const isOpen = ref(false);
+
+function close(): void {
+  isOpen.value = false;
+  if (hasPopover) menu.value?.hidePopover();
+}
 
 // After signing in, the user returns to the current page.
 const signInQuery = computed(() =>
@@ -45,15 +53,22 @@ onSignOut(() => {
     {{ t("signIn") }}
   </RouterLink>
   <div v-else>
-    <button type="button" class="opener" popovertarget="account" :aria-label="t('nav.account')">
+    <button
+      type="button"
+      class="opener"
+      popovertarget="account"
+      :aria-label="t('nav.account')"
+      @click="isOpen = !isOpen"
+    >
       <UserAvatar :url="session.profile.avatar" :size="36" />
     </button>
     <nav
+      v-show="hasPopover || isOpen"
       id="account"
       ref="menu"
       popover
       :aria-label="t('nav.account')"
-      @click="menu?.hidePopover()"
+      @click="close"
     >
       <p class="strong">{{ session.profile.name }}</p>
       <RouterLink :to="{ name: 'user', params: { id: session.id } }">{{

@@ -11,6 +11,7 @@ import { enqueue } from "@/api/queue";
 import { body, sendRequest } from "@/api/request";
 import type { components, paths } from "@/api/types/users";
 import { deviceStorage, tabStorage } from "@/kit/storage";
+import { openTabChannel } from "@/kit/tabs";
 import { clearUserItems, setUserItem, getUserItem } from "@/kit/userStorage";
 import { openChallenge, setStepUpToken, shareStepUpToken } from "@/users/stepUp";
 
@@ -36,7 +37,7 @@ const api = createClient<paths>({
   baseUrl: "/api/users",
   fetch: (request) => sendRequest(request),
 });
-const tabs = new BroadcastChannel("session");
+const tabs = openTabChannel("session");
 const current = shallowRef<Session | null>(null);
 let expiresAt = 0;
 /** Incremented on each sign-in and sign-out, so that responses to older requests are ignored. */

@@ -2,6 +2,7 @@
 import { shallowRef } from "vue";
 import { readApiError } from "@/api/errors";
 import { tabStorage } from "@/kit/storage";
+import { openTabChannel } from "@/kit/tabs";
 
 /** What the user must provide: the credentials again, or a sign-in with a second factor. */
 export type Challenge = "step-up" | "second-factor";
@@ -20,7 +21,7 @@ const LIFETIME_MS = 9 * 60_000;
 
 /** The challenge that `StepUpDialog` shows, with the function that ends it. */
 export const openChallenge = shallowRef<{ type: Challenge; end: (isMet: boolean) => void }>();
-const tabs = new BroadcastChannel("step-up");
+const tabs = openTabChannel("step-up");
 let outcome: Promise<boolean> | undefined;
 
 function storedToken(): StoredToken | undefined {

@@ -5,6 +5,7 @@ import { useRoute, useRouter } from "vue-router";
 import { body, ticketing } from "@/api/client";
 import { useDebounced } from "@/api/debounce";
 import type { components } from "@/api/types/ticketing";
+import { serverNow } from "@/kit/clock";
 import { parseUtc } from "@/kit/time";
 import { organizerId } from "@/teams/acting";
 
@@ -46,7 +47,7 @@ export function useOrganizedEvents({ withCoHosted = false } = {}) {
     staleTime: 0,
   });
   // Use a fixed time, so that the default event does not change while the page is open.
-  const now = Date.now();
+  const now = serverNow();
   const isCurrent = ({ date, endDate, isCancelled }: OrganizedEvent) =>
     !isCancelled &&
     parseUtc(endDate ?? date ?? "").getTime() + (endDate ? 0 : ASSUMED_DURATION_MS) > now;

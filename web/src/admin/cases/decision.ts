@@ -1,4 +1,5 @@
 /** The state and rules of the decision form. */
+import { serverNow } from "@/kit/clock";
 import type { Ground } from "@/moderation/labels";
 
 export interface Measure {
@@ -46,7 +47,7 @@ export function availableMeasures(
 }
 
 /** Converts the form to a request body. Without measures, only the facts are sent. */
-export function decisionBody({ days, ...fields }: DecisionForm, now = Date.now()) {
+export function decisionBody({ days, ...fields }: DecisionForm, now = serverNow()) {
   if (!fields.measures.length) return { measures: [], facts: fields.facts };
   return { ...fields, endsAt: days ? new Date(now + days * DAY_MS).toISOString() : undefined };
 }

@@ -4,6 +4,7 @@ import { onScopeDispose, ref, type Ref } from "vue";
 import { body, chat } from "@/api/client";
 import type { components } from "@/api/types/chat";
 import { messagesKey, type Message } from "@/chat/queries";
+import { serverNow } from "@/kit/clock";
 import { t } from "@/kit/language";
 import { parseUtc } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
@@ -16,7 +17,7 @@ const PATH = "/users/{user_id}/conversations/{conversation_id}/messages/{message
 
 /** Returns a ref that is true until the message's edit window closes. */
 export function useIsEditable(message: Message): Ref<boolean> {
-  const remainingMs = parseUtc(message.createdAt).getTime() + EDIT_WINDOW_MS - Date.now();
+  const remainingMs = parseUtc(message.createdAt).getTime() + EDIT_WINDOW_MS - serverNow();
   const isEditable = ref(remainingMs > 0);
   const timer = remainingMs > 0 && setTimeout(() => (isEditable.value = false), remainingMs);
   onScopeDispose(() => timer && clearTimeout(timer));

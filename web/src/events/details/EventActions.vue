@@ -4,9 +4,9 @@ import { computed } from "vue";
 import LeaveEvent from "@/events/invitations/LeaveEvent.vue";
 import type { Event } from "@/events/queries";
 import LikeButton from "@/interactions/LikeButton.vue";
+import { shareLink } from "@/kit/clipboard";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
-import { showToast } from "@/kit/toasts";
 import { canForEvent } from "@/teams/acting";
 import { selectedTeam, selectTeam } from "@/teams/memberships";
 import { userId } from "@/users/session";
@@ -23,11 +23,8 @@ const mayEditForTeam = computed(() => {
   return canForEvent("edit-events", event.eventId, team);
 });
 
-async function share(): Promise<void> {
-  const shareData = { title: event.title ?? "", url: location.origin + location.pathname };
-  if (navigator.share) return navigator.share(shareData).catch(() => undefined);
-  await navigator.clipboard.writeText(shareData.url);
-  showToast(t("event.linkCopied"));
+function share(): Promise<void> {
+  return shareLink(location.origin + location.pathname, event.title ?? "");
 }
 </script>
 

@@ -16,6 +16,7 @@ import { tagName } from "@/events/tags";
 import { usePageView } from "@/interactions/pageViews";
 import FriendsGoing from "@/interactions/people/FriendsGoing.vue";
 import EventReviews from "@/interactions/reviews/EventReviews.vue";
+import { serverNow } from "@/kit/clock";
 import DeferredContent from "@/kit/components/DeferredContent.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
@@ -43,7 +44,7 @@ const notice = computed(() => {
 const hasReviews = computed(
   () =>
     event.status === "COMPLETED" ||
-    (event.status === "CANCELLED" && event.date && parseUtc(event.date) < new Date()),
+    (event.status === "CANCELLED" && event.date && parseUtc(event.date) < new Date(serverNow())),
 );
 </script>
 

@@ -10,6 +10,7 @@ import {
 } from "@/events/editor/form";
 import { zoneLabel } from "@/events/editor/schedule/schedule";
 import ScheduleChanges from "@/events/editor/tickets/ScheduleChanges.vue";
+import { serverNow } from "@/kit/clock";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { useSoldCount } from "@/ticketing/queries";
@@ -26,7 +27,12 @@ const { id, form, saved, hasPoster, isDraft, isChanged, isBusy } = defineProps<{
 const emit = defineEmits<{ publish: [] }>();
 
 const unmet = computed(() =>
-  unmetRequirements(form, hasPoster, new Date().toISOString(), isDraft ? undefined : saved.when),
+  unmetRequirements(
+    form,
+    hasPoster,
+    new Date(serverNow()).toISOString(),
+    isDraft ? undefined : saved.when,
+  ),
 );
 const checklist = computed(() =>
   REQUIREMENTS.filter(

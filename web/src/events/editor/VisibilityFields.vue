@@ -3,9 +3,9 @@
 import { computed, useId } from "vue";
 import { useRouter } from "vue-router";
 import { eventRoute } from "@/events/routes";
+import { copyLink } from "@/kit/clipboard";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { showToast } from "@/kit/toasts";
 
 const {
   eventId,
@@ -17,11 +17,6 @@ const unlisted = defineModel<boolean>({ required: true });
 const router = useRouter();
 const hintId = useId();
 const link = computed(() => location.origin + router.resolve(eventRoute({ eventId, slug })).href);
-
-async function copy(): Promise<void> {
-  await navigator.clipboard.writeText(link.value);
-  showToast(t("event.linkCopied"));
-}
 </script>
 
 <template>
@@ -42,7 +37,9 @@ async function copy(): Promise<void> {
     >
       <div class="row small">
         <input v-bind="bind" :value="link" readonly class="link" />
-        <button type="button" class="button" @click="copy">{{ t("editor.copyLink") }}</button>
+        <button type="button" class="button" @click="copyLink(link)">
+          {{ t("editor.copyLink") }}
+        </button>
       </div>
     </FormField>
   </fieldset>

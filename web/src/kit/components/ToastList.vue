@@ -9,9 +9,11 @@ const list = useTemplateRef("list");
 
 watch(toasts, async ({ length: count }) => {
   await nextTick();
+  // Before Safari 17, the list is an ordinary fixed element.
+  if (!list.value?.showPopover) return;
   // Reopen the popover to raise it above any dialog that has opened since.
-  if (list.value?.matches(":popover-open")) list.value.hidePopover();
-  if (count) list.value?.showPopover();
+  if (list.value.matches(":popover-open")) list.value.hidePopover();
+  if (count) list.value.showPopover();
 });
 </script>
 
@@ -33,6 +35,8 @@ watch(toasts, async ({ length: count }) => {
 
 <style scoped>
 .messages {
+  position: fixed;
+  z-index: 10;
   inset-block: auto calc(var(--bar) + 1rem);
   inset-inline: auto 1rem;
   inline-size: min(26rem, calc(100vw - 2rem));

@@ -72,7 +72,7 @@ function syncCamera(): void {
 let permission: PermissionStatus | undefined;
 onMounted(async () => {
   await start();
-  permission = await navigator.permissions.query({ name: "camera" }).catch(() => undefined);
+  permission = await navigator.permissions?.query({ name: "camera" }).catch(() => undefined);
   if (!isDisposed) permission?.addEventListener("change", syncCamera);
 });
 watch(() => isTorchOn, applyTorch);

@@ -2,6 +2,7 @@
 import { useMutation } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
+import { serverNow } from "@/kit/clock";
 import { parseUtc } from "@/kit/time";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
 import type { Code } from "@/ticketing/check-in/ticketCode";
@@ -61,7 +62,7 @@ export function useUndoCheckIn() {
 
 export function verdict(
   { admitted, rejectionReason, usedAt }: Admission,
-  now = Date.now(),
+  now = serverNow(),
 ): Verdict {
   if (admitted) return "admitted";
   const isRecent = usedAt && now - parseUtc(usedAt).getTime() < DOUBLE_SCAN_MS;

@@ -37,7 +37,7 @@ async function onPaired(): Promise<void> {
   void syncNow();
   markDoorDevice();
   // Ask the browser not to evict unsent scans when the disk fills up.
-  void navigator.storage?.persist?.();
+  void navigator.storage?.persist?.().catch(() => undefined);
 }
 
 watch(

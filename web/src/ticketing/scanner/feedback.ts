@@ -13,6 +13,8 @@ let audio: AudioContext | undefined;
 
 /** Enables sound. Browsers allow this only in the handler of a tap or a key press. */
 export function enableSound(): void {
+  // Lockdown Mode on iOS removes Web Audio.
+  if (!("AudioContext" in globalThis)) return;
   audio ??= new AudioContext();
   if (audio.state !== "running") audio.resume().catch(() => undefined);
 }

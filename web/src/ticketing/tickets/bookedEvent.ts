@@ -10,6 +10,7 @@ import { body, ticketing } from "@/api/client";
 import { isNotFound } from "@/api/errors";
 import type { components } from "@/api/types/ticketing";
 import { fetchEvent, useEvent, type Event } from "@/events/queries";
+import { serverNow } from "@/kit/clock";
 import { parseUtc } from "@/kit/time";
 import { userId } from "@/users/session";
 
@@ -49,7 +50,7 @@ async function fetchEventCopy(eventId: string): Promise<Event | null> {
 /** Converts the ticketing service's copy to an event that has no public page. */
 export function eventFromCopy(copy: components["schemas"]["BookedEventView"]): Event {
   const { id: eventId, status, title, date, endDate, timeZone, nightOf } = copy;
-  const startedMsAgo = date ? Date.now() - parseUtc(date).getTime() : Infinity;
+  const startedMsAgo = date ? serverNow() - parseUtc(date).getTime() : Infinity;
   return {
     eventId,
     status,

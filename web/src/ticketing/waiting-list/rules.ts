@@ -1,5 +1,6 @@
 /** When the app offers a waiting list or a resale. The server makes the final decision. */
 import type { components } from "@/api/types/ticketing";
+import { serverNow } from "@/kit/clock";
 import { parseUtc } from "@/kit/time";
 import { isUnused } from "@/ticketing/ticketStatus";
 import type { Ticket, TicketType } from "@/ticketing/types";
@@ -33,7 +34,7 @@ export function openOffers(entries: Entry[]): Offer[] {
 }
 
 /** Returns whether a ticket type is sold out and its waiting list is open. */
-export function canJoin(type: TicketType, terms: SaleTerms, now = Date.now()): boolean {
+export function canJoin(type: TicketType, terms: SaleTerms, now = serverNow()): boolean {
   if (type.availableQuantity > 0 || !isSaleOpen(type, terms, now)) return false;
   return timeUntilStart(terms, now) > CLOSING_LEAD_MS;
 }
@@ -54,7 +55,7 @@ export function canResell(
   ticket: Ticket,
   type: TicketType,
   terms: SaleTerms,
-  now = Date.now(),
+  now = serverNow(),
 ): boolean {
   if (!isUnused(ticket, terms.date, now) || !costMoney(ticket)) return false;
   if (terms.allowsResale === false) return false;

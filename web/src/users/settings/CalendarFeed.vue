@@ -2,6 +2,7 @@
 /** Creates, copies and revokes the URL of the user's calendar feed. */
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { body, events } from "@/api/client";
+import { copyLink } from "@/kit/clipboard";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
@@ -23,11 +24,6 @@ const { mutate, isLoading } = useMutation({
   },
   onError: (error) => showSaveError(error),
 });
-
-async function copy(url: string): Promise<void> {
-  await navigator.clipboard.writeText(url);
-  showToast(t("users.copied"));
-}
 </script>
 
 <template>
@@ -37,7 +33,7 @@ async function copy(url: string): Promise<void> {
     <QueryResult v-slot="{ data }" :query="feedUrl">
       <input v-if="data" :value="data" :aria-label="t('users.calendar')" readonly />
       <p class="row small">
-        <button v-if="data" type="button" class="button main" @click="copy(data)">
+        <button v-if="data" type="button" class="button main" @click="copyLink(data)">
           {{ t("users.copy") }}
         </button>
         <button type="button" class="button" :aria-disabled="isLoading" @click="mutate(true)">

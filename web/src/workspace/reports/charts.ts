@@ -1,4 +1,5 @@
 /** Prepares daily statistics for charts. */
+import { serverNow } from "@/kit/clock";
 
 /** A range of days, as ISO dates. It includes both ends. */
 export type Period = { from: string; to: string };
@@ -12,7 +13,7 @@ const WEEK = 7;
 const isoDate = (timestamp: number) => new Date(timestamp).toISOString().slice(0, 10);
 
 /** Returns the UTC date range of the last `days` days, including today. */
-export function lastDays(days: number, now = Date.now()): Period {
+export function lastDays(days: number, now = serverNow()): Period {
   return { from: isoDate(now - (days - 1) * DAY_MS), to: isoDate(now) };
 }
 

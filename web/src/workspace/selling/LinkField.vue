@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** A read-only URL with a button that copies it. */
+import { copyLink } from "@/kit/clipboard";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { copyLink } from "@/workspace/selling/links";
 
 const { label, hint, url } = defineProps<{ label: string; hint: string; url: string }>();
 </script>

@@ -1,6 +1,4 @@
-/** Builds and copies the links that organizers and promoters share. */
-import { t } from "@/kit/language";
-import { showToast } from "@/kit/toasts";
+/** Builds the links that organizers and promoters share. */
 
 /** Returns an event's URL. It has no language prefix, so each buyer gets their own language. */
 export function shareUrl(eventId: string, { ref = "", code = "" }): string {
@@ -14,13 +12,4 @@ export function shareUrl(eventId: string, { ref = "", code = "" }): string {
 export function suggestRef(name: string): string {
   const letters = name.toLowerCase().normalize("NFD").replace(/\p{M}/gu, "");
   return (letters.match(/[a-z\d]+/g) ?? []).join("-").slice(0, 40);
-}
-
-export async function copyLink(url: string): Promise<void> {
-  try {
-    await navigator.clipboard.writeText(url);
-    showToast(t("event.linkCopied"));
-  } catch {
-    showToast(t("selling.copyFailed", { url }), "bad");
-  }
 }

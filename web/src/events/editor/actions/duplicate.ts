@@ -15,6 +15,7 @@ import {
 } from "@/events/editor/saving/requests";
 import { toWallTime } from "@/events/editor/schedule/wallClock";
 import { fetchEvent, type Event } from "@/events/queries";
+import { serverNow } from "@/kit/clock";
 import { t } from "@/kit/language";
 import { imageUrl } from "@/kit/pictures";
 import { showToast } from "@/kit/toasts";
@@ -37,7 +38,7 @@ export function useDuplicate() {
         fetchRefundPolicy(eventId),
       ]);
       const original = toForm(event, types, "UTC", refundPolicy);
-      const today = toWallTime(new Date().toISOString(), original.when.timeZone).day;
+      const today = toWallTime(new Date(serverNow()).toISOString(), original.when.timeZone).day;
       const form = duplicateForm(original, today);
       const id = await createCopy(eventId, form);
       const changes = { created: form.tickets, changed: [], removed: [] };

@@ -1,12 +1,13 @@
 <script setup lang="ts">
 /** A promo code with its uses and actions. */
+import { copyLink } from "@/kit/clipboard";
 import { t } from "@/kit/language";
 import type { TicketType } from "@/ticketing/types";
 import { describeRules, describeUsage } from "@/workspace/selling/codes/describe";
 import { toggledBody } from "@/workspace/selling/codes/draft";
 import { updateCode } from "@/workspace/selling/codes/requests";
 import ConfirmButton from "@/workspace/selling/ConfirmButton.vue";
-import { copyLink, shareUrl } from "@/workspace/selling/links";
+import { shareUrl } from "@/workspace/selling/links";
 import { useChange, type PromoCode } from "@/workspace/selling/queries";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 
