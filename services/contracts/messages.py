@@ -256,7 +256,10 @@ class TicketTypeDeleted(Message, frozen=True, kw_only=True, rename="camel"):
 
 
 class Order(Message, frozen=True, kw_only=True, rename="camel"):
-    """Base class of order messages. ``eventName`` is the event's name at purchase time."""
+    """Base class of order messages. ``eventName`` is the event's name at purchase time.
+
+    ``language`` is the language of the page on which the buyer ordered, if the client sent it.
+    """
 
     subject_fields: ClassVar[tuple[str, ...]] = ("user_id",)
 
@@ -265,6 +268,7 @@ class Order(Message, frozen=True, kw_only=True, rename="camel"):
     user_id: str
     event_id: str
     event_name: str | None = None
+    language: str | None = None
 
 
 class OrderConfirmed(Order, frozen=True, kw_only=True, rename="camel"):

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.ticketing.core.domain import money, order_numbers
+from services.ticketing.core.domain.emails import valid_language
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.orders import (
     HOLD_DURATION,
@@ -46,7 +47,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 
     Args:
         expected_total: the total that the buyer saw, in major units.
-        language: the language of a guest buyer, who has no profile.
+        language: the language of the page on which the buyer orders.
         ip_address: a guest buyer's IP address, which invalid promo codes are counted by.
         mailbox_id: see `Order`.
     """
@@ -95,6 +96,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         return replace(
             self,
             items=items,
+            language=None if self.language is None else valid_language(self.language),
             code=normalized(self.code or "") or None,
             success_url=texts.web_url("successUrl", self.success_url),
             cancel_url=texts.web_url("cancelUrl", self.cancel_url),
@@ -189,6 +191,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             guest_buyer=self.guest_buyer,
             mailbox_id=self.mailbox_id,
             ref=parse_ref(self.ref),
+            language=self.language,
             refund_policy=event.refund_policy,
             event_start=start.replace(tzinfo=UTC) if start else None,
         )

@@ -320,4 +320,8 @@ class TicketUseCases:
             for order, ticket in tickets
         ]
         has_no_profile = order.guest is not None or order.guest_buyer is not None
-        return printable, order.checkout.language if has_no_profile else user.language
+        has_ordered = order.language is not None and holder_id == order.user_id
+        return (
+            printable,
+            order.checkout.language if has_no_profile or has_ordered else user.language,
+        )

@@ -140,6 +140,7 @@ class DebtLimitGate:
 def _ids(order: Order) -> dict[str, Any]:
     return {
         "order_id": order.id,
+        "language": order.language,
         "order_number": order.number,
         "user_id": order.user_id,
         "event_id": order.event_id,

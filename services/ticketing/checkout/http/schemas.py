@@ -74,6 +74,10 @@ class GuestPurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields
         str | None,
         about("The `ref` of the link that the buyer followed. Ignored if malformed.", "night-owl"),
     ] = None
+    language: Annotated[
+        str | None,
+        about("Language of the payment page, emails and tickets. Defaults to the buyer's.", "en"),
+    ] = None
 
     def purchase_for(self, user_id: str) -> Purchase:
         """Convert the request body to a buyer's `Purchase`."""
@@ -87,6 +91,7 @@ class GuestPurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields
             expected_currency=self.expected_currency,
             code=self.code,
             ref=self.ref,
+            language=self.language,
             expected_refund_policy=None if tiers is None else tuple(item.tier() for item in tiers),
         )
 

@@ -53,6 +53,7 @@ def order_changed(
         "user_id": after.user_id,
         "event_id": after.event_id,
         "event_name": after.checkout.title,
+        "language": after.language,
     }
     messages = _dispute_messages(before, after, ids, creator_id) if before else []
     early_refund = _early_refund(

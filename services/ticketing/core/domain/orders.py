@@ -471,6 +471,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         guest_buyer: set while no account owns a bought order. `user_id` is then a pseudonym.
         mailbox_id: the keyed hash of the buyer's confirmed address, which the limits count by.
         ref: the `ref` of the link that the buyer followed. It may belong to no promoter.
+        language: the language of the page on which the buyer ordered, if the client sent it. It
+            takes precedence over the language of the buyer's profile.
     """
 
     id: str
@@ -505,6 +507,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     guest_buyer: GuestBuyer | None = None
     mailbox_id: str | None = None
     ref: str | None = None
+    language: str | None = None
 
     @property
     def has_failed_refund(self) -> bool:

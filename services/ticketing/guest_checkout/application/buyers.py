@@ -91,7 +91,7 @@ class GuestBuyerUseCases:
         purchase = replace(
             purchase,
             guest_buyer=GuestBuyer(email=address.email),
-            language=address.language,
+            language=purchase.language or address.language,
             ip_address=ip_address,
         )
         if key is not None:

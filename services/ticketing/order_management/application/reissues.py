@@ -80,6 +80,7 @@ class ReissueUseCases:
             user_id=order.user_id,
             event_id=order.event_id,
             event_name=event.title,
+            language=order.language,
             ticket_id=ticket_id,
             generation=reissued.generation,
         )

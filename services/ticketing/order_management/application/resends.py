@@ -72,6 +72,7 @@ class ResendUseCases:
             user_id=order.user_id,
             event_id=order.event_id,
             event_name=event.title,
+            language=order.language,
         )
         changed = replace(order, resent_at=resent_at, version=order.version + 1)
         await audit.record_team_action(self.outbox, caller, "order.resend", order_id, order.number)
