@@ -71,6 +71,9 @@ class Keys:
     def verify(self, code: TicketCode, event_id: str, type_id: str) -> bool:
         return code.signature == f"{event_id}:{type_id}".encode()
 
+    def short_code(self, ticket_id: str, generation: int) -> str:
+        return f"{ticket_id}:{generation}"
+
     def public_keys(self) -> dict[str, str]:
         return {}
 
@@ -131,6 +134,7 @@ class Context(UseCases):
             settings=door_settings,
             check_in=self.account_check_in(door_settings, ScanLog(self.database)),
             keys=Keys(),
+            short_code_lookup=AsyncMock(),
             door_access=DoorAccess(
                 delegations=Delegations(
                     memberships=NoMemberships(), restrictions=self.restrictions

@@ -434,6 +434,9 @@ class Orders:
     def iter_by_event(self, event_id: str) -> AsyncIterator[Order]:
         raise NotImplementedError
 
+    def iter_generations(self, event_id: str) -> AsyncIterator[tuple[str, int]]:
+        raise NotImplementedError
+
     async def anonymize_buyer(self, user_id: str) -> int:
         user_orders = [row for row in self.rows.values() if row.user_id == user_id]
         for row in user_orders:

@@ -48,7 +48,8 @@ class Entrance:
     async def display(self, holder_id: str, ticket_id: str) -> str | None:
         """Return the content of the QR code that a holder sees in the app."""
         held = await self.tickets.get(as_user(holder_id), ticket_id)
-        return (await self.tickets.get_qr_urls([held])).get(ticket_id)
+        codes = (await self.tickets.get_codes([held])).get(ticket_id)
+        return codes.qr_url if codes else None
 
     async def _token(self, listing: Listing) -> str:
         if listing.id not in self._tokens:

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing.core.application.order_writer import OrderWriter
+from services.ticketing.core.storage.counters import MongoHourlyCounters
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.door.application.account_check_in import AccountCheckIn
 from services.ticketing.door.application.admissions import AdmissionUseCases
@@ -17,6 +18,7 @@ from services.ticketing.door.application.recorder import ScanRecorder
 from services.ticketing.door.application.reports import DoorReports
 from services.ticketing.door.application.scanning import OnlineScans, ScanUploads
 from services.ticketing.door.application.sessions import DeviceSessions
+from services.ticketing.door.application.short_codes import ShortCodeLookup
 from services.ticketing.door.application.sync import DeviceSync
 from services.ticketing.door.application.use_cases import DoorUseCases
 from services.ticketing.door.http import Dependencies
@@ -64,7 +66,10 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys) -> Door:
     queries = MongoScanQueries(core.database)
     epoch = SharedKey(core.database, EPOCH_KEY)
     recorder = ScanRecorder(log=log, order_writer=order_writer)
-    codes = TicketCodeReader(orders=core.orders, keys=keys)
+    short_code_lookup = ShortCodeLookup(
+        orders=core.orders, keys=keys, counters=MongoHourlyCounters(core.database), clock=core.clock
+    )
+    codes = TicketCodeReader(orders=core.orders, keys=keys, short_code_lookup=short_code_lookup)
     management = DoorManagement(
         events=core.events,
         orders=core.orders,
@@ -132,6 +137,7 @@ def build(core: Core, *, order_writer: OrderWriter, keys: Keys) -> Door:
         settings=settings,
         check_in=check_in,
         keys=keys,
+        short_code_lookup=short_code_lookup,
         door_access=core.door_access,
         transaction=core.transaction,
         clock=core.clock,

@@ -14,7 +14,7 @@ from services.ticketing.core.application.ports import Events, Orders
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import Event, User
 from services.ticketing.core.domain.orders import MAX_TICKETS, SOLD, Order, Ticket
-from services.ticketing.core.domain.ticket_codes import TicketCode
+from services.ticketing.core.domain.ticket_codes import EntryCodes, TicketCode
 from services.ticketing.tickets.domain import EntryRules, PrintableTicket, is_valid
 
 # The maximum number of a user's tickets, including cancelled ones, read for an event PDF.
@@ -50,6 +50,10 @@ class Keys(Protocol):
 
     def verify(self, code: TicketCode, event_id: str, type_id: str) -> bool:
         """Return whether a code was signed for this event and ticket type."""
+        ...
+
+    def short_code(self, ticket_id: str, generation: int) -> str:
+        """Return the code that door staff can type for one generation of a ticket."""
         ...
 
     def public_keys(self) -> Mapping[str, str]:
@@ -136,10 +140,13 @@ class TicketUseCases:
         caller.check_self(user_id)
         return await self.orders.tickets(user_id, event_id, window)
 
-    async def get_qr_urls(self, tickets: Sequence[tuple[Order, Ticket]]) -> Mapping[str, str]:
-        """Return the QR code URLs by ticket ID, for the tickets that can still be scanned."""
+    async def get_codes(self, tickets: Sequence[tuple[Order, Ticket]]) -> Mapping[str, EntryCodes]:
+        """Return the entry codes by ticket ID, for the tickets that can still be scanned."""
         return {
-            ticket.id: self.ticket_urls.qr_url(order.event_id, ticket)
+            ticket.id: EntryCodes(
+                qr_url=self.ticket_urls.qr_url(order.event_id, ticket),
+                short_code=self.keys.short_code(ticket.id, ticket.generation),
+            )
             for order, ticket in await self._scannable(tickets)
         }
 
@@ -313,6 +320,7 @@ class TicketUseCases:
                 ticket=ticket,
                 event=event,
                 qr_url=self.ticket_urls.qr_url(order.event_id, ticket),
+                short_code=self.keys.short_code(ticket.id, ticket.generation),
                 seller_name=seller.name,
                 gate_name=gate_names.get(ticket.id, ""),
                 entry_rules=entry_rules,

@@ -38,6 +38,7 @@ class PrintableTicket(msgspec.Struct, frozen=True, kw_only=True):
 
     Args:
         qr_url: the signed verification URL in the ticket's QR code.
+        short_code: the code that door staff can type instead.
         seller_name: the name of the event's creator. It is empty if the account was deleted.
         gate_name: the ticket's only gate. It is empty unless the event is in strict mode.
     """
@@ -46,6 +47,7 @@ class PrintableTicket(msgspec.Struct, frozen=True, kw_only=True):
     ticket: Ticket
     event: Event
     qr_url: str
+    short_code: str
     seller_name: str = ""
     gate_name: str = ""
     entry_rules: EntryRules = EntryRules()

@@ -6,7 +6,7 @@ import random
 import uuid
 from datetime import timedelta
 from typing import Any
-from unittest.mock import AsyncMock
+from unittest.mock import ANY, AsyncMock
 
 import pymongo
 import pytest
@@ -195,7 +195,9 @@ async def test_sync_delivers_each_kind_of_revocation(door: Door) -> None:
     assert phone.tickets[disputed.id]["revoked"] == "disputed"
     await door.set_stored_fields(disputed, status="ACTIVE")
     (page,) = await phone.sync()
-    assert page.json()["tickets"] == [{"id": disputed.id, "typeId": door.sale.type_id}]
+    assert page.json()["tickets"] == [
+        {"id": disputed.id, "typeId": door.sale.type_id, "shortCodeHash": ANY}
+    ]
 
 
 async def test_sync_delivers_scheduled_refunds_and_cancellation(door: Door) -> None:

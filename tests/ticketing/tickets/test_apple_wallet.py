@@ -102,6 +102,7 @@ async def test_wallet_pass_contains_required_files_and_valid_signature(
     assert pass_data["passTypeIdentifier"] == "pass.io.eventonight"
     assert pass_data["teamIdentifier"] == "TEAM123456"
     assert pass_data["barcodes"][0]["message"] == ticket.qr_url
+    assert pass_data["barcodes"][0]["altText"] == ticket.short_code
     assert pass_data["relevantDate"] == "2026-12-31T23:00:00Z"
     ticket_fields = json.dumps(pass_data["eventTicket"], ensure_ascii=False)
     for expected in (

@@ -52,9 +52,9 @@ async def test_used_ticket_has_code_and_pass_only_while_it_can_enter(
     use_cases = dataclasses.replace(context.tickets, wallet=AsyncMock())
     disputed = order.with_payment(Payment(disputes=(Dispute(id="dp", amount=1),)))
 
-    assert bool(await use_cases.get_qr_urls([(order, order.tickets[0])])) is (reentry != "never")
+    assert bool(await use_cases.get_codes([(order, order.tickets[0])])) is (reentry != "never")
     for revoked in (disputed, replace(order, status="CANCELLED")):
-        assert not await use_cases.get_qr_urls([(revoked, revoked.tickets[0])])
+        assert not await use_cases.get_codes([(revoked, revoked.tickets[0])])
     if reentry != "never":
         assert await use_cases.ticket_pass(ANNA, ticket_id)
         context.clock.now += timedelta(days=2)

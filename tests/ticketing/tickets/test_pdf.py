@@ -81,6 +81,7 @@ def tickets(names: Sequence[str], title: str = "Notte Bianca") -> list[Printable
             event=event,
             seller_name="Club Aurora",
             qr_url=f"http://localhost:8080/verify/{ticket.id.upper():A<134}",
+            short_code="K7QM-4X2P-9ACD",
         )
         for ticket, name in zip(order.tickets, names, strict=True)
     ]
@@ -99,6 +100,7 @@ async def test_pdf_page_has_attendee_name_and_scannable_qr_code(printer: TicketP
     assert scanned == [printable.qr_url for printable in printables]
     text = texts(document)
     assert "Ada Lovelace" in text[0]
+    assert "K7QM-4X2P-9ACD" in text[0]
     assert "王小明" in text[1]
     assert "venerdì 1 gennaio 2027, 00:00" in " ".join(text[0].split())
     assert "15,00" in text[0]

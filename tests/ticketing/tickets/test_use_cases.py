@@ -21,7 +21,8 @@ async def test_only_active_tickets_of_uncancelled_event_have_qr_code(context: Co
     async def codes() -> dict[str, str]:
         orders = [context.orders.rows[order.id] for order in (paid, unpaid)]
         tickets = [(order, ticket) for order in orders for ticket in order.tickets]
-        return dict(await context.tickets.get_qr_urls(tickets))
+        codes = await context.tickets.get_codes(tickets)
+        return {ticket_id: code.qr_url for ticket_id, code in codes.items()}
 
     assert await codes() == {active: f"http://localhost/verify/{active}"}
     await context.consume(EventCancelled(event_id=EVENT))

@@ -134,6 +134,7 @@ MEANINGS: Final = {
     "transfer-limit": "The ticket has reached the maximum number of transfers or links.",
     "transfers-disabled": "The organizer has switched transfers off for this event.",
     "unknown-generation": "The ticket never had a code with this `generation`.",
+    "unknown-short-code": "No ticket of the event has the typed short code.",
     "unreadable-code": "The scanned text is not a ticket code.",
     "waiting-list-closed": "The event starts within two hours, or is no longer on sale.",
     "wrong-code": "The confirmation code is wrong. More attempts are left.",

@@ -345,6 +345,10 @@ class Orders(Protocol):
         """Return an event's orders."""
         ...
 
+    def iter_generations(self, event_id: str) -> AsyncIterator[tuple[str, int]]:
+        """Yield the ID and the generation of each ticket of an event."""
+        ...
+
     async def anonymize_buyer(self, user_id: str) -> int:
         """Anonymize a user's orders, and schedule the cancellation of the unpaid ones.
 

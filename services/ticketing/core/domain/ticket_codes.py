@@ -59,6 +59,13 @@ class TicketCode(msgspec.Struct, frozen=True, kw_only=True):
         return VERSION + text.translate(str.maketrans(_BASE32, ALPHABET, "="))
 
 
+class EntryCodes(msgspec.Struct, frozen=True, kw_only=True):
+    """What a holder presents at the door: the QR code's URL, or the short code."""
+
+    qr_url: str
+    short_code: str
+
+
 def parse(scanned: str) -> TicketCode | None:
     """Return the unverified code at the end of a scanned text, or None if there is none.
 

@@ -27,7 +27,7 @@ from services.ticketing.core.domain.orders import (
     Ticket,
     door_state,
 )
-from services.ticketing.core.domain.ticket_codes import MAX_GENERATION
+from services.ticketing.core.domain.ticket_codes import MAX_GENERATION, EntryCodes
 from services.ticketing.core.http.money_schemas import (
     EXAMPLE_ID,
     MoneyView,
@@ -125,6 +125,10 @@ class TicketView(View, frozen=True, kw_only=True):
             "URL to encode in the ticket's QR code. Present while it can be scanned.",
             EXAMPLE_LINK,
         ),
+    ] = None
+    short_code: Annotated[
+        str | None,
+        about("Code that door staff can type instead. Present with `code`.", "K7QM-4X2P-9ACD"),
     ] = None
 
 
@@ -268,7 +272,7 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
 
 
 def ticket_view(
-    order_and_ticket: tuple[Order, Ticket], codes: Mapping[str, str] | None = None
+    order_and_ticket: tuple[Order, Ticket], codes: Mapping[str, EntryCodes] | None = None
 ) -> TicketView:
     """Convert a ticket to its response schema.
 
@@ -276,9 +280,10 @@ def ticket_view(
 
     Args:
         order_and_ticket: the order and one of its tickets.
-        codes: the QR code URLs by ticket ID. Pass them only in responses to the ticket's owner.
+        codes: the entry codes by ticket ID. Pass them only in responses to the ticket's holder.
     """
     order, ticket = order_and_ticket
+    entry_codes = (codes or {}).get(ticket.id)
     return TicketView(
         id=ticket.id,
         order_id=order.id,
@@ -298,7 +303,8 @@ def ticket_view(
         is_transferred=ticket.holder_id is not None or None,
         is_holder_deleted=ticket.holder_id == DELETED_USER_ID or None,
         generation=ticket.generation,
-        code=(codes or {}).get(ticket.id),
+        code=entry_codes.qr_url if entry_codes else None,
+        short_code=entry_codes.short_code if entry_codes else None,
     )
 
 

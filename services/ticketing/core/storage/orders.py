@@ -446,6 +446,15 @@ class MongoOrders:
         async for row in rows.batch_size(BATCH):
             yield from_document(row, Order)
 
+    async def iter_generations(self, event_id: str) -> AsyncIterator[tuple[str, int]]:
+        """Yield the ID and the generation of each ticket of an event."""
+        fields = ["tickets.id", "tickets.generation"]
+        query = {"eventId": event_id}
+        async with self._rows.find(query, fields, session=mongo.session()) as rows:
+            async for row in rows.batch_size(BATCH):
+                for ticket in row["tickets"]:
+                    yield ticket["id"], ticket.get("generation", 0)
+
     async def anonymize_buyer(self, user_id: str) -> int:
         """Anonymize a user's orders, and schedule the cancellation of the unpaid ones.
 

@@ -7,7 +7,7 @@ from typing import Literal
 import msgspec
 
 from services.contracts import idempotency
-from services.contracts.errors import ForbiddenError
+from services.contracts.errors import ForbiddenError, InvalidError
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Transaction
@@ -19,6 +19,7 @@ from services.ticketing.core.domain.orders import Order, Ticket
 from services.ticketing.core.domain.ticket_codes import TicketCode
 from services.ticketing.door.application.account_check_in import AccountCheckIn
 from services.ticketing.door.application.ports import SettingsStore
+from services.ticketing.door.application.short_codes import ShortCodeLookup
 from services.ticketing.door.domain.verdicts import Verdict
 from services.ticketing.tickets.application import Keys
 
@@ -80,6 +81,7 @@ class AdmissionUseCases:
     settings: SettingsStore
     check_in: AccountCheckIn
     keys: Keys
+    short_code_lookup: ShortCodeLookup
     door_access: DoorAccess
     transaction: Transaction
     clock: Clock = utc_now
@@ -140,6 +142,28 @@ class AdmissionUseCases:
                 order=order, ticket=ticket, event=event, rejection_reason="other-event"
             )
         return await self._mark_used(caller, order, ticket, event, presented, key)
+
+    async def resolve_short_code(
+        self, caller: Identity, short_code: str, event_id: str | None
+    ) -> TicketCode:
+        """Return the signed code that a typed short code stands for.
+
+        Raises:
+            InvalidError: the event is missing, or none of its tickets has this code.
+            ForbiddenError: the caller may not check in the event's attendees.
+            NotFoundError: the event is unknown or a hidden draft.
+            TooManyRequestsError: the caller has typed too many codes.
+        """
+        if event_id is None:
+            raise InvalidError("eventId: is required with a short code", field="eventId")
+        event = await get_event(self.events, event_id, caller.user_id)
+        await self.door_access.check(caller, event_id, event)
+        await self.short_code_lookup.count_attempt(str(caller.acting_user()))
+        code = await self.short_code_lookup.signed_code(event_id, short_code)
+        if code is None:
+            message = "code: no ticket of this event has this short code"
+            raise InvalidError(message, code="unknown-short-code", field="code")
+        return code
 
     async def undo_check_in(self, caller: Identity, ticket_id: str) -> None:
         """Make a checked-in ticket usable again. An unused ticket stays as it is.

@@ -6,9 +6,10 @@ import msgspec
 
 from services.contracts.errors import NotFoundError
 from services.ticketing.core.application.ports import Orders
-from services.ticketing.core.domain import holders, ticket_codes
+from services.ticketing.core.domain import holders, short_codes, ticket_codes
 from services.ticketing.core.domain.orders import Order, Ticket
 from services.ticketing.door.application.sessions import DeviceSession
+from services.ticketing.door.application.short_codes import ShortCodeLookup
 from services.ticketing.door.domain.verdicts import Verdict
 from services.ticketing.tickets.application import Keys
 
@@ -34,6 +35,16 @@ class TicketCodeReader:
 
     orders: Orders
     keys: Keys
+    short_code_lookup: ShortCodeLookup
+
+    async def count_if_typed(self, session: DeviceSession, code: str | None) -> None:
+        """Count a short code towards the device's limit. Call this outside a transaction.
+
+        Raises:
+            TooManyRequestsError: the device has reached the hourly limit.
+        """
+        if short_codes.parse(code or ""):
+            await self.short_code_lookup.count_attempt(session.device.id)
 
     async def find(
         self, session: DeviceSession, code: str | None, ticket_id: str | None
@@ -59,18 +70,23 @@ class TicketCodeReader:
         Raises:
             UnauthenticatedError: the device is revoked or expired.
             NotFoundError: the code is not a current code of the device's event.
+            TooManyRequestsError: the device has sent too many short codes.
         """
         session.check_active()
+        await self.count_if_typed(session, code)
         scanned = await self._verify(session, code)
         if isinstance(scanned, NotFound) or scanned.generation < scanned.ticket.generation:
             raise NotFoundError("code: expected a current code of this event", field="code")
         return _group(scanned)
 
     async def _verify(self, session: DeviceSession, text: str) -> Found | NotFound:
-        code = ticket_codes.parse(text)
-        if code is None:
-            return NotFound("unreadable")
         event_id = session.device.event_id
+        if short_code := short_codes.parse(text):
+            code = await self.short_code_lookup.signed_code(event_id, short_code)
+        else:
+            code = ticket_codes.parse(text)
+        if code is None:
+            return NotFound("unknown" if short_code else "unreadable")
         order = await self.orders.find_by_ticket(code.ticket_id)
         if order is None:
             types = session.ticket_types

@@ -76,7 +76,7 @@ class OnlineScans:
             InvalidError: the action is neither "in" nor "out", or the ID belongs to a cancelled
                 scan or to another ticket.
             ForbiddenError: only a lead may send this scan.
-            TooManyRequestsError: the device has reached its limit.
+            TooManyRequestsError: the device has reached its limit of scans or of short codes.
         """
         session.check_active()
         if report.action not in {"in", "out"}:
@@ -85,6 +85,7 @@ class OnlineScans:
             raise ForbiddenError("only a lead can override a verdict or check in without a code")
         if session.device.scan_count >= MAX_SCANS:
             raise TooManyRequestsError(LIMIT_MESSAGE, retry_after=3_600, code="scan-limit")
+        await self.codes.count_if_typed(session, report.code)
         result, stored = await self.transaction(lambda: self._decide(session, report))
         if stored is not None:
             count_scan(stored)

@@ -1,7 +1,7 @@
 """Pairs and authenticates door devices."""
 
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
@@ -35,6 +35,7 @@ class DeviceSession(msgspec.Struct, frozen=True, kw_only=True):
     """An authenticated device, with its event and rules at the time of the request.
 
     Args:
+        short_code: returns the short code of a ticket ID and a generation. Send only its hash.
         expires_at: when the device expires, in epoch milliseconds.
         hides_names: whether this is a lead device at a suspended organization's event.
     """
@@ -45,6 +46,7 @@ class DeviceSession(msgspec.Struct, frozen=True, kw_only=True):
     rules: Rules
     ticket_types: Sequence[TicketType]
     public_keys: Mapping[str, str]
+    short_code: Callable[[str, int], str]
     expires_at: int
     now: datetime
     hides_names: bool = False
@@ -151,6 +153,7 @@ class DeviceSessions:
             rules=settings.rules(event, type_ids, revoked_types),
             ticket_types=ticket_types,
             public_keys=self.keys.public_keys(),
+            short_code=self.keys.short_code,
             expires_at=expires_at,
             now=now,
             hides_names=device.is_lead and self.door_access.hides_names(event),

@@ -15,9 +15,14 @@ from services.ticketing.door.storage.feed import MongoFeed
 
 
 class SyncPage(msgspec.Struct, frozen=True, kw_only=True):
-    """A page of changed orders. If `is_reset` is set, the page starts a full sync."""
+    """A page of changed orders. If `is_reset` is set, the page starts a full sync.
+
+    Args:
+        sealed_orders: the orders whose ticket IDs the device must not learn without a code.
+    """
 
     orders: Sequence[Order]
+    sealed_orders: Sequence[Order]
     cursor: str
     has_more: bool
     is_reset: bool
@@ -48,16 +53,19 @@ class DeviceSync:
         await self.devices.record_sync(
             device.id, session.now, unsent_scans=unsent_scans, clock_offset=clock_offset
         )
-        scope = hashlib.sha256(f"{self.epoch()}:{device.id}".encode()).hexdigest()[:16]
+        # Replacing the oldest key changes every short code, which needs a full sync too.
+        oldest_key = next(iter(session.public_keys.values()), "")
+        scope = hashlib.sha256(f"{self.epoch()}:{device.id}:{oldest_key}".encode()).hexdigest()[:16]
         if session.hides_names:
             # Another scope causes a full sync, which removes the names and later restores them.
             scope += "-nameless"
         position = _position(cursor or "", scope)
         if position is not None and position > await self.feed.head(device.event_id):
             position = None
-        page = await self.feed.read(device.event_id, position or 0, all_orders=device.is_lead)
+        page = await self.feed.read(device.event_id, position or 0)
         return SyncPage(
-            orders=page.orders,
+            orders=[*page.notable_orders, *(page.plain_orders if device.is_lead else ())],
+            sealed_orders=() if device.is_lead else page.plain_orders,
             cursor=f"{scope}.{page.position}",
             has_more=page.has_more,
             is_reset=bool(cursor) and position is None,

@@ -12,9 +12,15 @@ ScanSelection = Literal["all", "conflicts", "overrides"]
 
 
 class FeedPage(msgspec.Struct, frozen=True, kw_only=True):
-    """The orders that changed after a position in an event's feed, and the next position."""
+    """The orders that changed after a position in an event's feed, and the next position.
 
-    orders: Sequence[Order]
+    Args:
+        plain_orders: the orders whose tickets have always been valid, unscanned and not reissued.
+        notable_orders: the other orders.
+    """
+
+    plain_orders: Sequence[Order]
+    notable_orders: Sequence[Order]
     position: int
     has_more: bool
 

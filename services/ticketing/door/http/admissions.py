@@ -19,7 +19,7 @@ from services.kit.http.app import (
 from services.kit.http.schemas import Input, Timestamp, View, about
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
-from services.ticketing.core.domain import ticket_codes
+from services.ticketing.core.domain import short_codes, ticket_codes
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, EXAMPLE_TICKET
 from services.ticketing.core.http.schemas import (
     EXAMPLE_LINK,
@@ -70,7 +70,7 @@ class ScanInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """A request to check in a scanned ticket."""
 
     code: Annotated[
-        str, about("The scanned text: the QR code's link or its last path segment.", EXAMPLE_LINK)
+        str, about("The QR code's link, its last path segment, or a short code.", EXAMPLE_LINK)
     ]
     event_id: Annotated[
         str | None, about("ID of the event that attendees are being checked in for.", EXAMPLE_ID)
@@ -168,7 +168,13 @@ class ScannedCodeController(Controller):
     @post(
         "/admission",
         status_code=200,
-        responses=documented(401, 404, 503, codes={400: ["unreadable-code"], 403: ["forged"]}),
+        responses=documented(
+            401,
+            404,
+            429,
+            503,
+            codes={400: ["unreadable-code", "unknown-short-code"], 403: ["forged"]},
+        ),
         summary="Check in a scanned code",
         opt={**team_permission(Permission.CHECK_IN, checks_event=True), **ALLOWS_SUSPENDED},
         operation_id="checkInCode",
@@ -183,9 +189,12 @@ class ScannedCodeController(Controller):
         """Verify a scanned code and check in its ticket, by the same rules as a check-in by ID.
 
         Characters that a hand scanner typed with Caps Lock or the wrong keyboard layout are
-        corrected. The old code of a reissued ticket is rejected as `replaced`.
+        corrected. The old code of a reissued ticket is rejected as `replaced`. A short code needs
+        `eventId`.
         """
         code = ticket_codes.parse(data.code)
+        if short_code := short_codes.parse(data.code):
+            code = await admissions.resolve_short_code(caller, short_code, data.event_id)
         if code is None:
             raise InvalidError("code: expected a ticket code", code="unreadable-code", field="code")
         admission = await admissions.admit(caller, code, data.event_id, key=key)

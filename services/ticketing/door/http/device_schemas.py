@@ -6,7 +6,7 @@ from typing import Annotated, Any
 import msgspec
 
 from services.kit.http.schemas import Input, View, about
-from services.ticketing.core.domain import holders
+from services.ticketing.core.domain import holders, short_codes
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket, door_state
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, EXAMPLE_TICKET
@@ -50,6 +50,7 @@ Millis = Annotated[float, msgspec.Meta(ge=-MAX_MILLIS, le=MAX_MILLIS)]
 Count = Annotated[int, msgspec.Meta(ge=0, le=10**9)]
 ScannedText = Annotated[str, msgspec.Meta(max_length=500)]
 ServerTime = Annotated[int, about("The server's clock, in epoch milliseconds.")]
+ShortCodeHash = Annotated[str, about("Hash of the current short code, with `id` as the salt.")]
 
 
 class DoorPairingInput(Input, frozen=True):
@@ -74,7 +75,9 @@ class DoorScanInput(Input, frozen=True, kw_only=True):
     action: Annotated[Action, about("What was scanned. Online, only `in` and `out`.", "in")]
     device_time: Annotated[Millis, about("The device's clock at the scan.", EXAMPLE_TIME)]
     clock_offset: Annotated[Millis, about("Server time minus device time, in milliseconds.", 0)]
-    code: Annotated[ScannedText | None, about("The scanned text.", EXAMPLE_LINK)] = None
+    code: Annotated[ScannedText | None, about("The scanned text or short code.", EXAMPLE_LINK)] = (
+        None
+    )
     ticket_id: Annotated[
         Identifier | None,
         about("Another ticket of the code's order. A lead needs no code.", EXAMPLE_TICKET),
@@ -138,7 +141,7 @@ def _parse_scan(item: object) -> ScanReport | UploadResult:
 class DoorLookupInput(Input, frozen=True):
     """A request for the tickets of a scanned code's order."""
 
-    code: Annotated[ScannedText, about("The scanned text.", EXAMPLE_LINK)]
+    code: Annotated[ScannedText, about("The scanned text or short code.", EXAMPLE_LINK)]
 
 
 class DoorGateView(View, frozen=True, kw_only=True):
@@ -260,6 +263,7 @@ class DoorTicketRow(View, frozen=True, kw_only=True):
     id: Annotated[str, about("ID of the ticket.")]
     type_id: Annotated[str, about("ID of the ticket type.")]
     generation: Annotated[int, about("Codes of earlier generations are rejected.")] = 0
+    short_code_hash: ShortCodeHash
     revoked: Annotated[Revocation | None, about("Why the ticket is not valid.")] = None
     presence: Annotated[Presence | None, about("Absent before the first entry.")] = None
     valid_until: Annotated[int | None, about("The guest list's cut-off.")] = None
@@ -274,10 +278,12 @@ def ticket_row(session: DeviceSession, order: Order, ticket: Ticket) -> DoorTick
     """Convert a ticket to what a device may know about it."""
     state = ticket_state(order, ticket)
     door = door_state(ticket)
+    short_code = session.short_code(ticket.id, ticket.generation)
     row = DoorTicketRow(
         id=ticket.id,
         type_id=ticket.type_id,
         generation=ticket.generation,
+        short_code_hash=short_codes.salted_hash(ticket.id, short_code),
         revoked=state.revoked,
         presence=state.presence,
         valid_until=state.valid_until,
@@ -304,6 +310,30 @@ def ticket_rows(session: DeviceSession, *orders: Order) -> list[DoorTicketRow]:
     return [ticket_row(session, order, ticket) for order in orders for ticket in order.tickets]
 
 
+class DoorSealedRow(View, frozen=True, kw_only=True):
+    """A valid ticket of generation 0 that only its short code identifies."""
+
+    id: Annotated[str, about("ID of the row.")]
+    type_id: Annotated[str, about("ID of the ticket type.")]
+    short_code_hash: ShortCodeHash
+    sealed_id: Annotated[str, about("The ticket's UUID, encrypted with the short code.")]
+
+
+def sealed_rows(session: DeviceSession, *orders: Order) -> list[DoorSealedRow]:
+    """Convert all tickets of the orders without revealing their IDs, which are credentials."""
+    return [_sealed_row(session, ticket) for order in orders for ticket in order.tickets]
+
+
+def _sealed_row(session: DeviceSession, ticket: Ticket) -> DoorSealedRow:
+    sealed = short_codes.seal(ticket.id, session.short_code(ticket.id, ticket.generation))
+    return DoorSealedRow(
+        id=sealed.salt,
+        type_id=ticket.type_id,
+        short_code_hash=sealed.short_code_hash,
+        sealed_id=sealed.sealed_id,
+    )
+
+
 class DoorPairingView(View, frozen=True, kw_only=True):
     """A paired device."""
 
@@ -319,6 +349,7 @@ class DoorSyncView(View, frozen=True, kw_only=True):
     is_reset: Annotated[bool, about("Whether to replace all tickets and upload all scans again.")]
     config: Annotated[DoorConfig, about("The configuration. Apply it on the last page.")]
     tickets: Annotated[list[DoorTicketRow], about("The changed tickets.")]
+    sealed_tickets: Annotated[list[DoorSealedRow], about("For a scanner, the other new tickets.")]
 
 
 class DoorVerdictView(View, frozen=True, kw_only=True):

@@ -66,13 +66,14 @@ class DoorDeviceController(Controller):
             has_more=page.has_more,
             is_reset=page.is_reset,
             tickets=schemas.ticket_rows(session, *page.orders),
+            sealed_tickets=schemas.sealed_rows(session, *page.sealed_orders),
             config=schemas.config_view(session, _now()),
         )
 
     @post(
         "/scans",
         status_code=200,
-        responses=documented(403, 503, codes={**DEVICE_ERRORS, 429: ["scan-limit"]}),
+        responses=documented(403, 429, 503, codes={**DEVICE_ERRORS, 429: ["scan-limit"]}),
         summary="Scan a ticket",
         operation_id="scanTicket",
     )
@@ -109,7 +110,7 @@ class DoorDeviceController(Controller):
     @post(
         "/order-lookup",
         status_code=200,
-        responses=documented(404, 503, codes=DEVICE_ERRORS),
+        responses=documented(404, 429, 503, codes=DEVICE_ERRORS),
         summary="List the tickets of a scanned order",
         operation_id="lookUpScannedOrder",
     )

@@ -69,16 +69,13 @@ class MongoFeed:
         row = await self._positions.find_one({"_id": event_id}, session=mongo.session())
         return 0 if row is None else int(row["position"])
 
-    async def read(self, event_id: str, position: int, *, all_orders: bool) -> FeedPage:
+    async def read(self, event_id: str, position: int) -> FeedPage:
         """Return the next changes after a position.
 
         The pages up to the last one include every change that was committed before the call.
-        Without `all_orders`, orders whose tickets have always been plainly valid are left out.
         """
         has_unstamped = await self._catch_up(event_id)
         query: Document = {"eventId": event_id, "feed.position": {"$gt": position}}
-        if not all_orders:
-            query["feed.isNotable"] = True
 
         async def read_page() -> FeedPage:
             head = await self.head(event_id)
@@ -90,8 +87,16 @@ class MongoFeed:
             end = head if last is None else last["feed"]["position"]
             in_page = {**query, "feed.position": {"$gt": position, "$lte": end}}
             rows = self._orders.find(in_page, session=session).batch_size(orders.BATCH)
-            changed = [from_document(row, Order) async for row in rows]
-            return FeedPage(orders=changed, position=end, has_more=has_unstamped or end < head)
+            plain: list[Order] = []
+            notable: list[Order] = []
+            async for row in rows:
+                (notable if row["feed"]["isNotable"] else plain).append(from_document(row, Order))
+            return FeedPage(
+                plain_orders=plain,
+                notable_orders=notable,
+                position=end,
+                has_more=has_unstamped or end < head,
+            )
 
         return await self._database.snapshot(read_page)
 

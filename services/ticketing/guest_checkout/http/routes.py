@@ -377,7 +377,7 @@ async def _view(
 ) -> views.GuestOrderView:
     # A restore to before a claim can leave a guest order with transferred tickets.
     items = [(order, ticket) for ticket in holders.tickets_of(order, order.user_id)]
-    codes = await tickets.get_qr_urls(items)
+    codes = await tickets.get_codes(items)
     event = await guest_buyers.event_of(order)
     return views.GuestOrderView(
         email=(order.guest_buyer or GuestBuyer()).email,

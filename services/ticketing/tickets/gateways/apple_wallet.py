@@ -156,7 +156,7 @@ def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) ->
             {
                 "format": "PKBarcodeFormatQR",
                 "message": printable.qr_url,
-                "altText": printable.order.number,
+                "altText": printable.short_code,
                 "messageEncoding": "iso-8859-1",
             }
         ],

@@ -100,7 +100,7 @@ def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
         **(
             {"void": void}
             if (void := void_notice(printable, labels))
-            else {"code": _qr_code(printable.qr_url)}
+            else {"code": _qr_code(printable.qr_url), "shortCode": printable.short_code}
         ),
     }
 

@@ -65,6 +65,8 @@
       holder-details(ticket),
       if "code" in ticket {
         image(bytes(ticket.code), format: "svg", width: 60mm, alt: data.labels.code)
+        v(1mm)
+        align(center, text(size: 14pt, weight: "bold", ticket.shortCode))
       } else {
         text(size: 17pt, weight: "bold", fill: rgb("#a3122a"), ticket.void)
       },

@@ -76,7 +76,7 @@ class TicketController(Controller):
     ) -> TicketView:
         """Return a ticket. Only its holder can read it."""
         order_and_ticket = await tickets.get(caller, ticket_id)
-        codes = await tickets.get_qr_urls([order_and_ticket])
+        codes = await tickets.get_codes([order_and_ticket])
         return held_ticket_view(order_and_ticket, codes)
 
     @get(
@@ -151,7 +151,7 @@ class UserController(Controller):
         """Return the tickets that the caller holds, newest order first."""
         page_window = window(limit, offset)
         items, total = await tickets.list_by_user(caller, user_id, event_id, page_window)
-        to_view = partial(held_ticket_view, codes=await tickets.get_qr_urls(items))
+        to_view = partial(held_ticket_view, codes=await tickets.get_codes(items))
         return TicketPage.of(page_from_total(items, page_window, total), to_view, total_items=total)
 
     @get(

@@ -7,6 +7,7 @@ import msgspec
 
 from services.kit.http.schemas import PageView, View, about
 from services.ticketing.core.domain.orders import Order, Ticket
+from services.ticketing.core.domain.ticket_codes import EntryCodes
 from services.ticketing.core.http.money_schemas import money
 from services.ticketing.core.http.schemas import TicketView, ticket_view
 
@@ -34,7 +35,7 @@ class KeyList(View, frozen=True):
 
 
 def held_ticket_view(
-    order_and_ticket: tuple[Order, Ticket], codes: Mapping[str, str]
+    order_and_ticket: tuple[Order, Ticket], codes: Mapping[str, EntryCodes]
 ) -> TicketView:
     """Convert a ticket for its holder, who must not learn who paid for it or how much."""
     order, ticket = order_and_ticket

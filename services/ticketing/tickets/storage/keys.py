@@ -19,6 +19,7 @@ from services.kit.restore_hooks import Finding, Report
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.mongo import Document, Mongo, wait_until_replicated
 from services.kit.storage.revocations import Revocations
+from services.ticketing.core.domain import short_codes
 from services.ticketing.core.domain.orders import Ticket
 from services.ticketing.core.domain.ticket_codes import TicketCode
 
@@ -104,6 +105,17 @@ class TicketKeys:
         code = TicketCode(key_id=key_id, ticket_id=ticket.id, generation=ticket.generation)
         key, _ = self._keys[key_id]
         return replace(code, signature=key.sign(code.signed_message(event_id, ticket.type_id)))
+
+    def short_code(self, ticket_id: str, generation: int) -> str:
+        """Return a ticket's short code. It derives from the oldest key, so rotation preserves it.
+
+        Raises:
+            UnavailableError: the service is starting.
+        """
+        if not self._keys:
+            raise UnavailableError("the service is starting")
+        key, _ = next(iter(self._keys.values()))
+        return short_codes.derive(key.private_bytes_raw(), ticket_id, generation)
 
     def verify(self, code: TicketCode, event_id: str, type_id: str) -> bool:
         """Return whether a code was signed for this event and ticket type."""
