@@ -405,7 +405,7 @@ class Orders:
 
     async def has_other_tickets(self, order: Order, user_id: str | None = None) -> bool:
         return any(
-            holders.attends(row, user_id or order.user_id)
+            holders.attends(row, user_id or order.buyer_id)
             for row in self.rows.values()
             if row.id != order.id and row.event_id == order.event_id
         )

@@ -10,7 +10,7 @@ from typing import Any
 from client import seller_details
 from scene import Call, RouteCase, Scene, json_request, request
 from teams.steps import verify_email
-from ticketing.guest_checkout.buyer import Buyer, Link, bearer
+from ticketing.guest_checkout.buyer import Buyer, bearer
 
 TERMS = {"price": 15, "quantity": 100, "buyerLimit": 100}
 
@@ -638,50 +638,12 @@ async def _guest_checkout_request(scene: Scene, route_case: RouteCase) -> Call:
     return Call(route_case.path, options, headers=headers)
 
 
-async def _guest_order_link(scene: Scene, *, is_free: bool, fresh: bool) -> Link:
-    """Return the link to a guest buyer's confirmed order. Pass `fresh` to modify the order."""
-    if "guest order types" not in scene.cached_ids:
-        event_id, paid_id = await _type(scene, fresh=True)
-        await scene.client.set_refund_policy(scene.owner, event_id, 100)
-        free_id = await scene.client.sell(scene.owner, event_id, type="FREE", price=0)
-        scene.cached_ids["guest order types"] = f"{paid_id} {free_id}"
-    paid_id, free_id = scene.cached_ids["guest order types"].split()
-    type_id = free_id if is_free else paid_id
-    key = f"guest order of {type_id}"
-    if fresh or key not in scene.cached_ids:
-        link = await Buyer(scene.client).buy(type_id, pays=not is_free)
-        if fresh:
-            return link
-        scene.cached_ids[key] = f"{link.order_id} {link.token}"
-    return Link(scene.client, *scene.cached_ids[key].split())
-
-
-@request("ticketing GET /guest-orders/{order_id}")
-@request("ticketing GET /guest-orders/{order_id}/pdf")
-@request("ticketing GET /guest-orders/{order_id}/tickets/{ticket_id}/pkpass")
-@request("ticketing GET /guest-orders/{order_id}/receipts/{receipt_id}/pdf")
-@request("ticketing POST /guest-orders/{order_id}/cancellation")
-@request("ticketing GET /guest-orders/{order_id}/return-quote")
-@request("ticketing POST /guest-orders/{order_id}/return")
-@request("ticketing POST /guest-orders/{order_id}/tickets/{ticket_id}/return")
-@request("ticketing POST /guest-orders/{order_id}/refund/retry")
-@request("ticketing GET /guest-orders/{order_id}/personal-data")
-@request("ticketing DELETE /guest-orders/{order_id}/personal-data")
-async def _guest_order_request(scene: Scene, route_case: RouteCase) -> Call:
+@request("ticketing GET /guest-checkout/personal-data")
+@request("ticketing DELETE /guest-checkout/personal-data")
+async def _guest_data_request(scene: Scene, route_case: RouteCase) -> Call:
     """Build a request whose order token replaces the caller's token."""
-    is_return = route_case.path.endswith("{order_id}/return")
-    is_erasure = route_case.path.endswith("personal-data")
-    link = await _guest_order_link(
-        scene,
-        is_free=is_erasure or route_case.path.endswith("{ticket_id}/return"),
-        fresh=route_case.allowed and (is_return or is_erasure),
-    )
-    order = await link.order()
-    path = route_case.path.format(
-        order_id=link.order_id,
-        ticket_id=order["ticketIds"][0],
-        receipt_id=next((receipt["id"] for receipt in order["receipts"]), ""),
-    )
-    body = {"ticketIds": order["ticketIds"], "expectedAmount": order["total"]["amount"]}
-    headers = {} if route_case.case == "without token" else bearer(link.token)
-    return Call(path, {"json": body} if is_return else {}, headers=headers)
+    if route_case.case == "without token":
+        return Call(route_case.path)
+    _event_id, type_id = await _type(scene)
+    link = await Buyer(scene.client).buy(type_id)
+    return Call(route_case.path, headers=bearer(link.token))

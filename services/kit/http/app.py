@@ -69,12 +69,26 @@ DEFERS_SESSION_CHECK = MappingProxyType({"defers_session_check": True})
 ALLOWS_SUSPENDED = MappingProxyType({"allows_suspended": True})
 # Route option: a suspended account may not call this route although it only reads.
 DENIES_SUSPENDED = MappingProxyType({"denies_suspended": True})
+# Route option: a guest buyer's token is accepted too. See `GuestAuthenticator`.
+OPEN_TO_GUESTS = MappingProxyType({"is_open_to_guests": True})
 
 AnyRequest = Request[Any, Any, Any]
 AnyConnection = ASGIConnection[Any, Any, Any, Any]
 Caller = NamedDependency[Identity]
 Visitor = NamedDependency[Identity | None]
 IdempotencyKey = Annotated[str | None, HeaderParameter(name=idempotency.HEADER)]
+
+
+class GuestAuthenticator(Protocol):
+    """The dependency `guest_authenticator`, which routes with `OPEN_TO_GUESTS` need (ADR 101)."""
+
+    async def authenticate(self, token: str) -> Identity | None:
+        """Return the guest buyer's identity, or None if the token is not a guest buyer's.
+
+        Raises:
+            UnauthenticatedError: The token has expired or was revoked.
+        """
+        ...
 
 
 async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> None:
@@ -93,11 +107,20 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
         handler.resolve_security()
         or (teams.OPTION in handler.opt and teams.requested_organization(connection))
     ):
+        if handler.opt.get("is_open_to_guests") and (guest := await _guest(connection, handler)):
+            remember_caller(connection.scope, guest)
+            connection.scope["auth"] = guest
+            return
         caller = await _identity(connection)
         connection.scope["auth"] = await teams.authorize_member(connection, caller)
         _check_suspension(connection, handler)
         if not handler.opt.get("defers_session_check"):
             await check_session(connection)
+
+
+async def _guest(connection: AnyConnection, handler: BaseRouteHandler) -> Identity | None:
+    guests: GuestAuthenticator = await handler.resolve_dependencies()["guest_authenticator"]()
+    return await guests.authenticate(_bearer(connection))
 
 
 def _check_suspension(connection: AnyConnection, handler: HTTPRouteHandler) -> None:

@@ -7,6 +7,7 @@ from services.kit.storage.shared_key import SharedKey
 from services.ticketing.checkout.application.checkout import CheckoutUseCases
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.wiring import Core, Feature
+from services.ticketing.guest_checkout.application.authenticator import GuestAuthenticator
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
@@ -88,7 +89,12 @@ def build(
     return GuestCheckout(
         feature=Feature(
             dependencies=Dependencies(
-                guest_confirmations=confirmations, guest_buyers=buyers, guest_buyer_data=buyer_data
+                guest_authenticator=GuestAuthenticator(
+                    orders=core.orders, secrets=guest_key.secrets, clock=core.clock
+                ),
+                guest_confirmations=confirmations,
+                guest_buyers=buyers,
+                guest_buyer_data=buyer_data,
             ),
             indexes=[INDEXES],
             prepare=[guest_key.key.prepare],

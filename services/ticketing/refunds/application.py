@@ -161,7 +161,7 @@ class RefundUseCases:
         order = await self.orders.get(order_id)
         if order is None:
             raise NotFoundError("no such order")
-        caller.check_self(order.user_id)
+        caller.check_self(order.buyer_id)
         return order
 
     async def _quote(
@@ -236,7 +236,7 @@ class RefundUseCases:
             if order is None:
                 raise NotFoundError("no such order")
             check_buyer_or_seller(caller, order, await self.events.get(order.event_id))
-            if not caller.is_account(order.user_id):
+            if not caller.is_account(order.buyer_id):
                 await audit.record_team_action(self.outbox, caller, "order.retry-refund", order_id)
             if not order.has_failed_refund:
                 return order
@@ -346,8 +346,10 @@ class RefundRightsFollower:
         # The announcement of a move reaches only the users who hold a ticket.
         tickets = holders.tickets_of(order, DELETED_USER_ID)
         ticket = next((item for item in tickets if item.price and item.status == "ACTIVE"), None)
-        if ticket is None or order.user_id == DELETED_USER_ID:
+        if ticket is None or order.buyer_id == DELETED_USER_ID:
             return
         changed = replace(order, version=order.version + 1)
-        message = await holder_updated(self.orders, changed, ticket.id, order.user_id, "returnable")
+        message = await holder_updated(
+            self.orders, changed, ticket.id, order.buyer_id, "returnable"
+        )
         await self.order_writer.write(order, changed, message)

@@ -13,6 +13,7 @@ from services.kit.http.api_docs.openapi import Parameters, described, documented
 from services.kit.http.app import (
     ALLOWS_SUSPENDED,
     BEARER,
+    OPEN_TO_GUESTS,
     Caller,
     IdempotencyKey,
     reject_unknown_parameters,
@@ -96,6 +97,7 @@ class ReturnController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 404, 503, codes={409: ["not-refundable"]}),
         summary="Get the refund for returning tickets",
+        opt=OPEN_TO_GUESTS,
         operation_id="getReturnQuote",
     )
     async def quote_return(
@@ -113,7 +115,7 @@ class ReturnController(Controller):
             400, 401, 403, 404, 503, codes={409: ["not-refundable", "amount-changed"]}
         ),
         summary="Return tickets for a refund",
-        opt=ALLOWS_SUSPENDED,
+        opt={**OPEN_TO_GUESTS, **ALLOWS_SUSPENDED},
         operation_id="returnTickets",
     )
     async def return_tickets(
@@ -191,6 +193,7 @@ class RefundController(Controller):
         responses=documented(401, 403, 404, 503),
         summary="Retry a failed refund",
         opt={
+            **OPEN_TO_GUESTS,
             **team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
             **ALLOWS_SUSPENDED,
         },
@@ -216,6 +219,7 @@ class HeldTicketController(Controller):
         "/return-terms",
         responses=documented(401, 403, 404, 503, codes={409: ["not-refundable"]}),
         summary="Get the terms for returning a ticket",
+        opt=OPEN_TO_GUESTS,
         operation_id="getReturnTerms",
     )
     async def return_terms(
@@ -234,7 +238,7 @@ class HeldTicketController(Controller):
             400, 401, 403, 404, 409, 503, codes={409: ["not-refundable", "amount-changed"]}
         ),
         summary="Return a free or received ticket",
-        opt=ALLOWS_SUSPENDED,
+        opt={**OPEN_TO_GUESTS, **ALLOWS_SUSPENDED},
         operation_id="returnFreeTicket",
     )
     async def return_ticket(

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import Protocol
 
 from services.contracts.errors import ConflictError, NotFoundError
+from services.contracts.guest_buyers import is_guest_buyer, order_id_of
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
@@ -124,7 +125,7 @@ class TicketUseCases:
         order = await self.orders.get(order_id)
         if order is None:
             raise NotFoundError("no such order")
-        caller.check_self(order.user_id)
+        caller.check_self(order.buyer_id)
         return order
 
     async def list_by_user(
@@ -202,9 +203,15 @@ class TicketUseCases:
         """
         _, total = await self.list_by_user(caller, user_id, event_id, Window(1, 0))
         # A payer who has transferred every ticket still has the order.
-        if not total and not await self.orders.list_by_buyer_and_event(user_id, event_id):
+        if not total and not await self._has_order(user_id, event_id):
             raise NotFoundError("no such event")
         return await get_event(self.events, event_id, user_id)
+
+    async def _has_order(self, user_id: str, event_id: str) -> bool:
+        if not is_guest_buyer(user_id):
+            return bool(await self.orders.list_by_buyer_and_event(user_id, event_id))
+        order = await self.orders.get(order_id_of(user_id))
+        return order is not None and order.event_id == event_id
 
     async def ticket_pdf(self, caller: Identity, ticket_id: str) -> bytes:
         """Return the caller's ticket as a PDF.
@@ -243,7 +250,7 @@ class TicketUseCases:
             TooManyRequestsError: the PDF renderer is busy.
         """
         order = await self.order(caller, order_id)
-        tickets = holders.tickets_of(order, order.user_id)
+        tickets = holders.tickets_of(order, order.buyer_id)
         if not tickets:
             raise NotFoundError("all tickets of this order were transferred")
         return await self._pdf([(order, ticket) for ticket in tickets])
@@ -273,7 +280,7 @@ class TicketUseCases:
         order = await self.orders.get(order_id)
         if order is None:
             raise NotFoundError("no valid tickets")
-        tickets = holders.tickets_of(order, order.user_id)
+        tickets = holders.tickets_of(order, order.buyer_id)
         valid = [(order, ticket) for ticket in tickets if ticket.status in SOLD]
         if not valid:
             raise NotFoundError("no valid tickets")

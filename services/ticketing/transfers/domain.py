@@ -93,7 +93,7 @@ def handed_over(order: Order, ticket: Ticket, recipient_id: str, attendee_name: 
     """Return a copy of a ticket with its new holder, and with a code that replaces the old one."""
     return replace(
         ticket,
-        holder_id=None if recipient_id == order.user_id else recipient_id,
+        holder_id=None if recipient_id == order.buyer_id else recipient_id,
         attendee_name=attendee_name,
         generation=ticket.generation + 1,
         transfer_count=ticket.transfer_count + 1,

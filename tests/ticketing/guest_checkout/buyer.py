@@ -22,13 +22,26 @@ class Link:
     token: str
 
     async def call(self, method: str, path: str = "", **options: Any) -> httpx.Response:
-        url = f"/guest-orders/{self.order_id}{path}"
-        return await self.client.ticketing(method, url, headers=bearer(self.token), **options)
+        """Call a route of the order, or one that starts with `/tickets`, `/receipts` or so on."""
+        if path == "/personal-data":
+            path = f"/guest-checkout{path}"
+        elif not path.startswith(("/tickets/", "/receipts/", "/users/", "/transfers/")):
+            path = f"/orders/{self.order_id}{path}"
+        return await self.client.ticketing(method, path, headers=bearer(self.token), **options)
+
+    async def own(self, path: str) -> Any:
+        """Return a resource below the user ID that the link stands for."""
+        response = await self.call("GET", f"/users/guest_{self.order_id}/{path}")
+        assert response.status_code == 200, response.text
+        return response.json()
+
+    async def tickets(self) -> Any:
+        return (await self.own("tickets"))["items"]
 
     async def order(self) -> Any:
         response = await self.call("GET")
         assert response.status_code == 200, response.text
-        return response.json()["order"]
+        return response.json()
 
     async def wait_for(self, name: str) -> Any:
         """Wait until a field of the order is set, and return the order."""

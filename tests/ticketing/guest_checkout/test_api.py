@@ -74,10 +74,10 @@ async def test_guest_buyer_pays_opens_and_returns_order_without_an_account(shop:
     await shop.backend.set_refund_policy(shop.club, shop.event_id, 100)
     buyer = Buyer(shop.backend)
     link = await buyer.buy(shop.paid, 2, pays=True)
-    page = (await link.call("GET")).json()
-    order = page["order"]
-    assert (page["email"], page["event"]["id"]) == (buyer.email, shop.event_id)
-    assert all(ticket["code"] for ticket in page["tickets"])
+    order = await link.order()
+    assert order["guestEmail"] == buyer.email
+    assert (await link.own(f"events/{shop.event_id}"))["id"] == shop.event_id
+    assert [bool(ticket["code"]) for ticket in await link.tickets()] == [True, True]
     for path in ("/pdf", f"/receipts/{order['receipts'][0]['id']}/pdf"):
         assert (await link.call("GET", path)).content.startswith(b"%PDF")
     assert link.token not in str(await shop.stored(link))
@@ -89,7 +89,7 @@ async def test_guest_buyer_pays_opens_and_returns_order_without_an_account(shop:
     await shop.as_club("POST", f"/orders/{link.order_id}/resend")
     assert (await link.call("GET", "/return-quote")).json()["amount"]["amount"] == 30
     body = {"ticketIds": order["ticketIds"], "expectedAmount": 30}
-    assert (await link.call("POST", "/return", json=body)).status_code == 204
+    assert (await link.call("POST", "/return", json=body)).status_code == 200
 
     about_order = {"metadata.orderId": link.order_id}
     assert await shop.count("notifications", "email_queue", **about_order) == 3
@@ -149,13 +149,15 @@ async def test_link_opens_only_its_own_order(shop: Shop) -> None:
     link = await buyer.buy(shop.free)
     other = await buyer.buy(shop.free)
     paid = await (await buyer.buy(shop.paid, pays=True)).order()
-    for token in (link.token, buyer.token, "", shop.club.access):
-        path = f"/guest-orders/{other.order_id}"
-        headers = {"Authorization": f"Bearer {token}".strip()}
-        assert (await shop.backend.ticketing("GET", path, headers=headers)).status_code == 404
+    forged = link.token.replace(link.order_id, other.order_id)
+    for token, status in ((link.token, 403), (buyer.token, 403), (forged, 401)):
+        for path in ("", "/pdf", f"/users/{paid['userId']}/tickets"):
+            assert (await replace(other, token=token).call("GET", path)).status_code == status
+    assert len(await link.tickets()) == 1
+    assert (await link.call("POST", "/refund")).status_code == 401  # It is not open to guests.
     own_ticket, other_ticket = [(await item.order())["ticketIds"][0] for item in (link, other)]
-    assert (await link.call("GET", f"/receipts/{paid['receipts'][0]['id']}/pdf")).status_code == 404
-    assert (await link.call("POST", f"/tickets/{other_ticket}/return")).status_code == 404
+    assert (await link.call("GET", f"/receipts/{paid['receipts'][0]['id']}/pdf")).status_code == 403
+    assert (await link.call("POST", f"/tickets/{other_ticket}/return")).status_code == 403
     assert (await link.call("POST", f"/tickets/{own_ticket}/return")).status_code == 204
     assert (await replace(buyer, token=link.token).checkout(shop.free)).status_code == 401
 
@@ -174,7 +176,7 @@ async def test_similar_address_shares_limits_but_not_orders(shop: Shop) -> None:
         assert [item["orderToken"] for item in page["items"]] == tokens
     link = Link(shop.backend, first["orderId"], first["orderToken"])
     assert await shop.claim(await shop.account(buyer.email)) == 0  # It is not paid yet.
-    assert (await link.call("POST", "/cancellation")).status_code == 204
+    assert (await link.call("POST", "/cancellation")).status_code == 200
     assert await shop.claim(await shop.account(neighbour.email)) == 0
     assert (await link.order())["status"]["value"] == "CANCELLED"
 
@@ -257,7 +259,7 @@ async def test_erasure_removes_personal_data_and_returns_free_tickets(shop: Shop
     for link in (await buyer.buy(shop.free), await buyer.buy(shop.paid)):
         assert (await link.call("GET", "/personal-data")).json()["email"] == buyer.email
         assert (await link.call("DELETE", "/personal-data")).status_code == 204
-        assert (await link.call("GET")).json()["code"] == "not-found"
+        assert (await link.call("GET")).json()["code"] == "invalid-guest-token"
         stored = await shop.stored(link)
         assert stored["status"] == "CANCELLED"
         assert not [text for text in (buyer.email, "Grace", "Digest") if text in str(stored)]
@@ -287,7 +289,7 @@ async def test_retention_erases_buyers_after_event_unless_refund_is_owed(shop: S
         clock = Mock(return_value=utc_now() + timedelta(days=days))
         await replace(data, guest_buyer_orders=queries, clock=clock).erase_expired()
         statuses.append((await settled.call("GET")).status_code)
-    assert statuses == [200, 200, 200, 404]
+    assert statuses == [200, 200, 200, 401]
     assert not [
         text for text in ("@", "Grace", "guest_") if text in str(await shop.stored(settled))
     ]
@@ -310,7 +312,7 @@ async def test_restore_does_not_revive_claimed_link_or_erased_buyer(shop: Shop) 
         await database[revocations.RESTORED].insert_one(entry)
     await shop.backend.dependency("ticketing", "guest_buyers").reapply_revocations(None, None)
     await shop.backend.dependency("ticketing", "guest_buyer_data").reapply_erasures(None, None)
-    assert [(await link.call("GET")).status_code for link in links] == [404, 404]
+    assert [(await link.call("GET")).status_code for link in links] == [401, 401]
     assert buyer.email not in str(await shop.stored(links[0]))
 
 
@@ -320,7 +322,7 @@ async def test_link_neither_shows_nor_erases_a_transferred_ticket(shop: Shop) ->
     change = {"$set": {"tickets.0.holderId": "zelda", "tickets.0.attendeeName": "Zelda"}}
     await shop.backend.databases["ticketing"]["orders"].update_one({"_id": link.order_id}, change)
     transferred, own = (await shop.stored(link))["tickets"]
-    assert [item["id"] for item in (await link.call("GET")).json()["tickets"]] == [own["id"]]
+    assert [item["id"] for item in await link.tickets()] == [own["id"]]
     assert "Zelda" not in (await link.call("GET", "/personal-data")).text
     assert (await link.call("DELETE", "/personal-data")).status_code == 204
     assert (await shop.stored(link))["tickets"][0] == transferred
@@ -330,7 +332,7 @@ async def test_reissue_replaces_the_link(shop: Shop) -> None:
     link = await Buyer(shop.backend).buy(shop.free)
     (ticket_id,) = (await link.order())["ticketIds"]
     await shop.as_club("POST", f"/tickets/{ticket_id}/reissue", json={"generation": 0})
-    assert (await link.call("GET")).status_code == 404
+    assert (await link.call("GET")).status_code == 401
     contact = await shop.backend.dependency("ticketing", "guest_buyers").contact(link.order_id)
     assert (await replace(link, token=contact.token).call("GET")).status_code == 200
     logged = f"guest order link:{link.order_id}:0"

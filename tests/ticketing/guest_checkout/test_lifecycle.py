@@ -21,13 +21,13 @@ async def test_move_during_the_payment_lets_guest_withdraw_in_full(
     order = await link.wait_for("receipts")
     await backend.drain()
 
-    event = (await link.call("GET")).json()["event"]
+    event = await link.own(f"events/{sale.event_id}")
     venue = move.get("location", {"name": "Teatro Brina"})["name"]
     assert (event["date"], event["locationName"]) == (sale.start.isoformat(), venue)
     inbox = await backend.notifications("GET", "/v2/notifications", headers=sale.club.auth)
     assert [item["metadata"].get("hasEventMoved") for item in inbox.json()["items"]] == [True]
     body = {"ticketIds": order["ticketIds"], "expectedAmount": 15}
-    assert (await link.call("POST", "/return", json=body)).status_code == 204
+    assert (await link.call("POST", "/return", json=body)).status_code == 200
     assert (await link.order())["refunded"]["amount"] == 15
 
 
@@ -43,7 +43,7 @@ async def test_link_shows_tickets_and_refund_whatever_happens_to_the_organizer(
         ("profile", sale.club.id, "suspend"),
     ):
         await backend.restrict(*target, measure)
-        used, valid = (await link.call("GET")).json()["tickets"]
+        used, valid = await link.tickets()
         assert (used["status"]["value"], bool(valid["code"])) == ("USED", True)
         assert (await Buyer(backend).checkout(sale.type_id)).status_code == 404
         await backend.restrict(*target)
@@ -58,5 +58,5 @@ async def test_link_shows_the_refund_of_a_cancelled_and_deleted_event(backend: B
     await sale.cancel_or_delete()
     await link.wait_for("refunded")
     await sale.cancel_or_delete()
-    page = (await link.call("GET")).json()
-    assert (page["event"]["status"], page["order"]["refunded"]["amount"]) == ("CANCELLED", 15)
+    event = await link.own(f"events/{sale.event_id}")
+    assert (event["status"], (await link.order())["refunded"]["amount"]) == ("CANCELLED", 15)

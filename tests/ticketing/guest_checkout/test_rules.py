@@ -69,7 +69,7 @@ def test_guest_token_expires_and_cannot_be_forged_or_used_as_link() -> None:
     token = SECRETS.guest_token(address)
     earlier = NOW - timedelta(seconds=1)
     assert SECRETS.confirmed_address(token, earlier) == address
-    assert SECRETS.link_generation("order_1", token) is None
+    assert SECRETS.link(f"order_1.{token}") is None
     forged = GuestSecrets(lambda: "other").guest_token(address)
     for invalid, now in ((token, NOW), (forged, earlier), (SECRETS.order_token("o", 0), earlier)):
         with pytest.raises(UnauthenticatedError):

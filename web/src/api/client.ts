@@ -53,6 +53,8 @@ export function queuedForUser<T>(queueKey: string, change: () => Promise<T>): Pr
 }
 
 async function send(request: Request): Promise<Response> {
+  // A guest buyer's token takes the place of the session.
+  if (request.headers.has("Authorization")) return sendRequest(request);
   const { sendForTeam, sendWithStepUp } = apiContext();
   const response = await sendWithStepUp(request, (attempt) => sendForTeam(attempt, sendWithToken));
   if (response.status === 403 && (await readApiError(response)).code === "account-suspended")

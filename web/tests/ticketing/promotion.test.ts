@@ -21,7 +21,7 @@ vi.mock("@/ticketing/guest-checkout/api", () => ({
 import { ApiError } from "@/api/errors";
 import { promotionOf, type Promotion } from "@/ticketing/buying/promotion";
 import { buy } from "@/ticketing/buying/purchase";
-import { loadOrderToken, useGuestBuyer } from "@/ticketing/guest-checkout/storage";
+import { useGuestBuyer } from "@/ticketing/guest-checkout/storage";
 
 const CHECKOUT = { orderId: "order_1", redirectUrl: "https://pay.example", expiresAt: 4e9 };
 const local = new Map<string, string>();
@@ -94,7 +94,7 @@ it("does not wait for the limit on invalid codes to end", async () => {
   await expect(buyOne({ code: "FRIENDS" })).rejects.toMatchObject({ code: "too-many-guesses" });
 });
 
-it("keeps a guest's order token out of localStorage and the provider's URLs", async () => {
+it("remembers a guest's order token, and keeps it out of the provider's URLs", async () => {
   confirmGuest("nora@example.com");
   await buyOne({ ref: "owl" });
   expect(guestPost.mock.calls[0]?.[1]).toMatchObject({
@@ -104,15 +104,14 @@ it("keeps a guest's order token out of localStorage and the provider's URLs", as
       successUrl: "https://example.com/guest/orders/{ORDER_ID}",
     },
   });
-  expect(loadOrderToken("order_1")).toBe("order-token");
-  expect(local.size).toBe(0);
+  expect(local.get("guest-order:order_1")).toContain("order-token");
 });
 
 it("releases a guest's hold when the address changes, even if its link is invalid", async () => {
   confirmGuest("nora@example.com");
   const first = await buyOne();
   confirmGuest("ada@example.com");
-  cancelGuestOrder.mockRejectedValueOnce(new ApiError(404, "no such order"));
+  cancelGuestOrder.mockRejectedValueOnce(new ApiError(401, "revoked"));
   expect((await buyOne()).key).not.toBe(first.key);
   expect(cancelGuestOrder).toHaveBeenCalledWith({ orderId: "order_1", token: "order-token" });
 });

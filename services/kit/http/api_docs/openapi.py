@@ -133,6 +133,8 @@ def _describe_operation(
         parameter.update(parameters.get(parameter["name"], {}))
     if access := handler.opt.get(teams.OPTION):
         operation["x-team-permissions"] = sorted(map(str, access.permissions))
+    if handler.opt.get("is_open_to_guests"):
+        operation["x-open-to-guests"] = True
     if "visitor" in handler.parsed_fn_signature.parameters:
         # The token is optional. Generated clients send it only if the operation mentions it.
         operation["security"] = [{"bearer": []}, {}]
@@ -167,6 +169,8 @@ def _describe_responses(
             ]
             if status == HTTPStatus.FORBIDDEN:
                 codes.extend(_moderation_codes(handler))
+            if status == HTTPStatus.UNAUTHORIZED and handler.opt.get("is_open_to_guests"):
+                codes.extend(("invalid-guest-token", "order-claimed"))
             declared = (handler.responses or {}).get(status)
             if isinstance(declared, _StatusSpec):
                 codes.extend(code for code in declared.codes if code not in codes)

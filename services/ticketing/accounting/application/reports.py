@@ -142,7 +142,7 @@ class MoneyReports:
             raise NotFoundError("no such receipt")
         order = await self.orders.get(receipt.order_id)
         seller = await self.sellers.get(receipt.seller_id)
-        is_buyer = order is not None and caller.is_account(order.user_id)
+        is_buyer = order is not None and caller.is_account(order.buyer_id)
         if not is_buyer and caller.as_user() != seller.user_id:
             raise ForbiddenError("receiptId: belongs to another user")
         caller.check_event(order.event_id if order else "")

@@ -6,7 +6,7 @@ from litestar.params import FromPath
 
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.app import BEARER, OPEN_TO_GUESTS, Caller, reject_unknown_parameters
 from services.kit.http.teams import team_permission
 from services.ticketing.accounting.application.reports import MoneyReports
 from services.ticketing.core.http.documents import PDF, document
@@ -24,7 +24,7 @@ class ReceiptController(Controller):
         security=BEARER,
         responses=documented(401, 403, 404, 429, 503),
         summary="Download a receipt or credit note",
-        opt=team_permission(Permission.READ_ORDERS, checks_event=True),
+        opt={**OPEN_TO_GUESTS, **team_permission(Permission.READ_ORDERS, checks_event=True)},
         operation_id="getReceiptPdf",
     )
     async def receipt_pdf(

@@ -42,7 +42,7 @@ async def holder_updated(
         event_name=order.checkout.title,
         creator_id=creator_id,
         change=change,
-        is_payer=user_id == order.user_id,
+        is_payer=user_id == order.buyer_id,
         has_order_tickets=holders.has_tickets(order, user_id),
         has_event_tickets=has_other_tickets or holders.attends(order, user_id),
     )

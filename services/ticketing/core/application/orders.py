@@ -20,14 +20,14 @@ def check_buyer_or_seller(caller: Identity, order: Order, event: Event | None) -
     A team member acts only as the seller, so the organization's own purchases stay private.
     """
     is_seller = event is not None and event.creator_id == caller.as_user()
-    if not is_seller and not caller.is_account(order.user_id):
+    if not is_seller and not caller.is_account(order.buyer_id):
         raise ForbiddenError("orderId: belongs to another user")
     caller.check_event(order.event_id)
 
 
 def as_seen_by(caller: Identity, details: OrderDetails) -> OrderDetails:
     """Remove the buyer and the attendees from an order if its organizer is suspended."""
-    if caller.is_suspended and not caller.is_account(details.order.user_id):
+    if caller.is_suspended and not caller.is_account(details.order.buyer_id):
         return OrderDetails(holders.without_names(details.order), User())
     return details
 
@@ -51,5 +51,5 @@ class OrderUseCases:
         if order is None:
             raise NotFoundError("no such order")
         check_buyer_or_seller(caller, order, await self.events.get(order.event_id))
-        buyer = await self.users.get(order.user_id) or User()
+        buyer = await self.users.get(order.buyer_id) or User()
         return as_seen_by(caller, OrderDetails(order, buyer))

@@ -66,7 +66,7 @@ def order_changed(
             **ids,
             creator_id=creator_id,
             ordered_at=ordered_at,
-            withdrawable_until=withdrawable_until(before, after, after.user_id),
+            withdrawable_until=withdrawable_until(before, after, after.buyer_id),
         )
         return [confirmed, *messages, *early_refund, *failure]
     if before is None:
@@ -84,8 +84,8 @@ def order_changed(
         # Only the failure is announced, so that no message promises the refund that has failed.
         return [*messages, *failure]
     if by_bank or after.refund_due > before.refund_due or _lost_tickets(before, after):
-        is_whole = not holders.has_tickets(after, after.user_id)
-        keeps_tickets = has_other_tickets or holders.attends(after, after.user_id)
+        is_whole = not holders.has_tickets(after, after.buyer_id)
+        keeps_tickets = has_other_tickets or holders.attends(after, after.buyer_id)
         creator_to_notify = creator_id if _is_external_refund(before, after) else None
         amount = major(by_bank or _total_refund(after) - _total_refund(before), after.currency)
         if _is_compensation(before, after):
@@ -141,7 +141,7 @@ def _early_refund(
     payment = after.payment
     if before is None or before.payment.received or not (payment.received and payment.refunded):
         return []
-    has_tickets = holders.has_tickets(after, after.user_id)
+    has_tickets = holders.has_tickets(after, after.buyer_id)
     message = OrderRefunded(
         **ids,
         keeps_tickets=has_other_tickets or has_tickets,
@@ -158,7 +158,7 @@ def _is_confirmed(before: Order | None, after: Order) -> bool:
     """Return whether the payer gets tickets, from a payment or from the late win of a dispute."""
     if before is None or not before.was_confirmed:
         return after.status == "COMPLETED"
-    payer_id = after.user_id
+    payer_id = after.buyer_id
     return holders.has_tickets(after, payer_id) and not holders.has_tickets(before, payer_id)
 
 
@@ -182,7 +182,7 @@ def _dispute_messages(
             dispute_id=dispute.id,
             amount=major(released, after.currency) if released else None,
             currency=after.currency if released else None,
-            withdrawable_until=withdrawable_until(before, after, after.user_id),
+            withdrawable_until=withdrawable_until(before, after, after.buyer_id),
         )
         for dispute in changed_disputes(old.disputes, new.disputes)
     ]

@@ -16,6 +16,8 @@ import msgspec
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, InvalidError
+from services.contracts.guest_buyers import recipient_id
+from services.contracts.messages import DELETED_USER_ID
 from services.ticketing.core.domain import money
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.refund_policies import RefundPolicy
@@ -510,6 +512,15 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     language: str | None = None
 
     @property
+    def buyer_id(self) -> str:
+        """The ID with which the payer authenticates: the account, or this order's guest buyer.
+
+        Check access with this ID. A guest buyer's `user_id` is shared by similar addresses.
+        """
+        is_guest = self.guest_buyer is not None and self.user_id != DELETED_USER_ID
+        return recipient_id(self.id) if is_guest else self.user_id
+
+    @property
     def has_failed_refund(self) -> bool:
         """Whether money is owed after a failed refund, and waits for a user to retry it."""
         return self.owed > 0 and len(self.payment.failed_refunds) > self.retried_refunds
@@ -605,8 +616,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         return next(ticket for ticket in self.tickets if ticket.id == ticket_id)
 
     def holder_of(self, ticket: Ticket) -> str:
-        """Return the ID of the user who may use a ticket. `user_id` is always the payer."""
-        return ticket.holder_id or self.user_id
+        """Return the ID of the user who may use a ticket. `buyer_id` is always the payer."""
+        return ticket.holder_id or self.buyer_id
 
     def has_tickets(self, *statuses: TicketStatus) -> bool:
         """Return whether any ticket has one of these statuses."""

@@ -35,7 +35,7 @@ def deadline_to_announce(before: Order | None, after: Order, user_id: str) -> da
     if before is None or before.restarted_deadline == after.restarted_deadline:
         return None
     # The payer can also return the tickets of a holder whose account is deleted.
-    holder_ids = {user_id, DELETED_USER_ID} if user_id == after.user_id else {user_id}
+    holder_ids = {user_id, DELETED_USER_ID} if user_id == after.buyer_id else {user_id}
     can_return = any(
         ticket.price and (ticket.status == "ACTIVE" or ticket.is_listed)
         for ticket in after.tickets

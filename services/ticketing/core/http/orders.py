@@ -6,7 +6,7 @@ from litestar.params import FromPath
 
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.app import BEARER, OPEN_TO_GUESTS, Caller, reject_unknown_parameters
 from services.kit.http.teams import team_permission
 from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.application.orders import OrderUseCases
@@ -28,7 +28,7 @@ class OrderController(Controller):
         "/",
         responses=documented(401, 404, 503, codes={403: ["step-up-required"]}),
         summary="Get an order",
-        opt=team_permission(Permission.READ_ORDERS, checks_event=True),
+        opt={**OPEN_TO_GUESTS, **team_permission(Permission.READ_ORDERS, checks_event=True)},
         operation_id="getOrder",
         legacy=True,
     )
@@ -41,6 +41,6 @@ class OrderController(Controller):
     ) -> OrderView:
         """Return an order to its buyer or to the event's creator."""
         details = await orders.get(caller, order_id)
-        if not caller.is_account(details.order.user_id):
+        if not caller.is_account(details.order.buyer_id):
             await bulk_guard.count_rows(caller, 1)
         return schemas.order_view(details, caller.acting_user())

@@ -175,6 +175,9 @@ class OrderView(View, frozen=True, kw_only=True):
     ref: Annotated[
         str | None, about("The `ref` of the buyer's link. It may belong to no promoter.")
     ] = None
+    guest_email: Annotated[
+        str | None, about("Email address of a guest buyer. Only that buyer receives it.")
+    ] = None
     is_guest_buyer: Annotated[
         bool | None,
         about("True if the buyer has no account. `buyerName` is then the first attendee's name."),
@@ -230,7 +233,7 @@ class EventView(View, frozen=True, kw_only=True):
 def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
     """Convert an order to its response schema. Only the buyer receives the payment URL."""
     order, buyer = details
-    if viewer_id == order.user_id:
+    if viewer_id == order.buyer_id:
         order = holders.as_seen_by_payer(order)
     is_payable = order.status == "PENDING" and not order.payment.is_processing
     return OrderView(
@@ -259,6 +262,9 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         tickets=[ticket_view((order, item)) for item in order.tickets],
         event_title=order.checkout.title,
         buyer_name=(order.tickets[0].attendee_name if order.guest_buyer else buyer.name) or None,
+        guest_email=order.guest_buyer.email
+        if order.guest_buyer and viewer_id == order.buyer_id
+        else None,
         is_guest_buyer=order.guest_buyer is not None or None,
         buyer_username=buyer.username or None,
         guest_kind=order.guest.kind if order.guest else None,
@@ -266,7 +272,7 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         owed=money(order.owed, order.currency) if order.has_failed_refund else None,
         held_until=optional_time(order.held_until) if order.status == "PENDING" else None,
         payment_url=(order.checkout.url or None)
-        if is_payable and viewer_id == order.user_id
+        if is_payable and viewer_id == order.buyer_id
         else None,
     )
 

@@ -15,7 +15,7 @@ from pymongo import ASCENDING, DESCENDING, IndexModel
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts.errors import ConflictError
-from services.contracts.guest_buyers import is_guest_buyer
+from services.contracts.guest_buyers import is_guest_buyer, order_id_of
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.runtime.batching import Batcher
@@ -367,7 +367,8 @@ class MongoOrders:
         query: Document = {**held_by(user_id, {}), **({"eventId": event_id} if event_id else {})}
         sorted_orders: list[Document] = [{"$match": query}, {"$sort": dict(NEWEST)}]
         unwind = {"$unwind": {"path": "$tickets", "includeArrayIndex": "position"}}
-        held = {"$match": {"$expr": {"$eq": [HOLDER_ID, {"$literal": user_id}]}}}
+        is_own = {**bought_by(user_id), "tickets.holderId": None}
+        held = {"$match": {"$or": [is_own, {"tickets.holderId": user_id}]}}
         page = [{"$skip": window.offset}, {"$limit": window.limit}]
         # Copy the ticket array before `$unwind`, because each result needs its complete order.
         copy_tickets: Document = {"$set": {"all": "$tickets"}}
@@ -384,7 +385,9 @@ class MongoOrders:
 
         Used tickets and tickets that are listed for resale count too.
         """
-        user_id = user_id or order.user_id
+        user_id = user_id or order.buyer_id
+        if is_guest_buyer(user_id):
+            return False  # A guest buyer's ID stands for one order or one transfer.
         others = {"eventId": order.event_id, "_id": {"$ne": order.id}}
         states = [{"status": {"$in": [*SOLD]}}, {"usedAt": {"$type": "date"}}, IS_LISTED]
         sold = held_by(user_id, {"$or": states})
@@ -481,9 +484,16 @@ class MongoOrders:
         return result.modified_count
 
 
+def bought_by(buyer_id: str) -> Document:
+    """Return a filter for the orders with a `buyer_id`."""
+    if is_guest_buyer(buyer_id):
+        return {"_id": order_id_of(buyer_id), "guestBuyer.email": {"$exists": True}}
+    return {"userId": buyer_id}
+
+
 def held_by(user_id: str, condition: Document) -> Document:
     """Return a filter for the orders in which a user holds a ticket that meets a condition."""
-    bought = {"userId": user_id, "tickets": {"$elemMatch": {"holderId": None, **condition}}}
+    bought = {**bought_by(user_id), "tickets": {"$elemMatch": {"holderId": None, **condition}}}
     return {"$or": [bought, {"tickets": {"$elemMatch": {"holderId": user_id, **condition}}}]}
 
 

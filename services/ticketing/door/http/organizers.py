@@ -6,7 +6,13 @@ from litestar.params import FromPath, FromQuery, JSONBody
 from services.contracts import texts
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, reject_unknown_parameters
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    OPEN_TO_GUESTS,
+    Caller,
+    reject_unknown_parameters,
+)
 from services.kit.http.paging import cursor_window
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
@@ -199,6 +205,7 @@ class DoorController(Controller):
     security=BEARER,
     responses=documented(400, 404),
     summary="Get a ticket's gate",
+    opt=OPEN_TO_GUESTS,
     operation_id="getTicketGate",
 )
 async def ticket_gate(

@@ -3,14 +3,13 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import NamedTuple
 
 from msgspec.structs import replace
 from prometheus_client import Counter
 
 from services.contracts import idempotency
-from services.contracts.errors import NotFoundError
-from services.contracts.guest_buyers import GuestBuyerContact
+from services.contracts.errors import ForbiddenError
+from services.contracts.guest_buyers import GuestBuyerContact, order_id_of
 from services.contracts.messages import DELETED_USER_ID, OrderClaimed
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
@@ -22,9 +21,10 @@ from services.ticketing.checkout.application.checkout import CheckoutUseCases
 from services.ticketing.checkout.domain import Purchase
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Events, Orders
-from services.ticketing.core.domain.events import Event, User
+from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.orders import SOLD, GuestBuyer, Order, purchase_ended_error
 from services.ticketing.guest_checkout import domain
+from services.ticketing.guest_checkout.application.authenticator import guest_identity
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
 from services.ticketing.guest_checkout.domain import ConfirmedAddress
 from services.ticketing.guest_checkout.storage import MongoGuestBuyerOrders
@@ -34,29 +34,6 @@ MAX_CLAIMED = 100
 CLAIMED_ORDERS = Counter(
     "eventonight_claimed_orders_total", "Orders of guest buyers that accounts took over."
 )
-
-
-class OrderAccess(NamedTuple):
-    """An order that was opened with its link.
-
-    `buyer` lets the use cases for accounts act on the order. It also matches the other orders of
-    the mailbox, so pass it only together with the IDs of this order, its tickets and its receipts.
-    """
-
-    order: Order
-    buyer: Identity
-
-    def ticket_id(self, ticket_id: str) -> str:
-        """Return the ID if the ticket belongs to the order, or raise `NotFoundError`."""
-        if all(ticket.id != ticket_id for ticket in self.order.tickets):
-            raise NotFoundError("no such ticket")
-        return ticket_id
-
-    def receipt_id(self, receipt_id: str) -> str:
-        """Return the ID if the receipt belongs to the order, or raise `NotFoundError`."""
-        if all(receipt.id != receipt_id for receipt in self.order.booking.receipts):
-            raise NotFoundError("no such receipt")
-        return receipt_id
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -96,7 +73,7 @@ class GuestBuyerUseCases:
         )
         if key is not None:
             key = idempotency.digest(self.secrets.digest("address", address.email), key)
-        buyer = _identity(self.buyer_id(address), address.email)
+        buyer = guest_identity(self.buyer_id(address), address.email)
         order = await self.checkouts.place(buyer, purchase, key, check_login=_has_no_login)
         if order.guest_buyer is None:  # An account has claimed the order since the first request.
             raise purchase_ended_error()
@@ -111,26 +88,16 @@ class GuestBuyerUseCases:
         """Return up to one more than a page of an address's unclaimed orders, newest first."""
         return await self.guest_buyer_orders.list_by_email(address.email, window)
 
-    async def open(self, order_id: str, token: str) -> OrderAccess:
-        """Return the order that a link opens.
+    async def own_order(self, caller: Identity) -> Order:
+        """Return the order of the caller's order token.
 
         Raises:
-            NotFoundError: the token is not valid for this order, the buyer was erased, or an
-                account has claimed the order (code ``order-claimed``).
+            ForbiddenError: the caller has no order token.
         """
-        generation = self.secrets.link_generation(order_id, token)
-        order = None if generation is None else await self.orders.get(order_id)
-        if order is None or order.user_id == DELETED_USER_ID:
-            raise NotFoundError("no such order")
-        if order.guest_buyer is None:
-            raise NotFoundError("the order now belongs to an account", code="order-claimed")
-        if order.guest_buyer.link_generation != generation:
-            raise NotFoundError("no such order")
-        return OrderAccess(order, _identity(order.user_id, order.guest_buyer.email))
-
-    async def event_of(self, order: Order) -> Event | None:
-        """Return an order's event, even if it is hidden. Return None if it was deleted."""
-        return await self.events.get(order.event_id)
+        order = await self.orders.get(order_id_of(caller.as_user()))
+        if order is None or order.buyer_id != caller.user_id:
+            raise ForbiddenError("Authorization: expected the token of a guest buyer's link")
+        return order
 
     async def contact(self, order_id: str) -> GuestBuyerContact | None:
         """Return the recipient of the emails about an order, or None after an erasure."""
@@ -194,18 +161,6 @@ class GuestBuyerUseCases:
             buyer = replace(order.guest_buyer, link_generation=generation + 1)
             changed = replace(order, guest_buyer=buyer, version=order.version + 1)
             await self.order_writer.write(order, changed)
-
-
-def _identity(buyer_id: str, email: str) -> Identity:
-    return Identity(
-        subject=buyer_id,
-        user_id=buyer_id,
-        roles=frozenset(),
-        client="",
-        expires_at=0.0,
-        has_verified_email=True,
-        email=email,
-    )
 
 
 async def _has_no_login() -> None:

@@ -55,7 +55,7 @@ class GuestBuyerData:
         if order is None or order.guest_buyer is None or not order.guest_buyer.email:
             return
         event = await self.events.get(order.event_id)
-        own_tickets = holders.tickets_of(order, order.user_id)
+        own_tickets = holders.tickets_of(order, order.buyer_id)
         free_ids = [item.id for item in own_tickets if not item.price and item.status == "ACTIVE"]
         changed = order
         if free_ids and event is not None and event.is_on_sale:

@@ -40,6 +40,12 @@ class GuestSecrets:
         """Return the token that proves a confirmed address until it expires."""
         return self._signer.encode(GUEST_TOKEN, msgspec.json.encode(address))
 
+    def is_guest_token(self, token: str) -> bool:
+        """Return whether `guest_token` issued a token. It may have expired."""
+        with suppress(InvalidError):
+            return bool(self._signer.decode(GUEST_TOKEN, token))
+        return False
+
     def confirmed_address(self, token: str, now: datetime) -> ConfirmedAddress:
         """Verify a guest token and return its content.
 
@@ -55,13 +61,14 @@ class GuestSecrets:
         raise UnauthenticatedError(message, code="invalid-guest-token")
 
     def order_token(self, order_id: str, generation: int) -> str:
-        """Return the secret in the link to one order."""
-        return self._signer.encode(_order_scope(order_id), str(generation).encode())
+        """Return the secret in the link to one order, as ``<order ID>.<signed generation>``."""
+        return f"{order_id}.{self._signer.encode(_order_scope(order_id), str(generation).encode())}"
 
-    def link_generation(self, order_id: str, token: str) -> int | None:
-        """Return the generation in an order's token, or None if it is not this order's token."""
+    def link(self, token: str) -> tuple[str, int] | None:
+        """Return the ID and the generation in a link's token, or None if it is not such a token."""
+        order_id, _, signed = token.partition(".")
         with suppress(InvalidError):
-            return int(self._signer.decode(_order_scope(order_id), token))
+            return order_id, int(self._signer.decode(_order_scope(order_id), signed))
         return None
 
 

@@ -3,23 +3,25 @@
 from typing import TypedDict
 
 from services.kit.http.api_docs.openapi import Parameters
+from services.ticketing.guest_checkout.application.authenticator import GuestAuthenticator
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
 from services.ticketing.guest_checkout.http.routes import (
-    GuestBuyerOrderController,
     GuestCheckoutController,
+    GuestDataController,
     guest_buyer_contact,
     guest_code_email,
 )
 
-ROUTES = (GuestCheckoutController, GuestBuyerOrderController, guest_buyer_contact, guest_code_email)
+ROUTES = (GuestCheckoutController, GuestDataController, guest_buyer_contact, guest_code_email)
 PARAMETERS: Parameters = {}
 
 
 class Dependencies(TypedDict):
     """The objects that this package provides to route handlers, by argument name."""
 
+    guest_authenticator: GuestAuthenticator
     guest_confirmations: GuestConfirmations
     guest_buyers: GuestBuyerUseCases
     guest_buyer_data: GuestBuyerData

@@ -1,6 +1,6 @@
 """Routes for buying without an account, and for the link to a guest buyer's order."""
 
-from litestar import Controller, Response, delete, get, post
+from litestar import Controller, delete, get, post
 from litestar.di import NamedDependency, Provide
 from litestar.params import FromPath, FromQuery, JSONBody
 from msgspec.structs import asdict
@@ -10,6 +10,7 @@ from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import (
     BEARER,
+    OPEN_TO_GUESTS,
     AnyRequest,
     Caller,
     IdempotencyKey,
@@ -20,7 +21,6 @@ from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.personal_data import check_service
 from services.kit.identity.verifier import bearer_token
 from services.kit.runtime.clock import instant_text
-from services.ticketing.accounting.application.reports import MoneyReports
 from services.ticketing.checkout.http.purchases import (
     CHECKOUT_ERRORS,
     Prefer,
@@ -32,41 +32,22 @@ from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.orders import GuestBuyer, Order, OrderDetails
 from services.ticketing.core.http import schemas
-from services.ticketing.core.http.documents import PDF, document
 from services.ticketing.core.http.parameters import Number
-from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases, OrderAccess
+from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
 from services.ticketing.guest_checkout.domain import ConfirmedAddress
 from services.ticketing.guest_checkout.http import schemas as views
-from services.ticketing.payments.http.routes import Payments
-from services.ticketing.refunds.http import (
-    Refunds,
-    ReturnInput,
-    ReturnQuoteView,
-    TicketIds,
-    return_quote_view,
-)
-from services.ticketing.tickets.application import TicketUseCases
-from services.ticketing.tickets.http.routes import PKPASS, Tickets
-from services.ticketing.tickets.http.ticketed_events import ticketed_event_view
 
 GuestBuyers = NamedDependency[GuestBuyerUseCases]
 Confirmations = NamedDependency[GuestConfirmations]
 Address = NamedDependency[ConfirmedAddress]
-Access = NamedDependency[OrderAccess]
 TOKEN_ERRORS = {401: ["invalid-guest-token"]}
-LINK_ERRORS = {404: ["order-claimed"]}
 
 
 async def provide_address(request: AnyRequest, guest_buyers: GuestBuyers) -> ConfirmedAddress:
     """Authenticate the guest token in the `Authorization` header."""
     return guest_buyers.authenticate(_token(request))
-
-
-async def provide_access(request: AnyRequest, guest_buyers: GuestBuyers) -> OrderAccess:
-    """Open the order in the path with the order token in the `Authorization` header."""
-    return await guest_buyers.open(request.path_params["order_id"], _token(request))
 
 
 def _token(request: AnyRequest) -> str:
@@ -209,144 +190,24 @@ class GuestCheckoutController(Controller):
         return views.OrderClaimView(await guest_buyers.claim(caller))
 
 
-class GuestBuyerOrderController(Controller):
-    """Routes that take one order's token instead of a user's access token."""
+class GuestDataController(Controller):
+    """Routes for the personal data of a guest buyer. Accounts use the users service instead."""
 
-    path = "/guest-orders/{order_id:str}"
+    path = "/guest-checkout/personal-data"
     tags = ("guest checkout",)
     guards = (reject_unknown_parameters,)
-    dependencies = {"access": Provide(provide_access)}  # noqa: RUF012 - Litestar's declaration
+    security = BEARER
+    opt = OPEN_TO_GUESTS
 
     @get(
         "/",
-        responses=documented(503, codes=LINK_ERRORS),
-        summary="Get a guest order",
-        operation_id="getGuestOrder",
-    )
-    async def order(
-        self, access: Access, guest_buyers: GuestBuyers, tickets: Tickets
-    ) -> views.GuestOrderView:
-        """Return the order, its ticket codes and its event. Needs the order token."""
-        return await _view(access.order, guest_buyers, tickets)
-
-    @get(
-        "/pdf",
-        media_type=PDF,
-        responses=documented(429, 503, codes=LINK_ERRORS),
-        summary="Download a guest order's tickets as PDF",
-        operation_id="getGuestOrderPdf",
-    )
-    async def pdf(self, access: Access, tickets: Tickets) -> Response[bytes]:
-        """Return a PDF with one page per ticket. Needs the order token."""
-        content = await tickets.order_pdf(access.buyer, access.order.id)
-        return document(content, f"order-{access.order.id}.pdf")
-
-    @get(
-        "/tickets/{ticket_id:str}/pkpass",
-        media_type=PKPASS,
-        responses=documented(409, 503, codes=LINK_ERRORS),
-        summary="Download a guest buyer's Apple Wallet pass",
-        operation_id="getGuestWalletPass",
-    )
-    async def wallet_pass(
-        self, ticket_id: FromPath[str], access: Access, tickets: Tickets
-    ) -> Response[bytes]:
-        """Return an active ticket as a wallet pass, like `getWalletPass`. Needs the order token."""
-        package = await tickets.ticket_pass(access.buyer, access.ticket_id(ticket_id))
-        return document(package, f"{ticket_id.replace('_', '-')}.pkpass", PKPASS)
-
-    @get(
-        "/receipts/{receipt_id:str}/pdf",
-        media_type=PDF,
-        responses=documented(429, 503, codes=LINK_ERRORS),
-        summary="Download a guest order's receipt or credit note",
-        operation_id="getGuestReceiptPdf",
-    )
-    async def receipt_pdf(
-        self,
-        receipt_id: FromPath[str],
-        access: Access,
-        money_reports: NamedDependency[MoneyReports],
-    ) -> Response[bytes]:
-        """Return one of the documents in the order's `receipts`. Needs the order token."""
-        receipt, pdf = await money_reports.receipt_pdf(access.buyer, access.receipt_id(receipt_id))
-        return document(pdf, f"{receipt.kind}-{receipt.number}.pdf")
-
-    @post(
-        "/cancellation",
-        status_code=204,
-        responses=documented(503, codes=LINK_ERRORS),
-        summary="Cancel an unpaid guest order",
-        operation_id="cancelGuestOrder",
-    )
-    async def cancel(self, access: Access, payments: Payments) -> None:
-        """Release the held tickets. A paid order stays paid. Needs the order token."""
-        await payments.cancel_order(access.order)
-
-    @get(
-        "/return-quote",
-        responses=documented(400, 503, codes={**LINK_ERRORS, 409: ["not-refundable"]}),
-        summary="Get the refund for returning a guest buyer's tickets",
-        operation_id="getGuestReturnQuote",
-    )
-    async def quote_return(
-        self, access: Access, refunds: Refunds, ticket_ids: TicketIds = ""
-    ) -> ReturnQuoteView:
-        """Return what the buyer would get back now. Needs the order token."""
-        chosen_ids = ticket_ids.split(",") if ticket_ids else None
-        quote = await refunds.quote_return(access.buyer, access.order.id, chosen_ids)
-        return return_quote_view(quote)
-
-    @post(
-        "/return",
-        status_code=204,
-        responses=documented(
-            400, 403, 503, codes={**LINK_ERRORS, 409: ["not-refundable", "amount-changed"]}
-        ),
-        summary="Return a guest buyer's tickets for a refund",
-        operation_id="returnGuestTickets",
-    )
-    async def return_tickets(
-        self, data: JSONBody[ReturnInput], access: Access, refunds: Refunds
-    ) -> None:
-        """Put tickets back on sale, and refund the quoted amount. Needs the order token."""
-        await refunds.return_tickets(
-            access.buyer, access.order.id, data.ticket_ids, data.expected_amount
-        )
-
-    @post(
-        "/tickets/{ticket_id:str}/return",
-        status_code=204,
-        responses=documented(403, 409, 503, codes=LINK_ERRORS),
-        summary="Return a guest buyer's free ticket",
-        operation_id="returnGuestFreeTicket",
-    )
-    async def return_free_ticket(
-        self, ticket_id: FromPath[str], access: Access, refunds: Refunds
-    ) -> None:
-        """Put an unused zero-price ticket back on sale. Needs the order token."""
-        await refunds.return_free_ticket(access.buyer, access.ticket_id(ticket_id))
-
-    @post(
-        "/refund/retry",
-        status_code=204,
-        responses=documented(403, 503, codes=LINK_ERRORS),
-        summary="Retry a guest order's failed refund",
-        operation_id="retryGuestRefund",
-    )
-    async def retry_refund(self, access: Access, refunds: Refunds) -> None:
-        """Schedule a failed refund again. Needs the order token."""
-        await refunds.retry(access.buyer, access.order.id)
-
-    @get(
-        "/personal-data",
-        responses=documented(503, codes=LINK_ERRORS),
+        responses=documented(401, 403, 503),
         summary="Export a guest buyer's data",
         operation_id="exportGuestData",
     )
-    async def export(self, access: Access) -> views.GuestDataView:
-        """Return the personal data that is stored with this order. Needs the order token."""
-        order = holders.as_seen_by_payer(access.order)
+    async def export(self, caller: Caller, guest_buyers: GuestBuyers) -> views.GuestDataView:
+        """Return the personal data that is stored with an order. Needs the order token."""
+        order = holders.as_seen_by_payer(await guest_buyers.own_order(caller))
         return views.GuestDataView(
             email=(order.guest_buyer or GuestBuyer()).email,
             language=order.checkout.language,
@@ -356,35 +217,23 @@ class GuestBuyerOrderController(Controller):
         )
 
     @delete(
-        "/personal-data",
-        responses=documented(503, codes=LINK_ERRORS),
+        "/",
+        responses=documented(401, 403, 503),
         summary="Erase a guest buyer's data",
         operation_id="eraseGuestData",
     )
     async def erase(
-        self, access: Access, guest_buyer_data: NamedDependency[GuestBuyerData]
+        self,
+        caller: Caller,
+        guest_buyers: GuestBuyers,
+        guest_buyer_data: NamedDependency[GuestBuyerData],
     ) -> None:
-        """Erase the email address and the attendee names of this order. Needs the order token.
+        """Erase the email address and the attendee names of an order. Needs the order token.
 
         The link stops working, and no more emails are sent. An unpaid order is cancelled, and
         unused free tickets go back on sale. Paid tickets that were downloaded stay valid.
         """
-        await guest_buyer_data.erase(access.order)
-
-
-async def _view(
-    order: Order, guest_buyers: GuestBuyerUseCases, tickets: TicketUseCases
-) -> views.GuestOrderView:
-    # A restore to before a claim can leave a guest order with transferred tickets.
-    items = [(order, ticket) for ticket in holders.tickets_of(order, order.user_id)]
-    codes = await tickets.get_codes(items)
-    event = await guest_buyers.event_of(order)
-    return views.GuestOrderView(
-        email=(order.guest_buyer or GuestBuyer()).email,
-        order=schemas.order_view(OrderDetails(order, User()), order.user_id),
-        tickets=[schemas.ticket_view(item, codes) for item in items],
-        event=None if event is None else ticketed_event_view(order.event_id, event),
-    )
+        await guest_buyer_data.erase(await guest_buyers.own_order(caller))
 
 
 @get(contract.CONTACT_PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)

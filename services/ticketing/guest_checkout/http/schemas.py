@@ -8,8 +8,7 @@ from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.ticketing.checkout.http.schemas import CheckoutView
 from services.ticketing.core.domain.orders import OrderStatus
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID
-from services.ticketing.core.http.schemas import OrderNumber, OrderView, TicketView
-from services.ticketing.tickets.http.ticketed_events import BookedEventView
+from services.ticketing.core.http.schemas import OrderNumber, OrderView
 
 EXAMPLE_EMAIL = "ada@example.com"
 OrderToken = Annotated[
@@ -83,15 +82,6 @@ class GuestOrderLinkPage(CursorPage[GuestOrderLinkView], frozen=True, kw_only=Tr
     """A page of a guest buyer's orders."""
 
     items: Annotated[list[GuestOrderLinkView], about("The orders on this page.")]
-
-
-class GuestOrderView(View, frozen=True, kw_only=True):
-    """Everything that the link to a guest buyer's order shows."""
-
-    email: Annotated[str, about("Email address of the buyer.")]
-    order: Annotated[OrderView, about("The order.")]
-    tickets: Annotated[list[TicketView], about("The tickets, with the codes of the active ones.")]
-    event: Annotated[BookedEventView | None, about("The event. Absent if it was deleted.")] = None
 
 
 class GuestDataView(View, frozen=True, kw_only=True):

@@ -53,7 +53,7 @@ class ResendUseCases:
         event = await get_event(self.events, order.event_id, caller.user_id)
         event.check_seller(caller.user_id)
         caller.check_event(order.event_id)
-        own_part = holders.part_held_by(order, order.user_id)
+        own_part = holders.part_held_by(order, order.buyer_id)
         if not own_part.has_tickets("ACTIVE") or event.status == "CANCELLED":
             raise ConflictError("orderId: the buyer holds no unused valid tickets", field="orderId")
         if order.guest is not None:

@@ -49,7 +49,9 @@ class MongoOrganizerMessages:
 
     async def count_recipients(self, event_id: str) -> int:
         """Count the accounts that hold tickets for an event, and the orders of guest buyers."""
-        recipient = {"$cond": ["$guestBuyer.email", "$_id", orders.HOLDER_ID]}
+        recipient = {
+            "$ifNull": ["$tickets.holderId", {"$cond": ["$guestBuyer.email", "$_id", "$userId"]}]
+        }
         in_possession = [
             {"tickets.status": {"$in": [*SOLD]}},
             {"tickets.listedAt": {"$type": "date"}},

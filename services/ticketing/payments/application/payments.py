@@ -191,7 +191,7 @@ class PaymentUseCases:
         async def work() -> None:
             if payment is not None:
                 await self.apply_payment(order.id, payment)
-            if not caller.is_account(order.user_id):
+            if not caller.is_account(order.buyer_id):
                 await audit.record_team_action(self.outbox, caller, "order.cancel", order.id)
 
         await self.transaction(work)

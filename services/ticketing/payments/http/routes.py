@@ -12,6 +12,7 @@ from services.kit.http.api_docs.openapi import BODY_ERRORS, documented
 from services.kit.http.app import (
     ALLOWS_SUSPENDED,
     BEARER,
+    OPEN_TO_GUESTS,
     AnyRequest,
     Caller,
     reject_unknown_parameters,
@@ -67,6 +68,7 @@ class OrderCancellationController(Controller):
         responses=documented(401, 403, 404, 503),
         summary="Cancel an unpaid order",
         opt={
+            **OPEN_TO_GUESTS,
             **team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
             **ALLOWS_SUSPENDED,
         },

@@ -10,6 +10,7 @@ from services.contracts.orders import TICKETS_PDF_PATH
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import (
     BEARER,
+    OPEN_TO_GUESTS,
     AnyRequest,
     Caller,
     reject_unknown_parameters,
@@ -46,6 +47,7 @@ class OrderTicketsController(Controller):
         media_type=PDF,
         responses=documented(401, 403, 404, 429, 503),
         summary="Download an order's tickets as PDF",
+        opt=OPEN_TO_GUESTS,
         operation_id="getOrderPdf",
         legacy=True,
     )
@@ -68,6 +70,7 @@ class TicketController(Controller):
         "/",
         responses=documented(401, 403, 404, 503),
         summary="Get a ticket",
+        opt=OPEN_TO_GUESTS,
         operation_id="getTicket",
         legacy=True,
     )
@@ -84,6 +87,7 @@ class TicketController(Controller):
         media_type=PDF,
         responses=documented(401, 403, 404, 429, 503),
         summary="Download a ticket as PDF",
+        opt=OPEN_TO_GUESTS,
         operation_id="getTicketPdf",
         legacy=True,
     )
@@ -99,6 +103,7 @@ class TicketController(Controller):
         media_type=PKPASS,
         responses=documented(401, 403, 404, 409, 503),
         summary="Download an Apple Wallet pass",
+        opt=OPEN_TO_GUESTS,
         operation_id="getWalletPass",
     )
     async def wallet_pass(
@@ -136,6 +141,7 @@ class UserController(Controller):
         "/tickets",
         responses=documented(400, 401, 403, 503),
         summary="List a user's tickets",
+        opt=OPEN_TO_GUESTS,
         operation_id="listUserTickets",
         legacy=True,
     )
@@ -185,6 +191,7 @@ class UserController(Controller):
         media_type=PDF,
         responses=documented(401, 403, 404, 409, 429, 503),
         summary="Download a user's tickets for an event as PDF",
+        opt=OPEN_TO_GUESTS,
         operation_id="getUserEventTicketsPdf",
         legacy=True,
     )

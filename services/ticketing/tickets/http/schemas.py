@@ -41,7 +41,7 @@ def held_ticket_view(
     order, ticket = order_and_ticket
     view = ticket_view(order_and_ticket, codes)
     if ticket.holder_id is None:
-        return view
+        return msgspec.structs.replace(view, user_id=order.buyer_id)
     return msgspec.structs.replace(
         view,
         user_id=ticket.holder_id,

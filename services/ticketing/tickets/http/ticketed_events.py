@@ -7,7 +7,7 @@ from litestar.params import FromPath
 
 from services.contracts.messages import EventStatus
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.app import BEARER, OPEN_TO_GUESTS, Caller, reject_unknown_parameters
 from services.kit.http.schemas import Date, NaiveTimestamp, View, about
 from services.ticketing.core.domain.events import Event
 from services.ticketing.tickets.http.routes import Tickets
@@ -34,6 +34,7 @@ class BookedEventView(View, frozen=True, kw_only=True):
     security=BEARER,
     responses=documented(400, 401, 403, 404, 503),
     summary="Get a user's booked event",
+    opt=OPEN_TO_GUESTS,
     operation_id="getUserEvent",
 )
 async def ticketed_event(

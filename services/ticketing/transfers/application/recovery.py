@@ -51,7 +51,7 @@ class TransferRecovery:
         if order is None or order.ticket(ticket_id).transfer_count >= count:
             return False
         recipient = await self.users.get(recipient_id) or User()
-        is_payer = recipient_id == order.user_id and recipient_id != DELETED_USER_ID
+        is_payer = recipient_id == order.buyer_id and recipient_id != DELETED_USER_ID
         received = replace(
             order.ticket(ticket_id),
             holder_id=None if is_payer else recipient_id,

@@ -255,7 +255,7 @@ class TransferUseCases:
     async def _check_buyer_limits(
         self, order: Order, ticket: Ticket, event: Event, recipient_id: str, mailbox_id: str | None
     ) -> None:
-        if recipient_id == order.user_id:
+        if recipient_id == order.buyer_id:
             return  # A ticket never stops counting for its payer.
         incoming = replace(order, user_id=recipient_id, mailbox_id=mailbox_id, tickets=(ticket,))
         others = await list_counted_orders(self.orders, incoming)

@@ -220,7 +220,7 @@ class ResaleUseCases:
             reason="resold",
         )
         # The refund message already notifies the payer.
-        is_transferred = order.holder_of(ticket) != order.user_id
+        is_transferred = order.holder_of(ticket) != order.buyer_id
         to_holder = [_message(order, ticket, "resold")] if is_transferred else []
         await self._write(order, changed, *messages, *to_holder)
         return True

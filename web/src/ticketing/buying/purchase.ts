@@ -6,17 +6,14 @@
  */
 import { shallowRef } from "vue";
 import { body, ticketing } from "@/api/client";
-import { ApiError, isNotFound } from "@/api/errors";
+import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/ticketing";
 import { tabStorage } from "@/kit/storage";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
 import { checkoutUrl, type Promotion } from "@/ticketing/buying/promotion";
 import { bearer, cancelGuestOrder, guestApi } from "@/ticketing/guest-checkout/api";
-import {
-  forgetGuestBuyer,
-  loadGuestBuyer,
-  saveOrderToken,
-} from "@/ticketing/guest-checkout/storage";
+import { rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
+import { forgetGuestBuyer, loadGuestBuyer } from "@/ticketing/guest-checkout/storage";
 import { session, userId } from "@/users/session";
 
 export type Item = components["schemas"]["ItemInput"];
@@ -190,7 +187,7 @@ async function cancelOrder({ orderId, orderToken }: Hold): Promise<boolean> {
   if (orderToken) {
     return cancelGuestOrder({ orderId, token: orderToken }).catch((error: unknown) => {
       // The order was erased or claimed, which must not block a new purchase.
-      if (isNotFound(error)) return true;
+      if (error instanceof ApiError && error.status === 401) return true;
       throw error;
     });
   }
@@ -231,7 +228,7 @@ async function createCheckoutSession(
     prices: prices ?? undefined,
   };
   updatePurchase({ hold });
-  if (orderToken) saveOrderToken(orderId, orderToken);
+  if (orderToken) rememberOrder({ id: orderId, token: orderToken, eventId });
   // A repeated request returns the first order, and the server accepts some lower totals.
   const shownTotal = shownTerms?.expectedTotal;
   if (prices && shownTotal !== undefined && prices.total.amount !== shownTotal)

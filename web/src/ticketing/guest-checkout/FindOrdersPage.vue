@@ -20,8 +20,8 @@ import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
 import { bearer, guestApi } from "@/ticketing/guest-checkout/api";
+import { rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
 import EmailConfirmation from "@/ticketing/guest-checkout/EmailConfirmation.vue";
-import { saveOrderToken } from "@/ticketing/guest-checkout/storage";
 
 const STATUS_LABELS = {
   PENDING: "orders.status.pending",
@@ -35,7 +35,8 @@ const orders = useInfiniteQuery({
     const params = { query: { cursor: pageParam || undefined } };
     const headers = bearer(address.value.token ?? "");
     const page = await body(guestApi.GET("/guest-checkout/orders", { params, headers }));
-    for (const { orderId, orderToken } of page.items) saveOrderToken(orderId, orderToken);
+    for (const { orderId, orderToken, eventId } of page.items)
+      rememberOrder({ id: orderId, token: orderToken, eventId });
     return page;
   },
   initialPageParam: "",

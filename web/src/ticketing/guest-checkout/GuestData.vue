@@ -2,14 +2,13 @@
 /** Exports or erases the personal data of a guest buyer's order. */
 import { useMutation } from "@pinia/colada";
 import { ref } from "vue";
-import { ApiError } from "@/api/errors";
 import { body } from "@/api/request";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { downloadDocument } from "@/ticketing/files";
-import { forOrder, guestApi, type OrderAccess } from "@/ticketing/guest-checkout/api";
+import { bearer, guestApi, isRevoked, type OrderAccess } from "@/ticketing/guest-checkout/api";
 
-const PATH = "/guest-orders/{order_id}/personal-data";
+const PATH = "/guest-checkout/personal-data";
 
 const { access, orderNumber } = defineProps<{ access: OrderAccess; orderNumber: string }>();
 const emit = defineEmits<{ erased: [] }>();
@@ -21,17 +20,16 @@ const {
   error,
 } = useMutation({
   mutation: () =>
-    body(guestApi.DELETE(PATH, forOrder(access))).catch((failure: unknown) => {
+    body(guestApi.DELETE(PATH, { headers: bearer(access.token) })).catch((failure: unknown) => {
       // An earlier request, whose response was lost, has already invalidated the link.
-      const isErased =
-        failure instanceof ApiError && failure.status === 404 && failure.code !== "order-claimed";
+      const isErased = isRevoked(failure) && failure.code !== "order-claimed";
       if (!isErased) throw failure;
     }),
   onSuccess: () => emit("erased"),
 });
 
 function download(): Promise<void> {
-  const request = guestApi.GET(PATH, { ...forOrder(access), parseAs: "blob" });
+  const request = guestApi.GET(PATH, { headers: bearer(access.token), parseAs: "blob" });
   return downloadDocument(body(request), `EvenToNight-${orderNumber}.json`);
 }
 </script>

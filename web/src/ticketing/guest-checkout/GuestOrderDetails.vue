@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The state, tickets and documents of a guest buyer's order. */
 import { computed, ref, watch } from "vue";
-import { ApiError } from "@/api/errors";
 import { body } from "@/api/request";
 import { useEvent } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
@@ -13,8 +12,7 @@ import { finishGuestPurchase } from "@/ticketing/buying/purchase";
 import { downloadDocument } from "@/ticketing/files";
 import AccountInvitation from "@/ticketing/guest-checkout/AccountInvitation.vue";
 import {
-  cancelGuestOrder,
-  forOrder,
+  bearer,
   guestApi,
   type GuestOrder,
   type OrderAccess,
@@ -23,7 +21,7 @@ import GuestData from "@/ticketing/guest-checkout/GuestData.vue";
 import { useConfirmationState } from "@/ticketing/orders/confirmation";
 import { usePollForDocuments } from "@/ticketing/orders/documents";
 import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
-import { useTicketingChange } from "@/ticketing/orders/orders";
+import { useReleaseHold, useRetryRefund } from "@/ticketing/orders/orders";
 import RefundPolicy from "@/ticketing/prices/RefundPolicy.vue";
 import { eventFromCopy } from "@/ticketing/tickets/bookedEvent";
 import OrderSummary from "@/ticketing/tickets/OrderSummary.vue";
@@ -68,16 +66,12 @@ watch(
   { immediate: true },
 );
 
-const { mutate: release } = useTicketingChange("orders.released", async () => {
-  if (!(await cancelGuestOrder(access))) throw new ApiError(409, "the order was paid");
-});
-const { mutate: retryRefund } = useTicketingChange("orders.refundRetried", () =>
-  body(guestApi.POST("/guest-orders/{order_id}/refund/retry", forOrder(access))),
-);
+const { mutate: release } = useReleaseHold();
+const { mutate: retryRefund } = useRetryRefund();
 
 function downloadPdf(): Promise<void> {
-  const options = { ...forOrder(access), parseAs: "blob" } as const;
-  const request = guestApi.GET("/guest-orders/{order_id}/pdf", options);
+  const options = { params: { path: { order_id: access.orderId } }, headers: bearer(access.token) };
+  const request = guestApi.GET("/orders/{order_id}/pdf", { ...options, parseAs: "blob" });
   return downloadDocument(body(request), `EvenToNight-${order.value.orderNumber}.pdf`);
 }
 </script>
@@ -121,7 +115,6 @@ function downloadPdf(): Promise<void> {
         <ReturnTicket
           v-if="!ticket.price.amount && isUnused(ticket, event?.date)"
           :ticket="ticket"
-          :guest-access="access"
         />
       </TicketCards>
     </template>
@@ -157,12 +150,7 @@ function downloadPdf(): Promise<void> {
       <template v-if="order.total.amount && order.status.value === 'COMPLETED'">
         <RefundPolicy v-if="order.refundPolicy" :tiers="order.refundPolicy" />
         <div>
-          <RefundRequest
-            :order-id="order.id"
-            :tickets="order.tickets"
-            :event="event"
-            :guest-access="access"
-          />
+          <RefundRequest :order-id="order.id" :tickets="order.tickets" :event="event" />
         </div>
       </template>
     </OrderSummary>

@@ -3,18 +3,17 @@
 import { useQuery } from "@pinia/colada";
 import { ref, watch } from "vue";
 import { useRoute, useRouter } from "vue-router";
-import { ApiError } from "@/api/errors";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { fetchGuestOrder } from "@/ticketing/guest-checkout/api";
+import { fetchGuestOrder, isRevoked } from "@/ticketing/guest-checkout/api";
+import { deviceOrder, forgetOrders, rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
 import GuestOrderDetails from "@/ticketing/guest-checkout/GuestOrderDetails.vue";
-import { loadOrderToken, saveOrderToken } from "@/ticketing/guest-checkout/storage";
 
 const route = useRoute();
 const router = useRouter();
 const orderId = String(route.params.id);
-const token = ref(loadOrderToken(orderId));
+const token = ref(deviceOrder(orderId)?.token ?? "");
 const isErased = ref(false);
 
 // Move the token to storage. In the sign-in page's `next` parameter, it would reach server logs.
@@ -22,8 +21,10 @@ watch(
   () => route.hash,
   (hash) => {
     if (!hash || hash === "#content" || route.params.id !== orderId) return;
-    token.value = hash.slice(1);
-    saveOrderToken(orderId, token.value);
+    // The links in older emails have only the part of the token that follows the ID.
+    token.value = hash.includes(".") ? hash.slice(1) : `${orderId}.${hash.slice(1)}`;
+    // An outdated link must not replace a token that works.
+    if (!deviceOrder(orderId)) rememberOrder({ id: orderId, token: token.value });
     void router.replace({ hash: "" });
   },
   { immediate: true },
@@ -34,10 +35,14 @@ const query = useQuery({
   query: async () => {
     // A mail client can corrupt the link, and a header accepts only printable ASCII characters.
     if (!/^[!-~]+$/.test(token.value)) return "invalid" as const;
+    const access = { orderId, token: token.value };
     try {
-      return await fetchGuestOrder({ orderId, token: token.value });
+      const guestOrder = await fetchGuestOrder(access);
+      rememberOrder({ id: orderId, token: access.token, eventId: guestOrder.order.eventId });
+      return guestOrder;
     } catch (error) {
-      if (!(error instanceof ApiError && error.status === 404)) throw error;
+      if (!isRevoked(error)) throw error;
+      if (deviceOrder(orderId)?.token === access.token) forgetOrders(orderId);
       return error.code === "order-claimed" ? ("claimed" as const) : ("invalid" as const);
     }
   },

@@ -1,9 +1,19 @@
 /** Requests of buyers without an account. They carry a guest token or an order token. */
 import createClient from "openapi-fetch";
+import { ApiError, isNotFound } from "@/api/errors";
 import { body, sendRequest } from "@/api/request";
 import type { components, paths } from "@/api/types/ticketing";
+import { guestUserId } from "@/ticketing/guest-checkout/deviceOrders";
+import type { Order, Ticket } from "@/ticketing/types";
 
-export type GuestOrder = components["schemas"]["GuestOrderView"];
+export interface GuestOrder {
+  email: string;
+  order: Order;
+  /** The tickets that the buyer still holds, with their codes. */
+  tickets: Ticket[];
+  /** Absent if the event was deleted. */
+  event?: components["schemas"]["BookedEventView"];
+}
 
 /** A guest order's ID and the secret that opens it. */
 export interface OrderAccess {
@@ -21,50 +31,51 @@ export function bearer(token: string) {
   return { Authorization: `Bearer ${token}` };
 }
 
-/** Returns the options for a request below `/guest-orders/{order_id}`. */
-export function forOrder<Path extends object = object>(
-  { orderId, token }: OrderAccess,
-  path?: Path,
-) {
-  return { headers: bearer(token), params: { path: { ...(path as Path), order_id: orderId } } };
+/** Returns whether a link was revoked, its data was erased, or an account has claimed it. */
+export function isRevoked(error: unknown): error is ApiError {
+  return error instanceof ApiError && error.status === 401;
 }
 
-export function fetchGuestOrder(access: OrderAccess): Promise<GuestOrder> {
-  return body(guestApi.GET("/guest-orders/{order_id}", forOrder(access)));
+export async function fetchGuestOrder(access: OrderAccess): Promise<GuestOrder> {
+  const params = { path: { order_id: access.orderId } };
+  const headers = bearer(access.token);
+  const order = await body(guestApi.GET("/orders/{order_id}", { params, headers }));
+  // The tickets are read after the order, so that a paid order never comes without its codes.
+  const [tickets, event] = await Promise.all([
+    fetchGuestTickets(access),
+    fetchGuestEvent(access, order.eventId),
+  ]);
+  return { email: order.guestEmail ?? "", order, tickets, event };
+}
+
+export async function fetchGuestTickets({ orderId, token }: OrderAccess): Promise<Ticket[]> {
+  const options = { params: { path: { user_id: guestUserId(orderId) } }, headers: bearer(token) };
+  return (await body(guestApi.GET("/users/{user_id}/tickets", options))).items;
+}
+
+export async function fetchGuestEvent({ orderId, token }: OrderAccess, eventId: string) {
+  const params = { path: { user_id: guestUserId(orderId), event_id: eventId } };
+  const options = { params, headers: bearer(token) };
+  try {
+    return await body(guestApi.GET("/users/{user_id}/events/{event_id}", options));
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+  }
 }
 
 /** Cancels an order if it is still unpaid. Returns whether the order is now cancelled. */
-export async function cancelGuestOrder(access: OrderAccess): Promise<boolean> {
-  await body(guestApi.POST("/guest-orders/{order_id}/cancellation", forOrder(access)));
-  return (await fetchGuestOrder(access)).order.status.value === "CANCELLED";
+export async function cancelGuestOrder({ orderId, token }: OrderAccess): Promise<boolean> {
+  const options = { params: { path: { order_id: orderId } }, headers: bearer(token) };
+  const order = await body(guestApi.POST("/orders/{order_id}/cancellation", options));
+  return order.status.value === "CANCELLED";
 }
 
 export function fetchGuestReceipt(access: OrderAccess, receiptId: string): Promise<Blob> {
-  const options = { ...forOrder(access, { receipt_id: receiptId }), parseAs: "blob" } as const;
-  return body(guestApi.GET("/guest-orders/{order_id}/receipts/{receipt_id}/pdf", options));
+  const options = { params: { path: { receipt_id: receiptId } }, headers: bearer(access.token) };
+  return body(guestApi.GET("/receipts/{receipt_id}/pdf", { ...options, parseAs: "blob" }));
 }
 
 export function fetchGuestPass(access: OrderAccess, ticketId: string): Promise<Blob> {
-  const options = { ...forOrder(access, { ticket_id: ticketId }), parseAs: "blob" } as const;
-  return body(guestApi.GET("/guest-orders/{order_id}/tickets/{ticket_id}/pkpass", options));
-}
-
-export function returnGuestFreeTicket(access: OrderAccess, ticketId: string): Promise<unknown> {
-  const options = forOrder(access, { ticket_id: ticketId });
-  return body(guestApi.POST("/guest-orders/{order_id}/tickets/{ticket_id}/return", options));
-}
-
-export function fetchGuestReturnQuote(access: OrderAccess, ticketIds: string[]) {
-  const { headers, params } = forOrder(access);
-  const options = { headers, params: { ...params, query: { ticketIds: ticketIds.join(",") } } };
-  return body(guestApi.GET("/guest-orders/{order_id}/return-quote", options));
-}
-
-export function returnGuestTickets(
-  access: OrderAccess,
-  input: components["schemas"]["ReturnInput"],
-): Promise<unknown> {
-  return body(
-    guestApi.POST("/guest-orders/{order_id}/return", { ...forOrder(access), body: input }),
-  );
+  const options = { params: { path: { ticket_id: ticketId } }, headers: bearer(access.token) };
+  return body(guestApi.GET("/tickets/{ticket_id}/pkpass", { ...options, parseAs: "blob" }));
 }

@@ -1,4 +1,4 @@
-/** A guest buyer's details and tokens. They are in sessionStorage, so they end with the tab. */
+/** A guest buyer's details and guest token. They are in sessionStorage, so they end with the tab. */
 import { ref, watch, type Ref } from "vue";
 import { tabStorage } from "@/kit/storage";
 
@@ -33,12 +33,4 @@ export function useGuestBuyer(): Ref<GuestBuyer> {
 
 export function forgetGuestBuyer(): void {
   tabStorage.removeItem(BUYER_KEY);
-}
-
-export function loadOrderToken(orderId: string): string {
-  return tabStorage.getItem(`guest-order:${orderId}`) ?? "";
-}
-
-export function saveOrderToken(orderId: string, token: string): void {
-  tabStorage.setItem(`guest-order:${orderId}`, token);
 }

@@ -5,6 +5,7 @@ import { ApiError } from "@/api/errors";
 import { t, type Key } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { showSaveError } from "@/moderation/errors";
+import { buyerHeaders } from "@/ticketing/guest-checkout/deviceOrders";
 import type { Order } from "@/ticketing/types";
 import { userId } from "@/users/session";
 
@@ -45,7 +46,8 @@ export function useTicketingChange(success: Key, mutation: (id: string) => Promi
 export function useReleaseHold() {
   return useTicketingChange("orders.released", async (orderId) => {
     const params = { path: { order_id: orderId } };
-    const order = await body(ticketing.POST("/orders/{order_id}/cancellation", { params }));
+    const options = { params, headers: buyerHeaders(orderId) };
+    const order = await body(ticketing.POST("/orders/{order_id}/cancellation", options));
     if (order.status.value !== "CANCELLED") throw new ApiError(409, "the order was paid");
   });
 }
@@ -55,6 +57,7 @@ export function useRetryRefund() {
     body(
       ticketing.POST("/orders/{order_id}/refund/retry", {
         params: { path: { order_id: orderId } },
+        headers: buyerHeaders(orderId),
       }),
     ),
   );

@@ -7,7 +7,6 @@ import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
-import type { OrderAccess } from "@/ticketing/guest-checkout/api";
 import { typeName } from "@/ticketing/offers";
 import {
   isNotRefundable,
@@ -18,16 +17,10 @@ import {
 } from "@/ticketing/tickets/returns";
 import type { Ticket } from "@/ticketing/types";
 
-const {
-  orderId,
-  tickets,
-  event,
-  guestAccess = undefined,
-} = defineProps<{
+const { orderId, tickets, event } = defineProps<{
   orderId: string;
   tickets: Ticket[];
   event: Event | undefined;
-  guestAccess?: OrderAccess;
 }>();
 
 const isOpen = ref(false);
@@ -38,19 +31,13 @@ const returnable = computed(() => tickets.filter(isReturnable));
 const ticketIds = computed(() =>
   returnable.value.map(({ id }) => id).filter((id) => checkedIds.value.includes(id)),
 );
-const { quote, error, refetch } = useReturnQuote(
-  orderId,
-  () => (isOpen.value ? ticketIds.value : []),
-  guestAccess,
+const { quote, error, refetch } = useReturnQuote(orderId, () =>
+  isOpen.value ? ticketIds.value : [],
 );
-const submission = useReturn(
-  orderId,
-  () => {
-    isOpen.value = false;
-    showToast(t("returns.done"));
-  },
-  guestAccess,
-);
+const submission = useReturn(orderId, () => {
+  isOpen.value = false;
+  showToast(t("returns.done"));
+});
 const canConfirm = computed(() => quote.value !== undefined && !submission.isLoading.value);
 
 function open(): void {

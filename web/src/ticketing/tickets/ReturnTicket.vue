@@ -5,25 +5,19 @@ import { body, ticketing } from "@/api/client";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { withoutRevocationToast } from "@/notifications/toasts";
-import { returnGuestFreeTicket, type OrderAccess } from "@/ticketing/guest-checkout/api";
+import { buyerHeaders } from "@/ticketing/guest-checkout/deviceOrders";
 import { useTicketingChange } from "@/ticketing/orders/orders";
 import type { Ticket } from "@/ticketing/types";
 
-const { ticket, guestAccess = undefined } = defineProps<{
-  ticket: Ticket;
-  guestAccess?: OrderAccess;
-}>();
+const { ticket } = defineProps<{ ticket: Ticket }>();
 
 const isOpen = ref(false);
-const { mutate } = useTicketingChange("ticketing.ticketReturned", (id) =>
-  guestAccess
-    ? returnGuestFreeTicket(guestAccess, id)
-    : withoutRevocationToast(id, () =>
-        body(
-          ticketing.POST("/tickets/{ticket_id}/return", { params: { path: { ticket_id: id } } }),
-        ),
-      ),
-);
+const { mutate } = useTicketingChange("ticketing.ticketReturned", (id) => {
+  const options = { params: { path: { ticket_id: id } }, headers: buyerHeaders(ticket.userId) };
+  return withoutRevocationToast(id, () =>
+    body(ticketing.POST("/tickets/{ticket_id}/return", options)),
+  );
+});
 
 function confirm(): void {
   mutate(ticket.id);

@@ -5,11 +5,7 @@ import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
 import { rateLimitMessage } from "@/kit/rateLimit";
-import {
-  fetchGuestReturnQuote,
-  returnGuestTickets,
-  type OrderAccess,
-} from "@/ticketing/guest-checkout/api";
+import { buyerHeaders } from "@/ticketing/guest-checkout/deviceOrders";
 import { isUnused } from "@/ticketing/ticketStatus";
 import type { Ticket } from "@/ticketing/types";
 
@@ -25,17 +21,17 @@ export function isReturnable(ticket: Ticket): boolean {
 }
 
 /** Queries the refund for some tickets of an order. Without ticket IDs, nothing is requested. */
-export function useReturnQuote(
-  orderId: string,
-  ticketIds: () => string[],
-  guestAccess?: OrderAccess,
-) {
+export function useReturnQuote(orderId: string, ticketIds: () => string[]) {
   const query = useQuery({
     key: () => ["ticketing", "return quote", orderId, ticketIds()],
     query: () => {
-      if (guestAccess) return fetchGuestReturnQuote(guestAccess, ticketIds());
       const params = { path: { order_id: orderId }, query: { ticketIds: ticketIds().join(",") } };
-      return body(ticketing.GET("/orders/{order_id}/return-quote", { params }));
+      return body(
+        ticketing.GET("/orders/{order_id}/return-quote", {
+          params,
+          headers: buyerHeaders(orderId),
+        }),
+      );
     },
     enabled: () => ticketIds().length > 0,
     staleTime: 0,
@@ -49,13 +45,18 @@ export function useReturnQuote(
 }
 
 /** Returns the mutation that returns tickets. It fails if the refund differs from the shown amount. */
-export function useReturn(orderId: string, onSuccess: () => void, guestAccess?: OrderAccess) {
+export function useReturn(orderId: string, onSuccess: () => void) {
   const cache = useQueryCache();
   return useMutation({
     mutation: (input: { ticketIds: string[]; expectedAmount: number }): Promise<unknown> => {
-      if (guestAccess) return returnGuestTickets(guestAccess, input);
       const params = { path: { order_id: orderId } };
-      return body(ticketing.POST("/orders/{order_id}/return", { params, body: input }));
+      return body(
+        ticketing.POST("/orders/{order_id}/return", {
+          params,
+          headers: buyerHeaders(orderId),
+          body: input,
+        }),
+      );
     },
     onSuccess,
     onSettled: () => void cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),

@@ -1,0 +1,65 @@
+"""Turns the tokens of guest buyers into identities, which the ordinary routes accept (ADR 101)."""
+
+from dataclasses import dataclass
+
+from services.contracts.errors import UnauthenticatedError
+from services.contracts.guest_buyers import recipient_id
+from services.contracts.messages import DELETED_USER_ID
+from services.kit.identity.verifier import Identity
+from services.kit.runtime.clock import Clock, utc_now
+from services.ticketing.core.application.ports import Orders
+from services.ticketing.guest_checkout.application.secrets import GuestSecrets
+
+
+@dataclass(frozen=True, kw_only=True)
+class GuestAuthenticator:
+    """Authenticates the callers of routes with `OPEN_TO_GUESTS` who have no account.
+
+    A guest token proves an email address, and its user ID owns nothing. An order token proves no
+    address, and its user ID is the `buyer_id` of exactly one order.
+    """
+
+    orders: Orders
+    secrets: GuestSecrets
+    clock: Clock = utc_now
+
+    async def authenticate(self, token: str) -> Identity | None:
+        """Return the identity of a guest token or an order token, or None for any other token.
+
+        Raises:
+            UnauthenticatedError: the token has expired or was revoked (``invalid-guest-token``), or
+                an account has claimed the order (``order-claimed``).
+        """
+        if link := self.secrets.link(token):
+            return await self._open_order(*link)
+        if not self.secrets.is_guest_token(token):
+            return None
+        email = self.secrets.confirmed_address(token, self.clock()).email
+        return guest_identity(recipient_id("address"), email)
+
+    async def _open_order(self, order_id: str, generation: int) -> Identity:
+        order = await self.orders.get(order_id)
+        if order is None or order.user_id == DELETED_USER_ID:
+            raise _revoked_error()
+        if order.guest_buyer is None:
+            raise UnauthenticatedError("the order now belongs to an account", code="order-claimed")
+        if order.guest_buyer.link_generation != generation:
+            raise _revoked_error()
+        return guest_identity(order.buyer_id)
+
+
+def guest_identity(user_id: str, confirmed_email: str = "") -> Identity:
+    """Return the identity of a caller without an account, roles or login session."""
+    return Identity(
+        subject=user_id,
+        user_id=user_id,
+        roles=frozenset(),
+        client="",
+        expires_at=0.0,
+        has_verified_email=bool(confirmed_email),
+        email=confirmed_email,
+    )
+
+
+def _revoked_error() -> UnauthenticatedError:
+    return UnauthenticatedError("Authorization: the link was revoked", code="invalid-guest-token")
