@@ -337,6 +337,7 @@ def _build_invitations(context: PictureContext, contacts: Contacts) -> Invitatio
     return InvitationUseCases(
         teams=MongoTeams(context.database),
         users=MongoUsers(context.database),
+        accounts=contacts.accounts,
         contacts=contacts,
         throttle=Throttle(MongoCounters(context.database)),
         restrictions=context.restrictions,

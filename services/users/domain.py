@@ -94,7 +94,10 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 @dataclass(frozen=True, kw_only=True)
 class Registration:
-    """A validated registration request."""
+    """A validated registration request.
+
+    ``is_email_verified`` is set if the request came with a secret that was sent to the address.
+    """
 
     username: str
     email: str
@@ -103,6 +106,7 @@ class Registration:
     language: str = DEFAULT_LANGUAGE
     mail_language: str = DEFAULT_LANGUAGE
     name: str | None = None
+    is_email_verified: bool = False
 
     def user(self, user_id: str) -> User:
         """Build the user for this registration, with default settings."""
@@ -133,8 +137,8 @@ def handle_candidates(user: User) -> list[str]:
     """Return the handles to try for a new user, most readable first. Members get no handle."""
     if user.role != ORGANIZATION:
         return []
-    # A username can be an email address, whose domain does not belong in a URL.
-    name = user.account.username.lstrip("@").partition("@")[0]
+    # The name defaults to the username, which can be an email address. Its domain is omitted.
+    name = user.profile.name.lstrip("@").partition("@")[0]
     words = re.findall(r"[a-z0-9]+", anyascii(name).lower().replace("'", ""))
     stem = "-".join(words)[:MAX_HANDLE_STEM].rstrip("-")
     if not stem or phishing.imitates_site(stem):

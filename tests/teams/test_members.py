@@ -10,7 +10,7 @@ from typing import Any
 import httpx
 import pytest
 
-from client import Person, eventually, picture
+from client import PASSWORD, Person, eventually, picture
 from in_process.backend import Backend
 from services.contracts.teams import HEADER
 from services.kit.http import middleware
@@ -38,19 +38,26 @@ async def preview(backend: Backend, token: str) -> httpx.Response:
     return await backend.users("POST", "/invitations/preview", json={"token": token})
 
 
-async def test_invitation_is_accepted_once_by_the_verified_invitee(
+async def is_verified(backend: Backend, user_id: str) -> bool:
+    return bool((await backend.dependency("users", "contacts").get(user_id)).is_verified)
+
+
+async def test_invitation_is_accepted_once_and_verifies_only_the_invitee(
     backend: Backend, club: Person
 ) -> None:
     invitee = await backend.register()
     _, token = await invite(backend, club, invitee.email.upper(), "scanner", eventIds=["e"])
-    assert (await preview(backend, token)).json()["email"] == invitee.email
-    stranger = await verified(backend)
+    shown = (await preview(backend, token)).json()
+    assert (shown["email"], shown["hasAccount"]) == (invitee.email, True)
+    stranger = await backend.register()
     assert error(await accept(backend, stranger, token)) == (403, "invitation-for-another-address")
-    assert error(await accept(backend, invitee, token)) == (403, "email-not-verified")
+    assert error(await accept(backend, invitee, "x" * 43)) == (404, "invitation-not-found")
+    assert not await is_verified(backend, stranger.id)
+    assert not await is_verified(backend, invitee.id)
 
-    await verify_email(backend, invitee)
     responses = await asyncio.gather(*(accept(backend, invitee, token) for _ in range(3)))
     assert sorted(response.status_code for response in responses) == [200, 404, 404]
+    assert await is_verified(backend, invitee.id)
     (membership,) = (await backend.users("GET", "/memberships", headers=invitee.auth)).json()[
         "memberships"
     ]
@@ -59,6 +66,30 @@ async def test_invitation_is_accepted_once_by_the_verified_invitee(
     assert membership["eventIds"] == ["e"]
     assert (await team(backend, club))["invitations"] == []
     assert error(await post_invitation(backend, club, invitee.email)) == (409, "already-a-member")
+
+
+async def test_registration_with_invitation_verifies_only_the_invited_address(
+    backend: Backend, club: Person
+) -> None:
+    email = f"door-{club.id}@example.com"
+    _, replaced = await invite(backend, club, email)
+    _, token = await invite(backend, club, email)
+    assert (await preview(backend, token)).json()["hasAccount"] is False
+
+    async def register(email: str, token: str) -> httpx.Response:
+        account = {"name": "Dora", "email": email, "password": PASSWORD, "role": "member"}
+        return await backend.users(
+            "POST",
+            "/session/registration",
+            json={**account, "invitationToken": token},
+            headers={"Origin": backend.servers.url("users")},
+        )
+
+    assert error(await register(f"x{email}", token)) == (403, "invitation-for-another-address")
+    assert error(await register(email, replaced)) == (404, "invitation-not-found")
+    assert await is_verified(backend, (await register(email.upper(), token)).json()["id"])
+    uninvited = await register(f"x{email}", "")
+    assert not await is_verified(backend, uninvited.json()["id"])
 
 
 async def test_replaced_revoked_and_expired_invitations_are_invalid(

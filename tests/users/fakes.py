@@ -242,7 +242,14 @@ class Accounts(Remote):
         email = registration.email
         role = registration.role
         account = KeycloakAccount(
-            AccountRecord(f"subject of {user_id}", user_id, username, email, role),
+            AccountRecord(
+                f"subject of {user_id}",
+                user_id,
+                username,
+                email,
+                role,
+                is_verified=registration.is_email_verified,
+            ),
             registration.password,
             self._now(),
         )

@@ -30,6 +30,13 @@ def test_handle_is_derived_from_username(username: str, handle: str) -> None:
     assert domain.handle_candidates(user)[0] == handle
 
 
+def test_handle_is_derived_from_the_name_if_the_username_is_generated() -> None:
+    registration = domain.registration(
+        None, "office@example.com", "password", "organization", name="Teatro Brina"
+    )
+    assert domain.handle_candidates(registration.user("id"))[0] == "teatro-brina"
+
+
 async def test_member_has_no_handle(backend: Backend) -> None:
     assert await handle_of(backend, await backend.register()) is None
 

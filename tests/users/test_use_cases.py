@@ -1010,6 +1010,13 @@ async def test_user_created_sends_verification_email_if_enabled(*, verify: bool)
     assert context.keycloak.mails == [("verification", "anna@example.com")] * verify
 
 
+async def test_account_with_verified_address_gets_no_verification_email(context: Context) -> None:
+    caller = await context.register()
+    await context.keycloak.set_email(caller.subject, "anna@example.com")
+    await handle(context, context.outbox.sent[0].message)
+    assert context.keycloak.mails == []
+
+
 async def test_every_account_from_one_ip_gets_its_email_until_registration_is_rejected(
     context: Context, monkeypatch: pytest.MonkeyPatch
 ) -> None:

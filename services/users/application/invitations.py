@@ -2,7 +2,7 @@
 
 import secrets
 import uuid
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
 from services.contracts.messages import TeamMemberInvited
@@ -15,21 +15,26 @@ from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.users import domain
 from services.users.application import team_models
 from services.users.application.mail_recipients import Contacts
-from services.users.application.ports import Teams, Users
+from services.users.application.ports import Accounts, Teams, Users
 from services.users.application.team_models import Access, Invitation, Member, token_digest
 from services.users.application.teams import TEAM_CHANGES, audit_team_change, check_manages_team
 from services.users.application.throttle import Throttle
-from services.users.domain import User
+from services.users.domain import Registration, User
 
 TOKEN_BYTES = 32
 
 
 @dataclass(frozen=True, kw_only=True)
 class InvitationUseCases:
-    """Creates, revokes and accepts team invitations."""
+    """Creates, revokes and accepts team invitations.
+
+    A token proves control of the invited email address (ADR 105). Only `prepare_email` may return
+    a token, and only the invited address may receive it.
+    """
 
     teams: Teams
     users: Users
+    accounts: Accounts
     contacts: Contacts
     throttle: Throttle
     restrictions: Restrictions
@@ -170,24 +175,42 @@ class InvitationUseCases:
             raise NotFoundError("no such invitation", code="invitation-not-found")
         return invitation, organization
 
-    async def accept(self, caller: Identity, token: str) -> tuple[Member, User]:
-        """Add the caller to a team and delete the invitation. Also return the organization.
+    async def has_account(self, invitation: Invitation) -> bool:
+        """Return whether an account has the invited email address."""
+        name = domain.sign_in_name(invitation.email)
+        return await self.users.find_by_sign_in_name(name) is not None
+
+    async def verify_registration(self, registration: Registration, token: str) -> Registration:
+        """Return a registration with its email address marked as verified by an invitation.
 
         Raises:
             NotFoundError: no pending invitation has this token.
-            ForbiddenError: the caller's email address is another one, or is not verified.
+            ForbiddenError: the invitation was sent to another email address.
+        """
+        invitation, _ = await self.preview(token)
+        _check_recipient(invitation, registration.email)
+        return replace(registration, email=invitation.email, is_email_verified=True)
+
+    async def accept(self, caller: Identity, token: str) -> tuple[Member, User]:
+        """Add the caller to a team and delete the invitation. Also return the organization.
+
+        The caller's email address becomes verified, even if the caller then cannot join.
+
+        Raises:
+            NotFoundError: no pending invitation has this token.
+            ForbiddenError: the caller's email address is another one.
             ConflictError: the caller is already in this team, or in too many teams.
         """
         user_id = caller.as_user()
         contact = await self.contacts.get(user_id)
+        pending, _ = await self.preview(token)
+        _check_recipient(pending, contact.email)
+        if not contact.is_verified:
+            # Write the address too, so that a concurrent change cannot get another one verified.
+            await self.accounts.set_email(caller.subject, pending.email)
 
         async def work() -> tuple[Member, User]:
             invitation, organization = await self.preview(token)
-            if contact.email.lower() != invitation.email:
-                message = "the invitation was sent to another email address"
-                raise ForbiddenError(message, code="invitation-for-another-address")
-            if not contact.is_verified:
-                raise ForbiddenError("verify your email address first", code="email-not-verified")
             # A concurrent deletion of the organization conflicts on the invitation.
             if not await self.teams.lock(user_id):
                 raise NotFoundError("no such user")
@@ -207,3 +230,9 @@ class InvitationUseCases:
     async def _check_not_in_team(self, organization_id: str, user_id: str) -> None:
         if user_id == organization_id or await self.teams.member(organization_id, user_id):
             raise ConflictError("this account is already in the team", code="already-a-member")
+
+
+def _check_recipient(invitation: Invitation, email: str) -> None:
+    if email.lower() != invitation.email:
+        message = "the invitation was sent to another email address"
+        raise ForbiddenError(message, code="invitation-for-another-address", field="email")

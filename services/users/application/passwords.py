@@ -153,14 +153,14 @@ class PasswordUseCases:
         await self.accounts.send_verification(caller.subject)
 
     async def send_initial_verification(self, user_id: str) -> None:
-        """Send a new account's verification email, if enabled and the account still exists.
+        """Send a new account's verification email, if enabled and the account still needs it.
 
         Registration has checked the recipient's quota. Only concurrent requests can use it up.
         """
         if not self.verify_new_accounts:
             return
         record = await self.accounts.find_by_user_id(user_id)
-        if record is None:
+        if record is None or record.is_verified:
             return
         recipient = domain.sign_in_name(record.email)
         try:

@@ -144,6 +144,7 @@ class Keycloak:
         """
         body = {
             **_new_account(registration.user(user_id), registration.mail_language),
+            "emailVerified": registration.is_email_verified,
             "credentials": [
                 {"type": "password", "value": registration.password, "temporary": False}
             ],

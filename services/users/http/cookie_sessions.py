@@ -23,6 +23,7 @@ from services.contracts.errors import (
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import AnyConnection, AnyRequest, cookie
 from services.kit.http.error_responses import exception_handler, problem
+from services.users.application.invitations import InvitationUseCases
 from services.users.application.models import Device, Tokens
 from services.users.application.profiles import ProfileUseCases
 from services.users.application.sign_in import SignInUseCases
@@ -165,7 +166,13 @@ class BrowserSessionController(Controller):
     @post(
         "/registration",
         responses=documented(
-            429, 503, codes={400: ["already-registered", "reserved-name"], 403: ["required-action"]}
+            429,
+            503,
+            codes={
+                400: ["already-registered", "reserved-name"],
+                403: ["invitation-for-another-address", "required-action"],
+                404: ["invitation-not-found"],
+            },
         ),
         operation_id="registerWithBrowserSession",
         summary="Register a user and create a browser session",
@@ -176,10 +183,13 @@ class BrowserSessionController(Controller):
         data: JSONBody[BrowserRegistrationRequest],
         profiles: NamedDependency[ProfileUseCases],
         sign_in: NamedDependency[SignInUseCases],
+        invitations: NamedDependency[InvitationUseCases],
         device: NamedDependency[Device],
     ) -> Response[SessionView]:
         """Create an account, set the session cookie, and return the user and an access token."""
         registration = parse_registration(request, data, data.name)
+        if token := data.invitation_token:
+            registration = await invitations.verify_registration(registration, token)
         user, tokens = await sign_in.register(registration, device)
         return _with_cookie(request, profiles, user, tokens)
 

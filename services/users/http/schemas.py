@@ -215,6 +215,10 @@ class BrowserRegistrationRequest(Input, frozen=True, kw_only=True):
     password: Annotated[str, about(POLICY, PASSWORD)]
     role: Role
     language: Annotated[str | None, LANGUAGE] = None
+    invitation_token: Annotated[
+        Annotated[str, Meta(max_length=MAX_NAME)] | None,
+        about("Token of a team invitation to `email`. It replaces the verification link.", ""),
+    ] = None
 
 
 class TokenRequest(Input, frozen=True):

@@ -136,6 +136,7 @@ class InvitationPreview(View, frozen=True, kw_only=True):
     role: Role
     event_ids: EventIds
     expires_at: ExpiresAt
+    has_account: Annotated[bool, about("Whether an account has the invited email address.")]
 
 
 def member_view(member: Member, user: User, urls: PublicUrls) -> TeamMemberView:
@@ -184,7 +185,9 @@ def membership_view(
     )
 
 
-def preview(invitation: Invitation, organization: User, urls: PublicUrls) -> InvitationPreview:
+def preview(
+    invitation: Invitation, organization: User, urls: PublicUrls, *, has_account: bool
+) -> InvitationPreview:
     """Convert an invitation for its recipient."""
     return InvitationPreview(
         organization_id=organization.id,
@@ -194,6 +197,7 @@ def preview(invitation: Invitation, organization: User, urls: PublicUrls) -> Inv
         role=invitation.access.role,
         event_ids=_event_ids(invitation.access),
         expires_at=instant_text(invitation.expires_at),
+        has_account=has_account,
     )
 
 

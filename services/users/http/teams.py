@@ -226,7 +226,9 @@ class MembershipController(Controller):
         self, data: JSONBody[InvitationTokenInput], invitations: Invitations, urls: Urls
     ) -> InvitationPreview:
         """Return an invitation without accepting it. No authentication is required."""
-        return team_schemas.preview(*await invitations.preview(data.token), urls)
+        invitation, organization = await invitations.preview(data.token)
+        has_account = await invitations.has_account(invitation)
+        return team_schemas.preview(invitation, organization, urls, has_account=has_account)
 
     @post(
         "/invitations/acceptance",
@@ -235,7 +237,7 @@ class MembershipController(Controller):
         responses=documented(
             400,
             codes={
-                403: ["email-not-verified", "invitation-for-another-address"],
+                403: ["invitation-for-another-address"],
                 404: ["invitation-not-found"],
                 409: ["already-a-member", "too-many-teams"],
             },
@@ -251,7 +253,7 @@ class MembershipController(Controller):
         teams: Teams,
         urls: Urls,
     ) -> MembershipView:
-        """Join a team. The caller's verified email address must be the invited one."""
+        """Join a team. The caller's email address must be the invited one, and becomes verified."""
         member, organization = await invitations.accept(caller, data.token)
         strict_ids = await teams.requiring_second_factor([member])
         return team_schemas.membership_view(member, organization, urls, strict_ids)
