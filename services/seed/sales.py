@@ -18,6 +18,7 @@ SHOWCASE_MEMBER = "alice95"
 TICKETS_PER_ORDER = (2, 1, 4, 3, 5)
 LAST_TYPE_EVERY = 4
 NOT_CHECKED_IN_EVERY = 3
+PHASE_NAMES = ("Early bird", "Second release", "Third release")
 FIRST_NAMES = ("Sara", "Luca", "Elena", "Omar", "Chiara", "Felix", "Irene", "Davide", "Maya", "Leo")
 LAST_NAMES = ("Monti", "Haddad", "Fabbri", "Novak", "Serra", "Brandt", "Guidi", "Mensah", "Riva")
 
@@ -119,6 +120,7 @@ class Sale:
             {"until": (self.start - timedelta(days=days)).isoformat(), "price": price}
             for days, price in ticket_type.phases.items()
         ]
+        phases = zip([*quantity_phases, *date_phases], PHASE_NAMES, strict=False)
         body = {
             "type": ticket_type.name,
             "description": ticket_type.description,
@@ -128,7 +130,7 @@ class Sale:
             "vatRate": self._seller.vat_rate,
             "passesFee": self._seller.passes_fee,
             "isHidden": ticket_type.is_hidden,
-            "phases": [*quantity_phases, *date_phases],
+            "phases": [{**phase, "name": name} for phase, name in phases],
         }
         path = f"{self._path}/ticket-types"
         headers = self._organizer.headers

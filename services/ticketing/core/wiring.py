@@ -278,6 +278,7 @@ def build_payment_settings(settings: TicketingSettings) -> PaymentSettings:
             payout_mode=settings.payout_mode,
             is_live=settings.payments_secret_key.startswith(LIVE_KEYS),
             requires_seller_approval=settings.require_seller_approval,
+            requires_verified_email=settings.require_verified_email,
             payout_delay=timedelta(days=settings.payout_delay_days),
             objection_period=timedelta(hours=settings.payout_objection_hours),
             requires_second_factor=settings.payout_require_second_factor,

@@ -205,12 +205,13 @@ async def test_quantity_phase_shows_tickets_left_at_price(sale: Promotion) -> No
         return await backend.ticketing("PUT", path, json=body, headers=sale.club.auth)
 
     assert (await set_phases()).status_code == 400
-    await set_phases(quantity=3)
+    assert "phases: " in (await set_phases(quantity=3, name="x" * 61)).text
+    await set_phases(quantity=3, name=" Early bird ")
     await backend.checkout(await backend.register(), sale.type_id, count=2)
     view = (await sale.get(path)).json()
     (phase,) = view["phases"]
     assert phase.pop("until").startswith("9999"), "the API requires this field"
-    assert phase == {"quantity": 3, "price": 10, "totalPrice": 10}
+    assert phase == {"quantity": 3, "price": 10, "totalPrice": 10, "name": "Early bird"}
     assert (view["price"], view["currentPhase"], view["leftAtPrice"]) == (10, 0, 1)
     assert (await sale.visit("quote", tickets=f"{sale.type_id}:2")).json()["total"]["amount"] == 25
 

@@ -45,6 +45,9 @@ class PaymentSettingsView(View, frozen=True, kw_only=True):
     fee_percent: Annotated[float, about("Percentage of the ticket prices in the platform fee.")]
     fixed_fees: Annotated[list[MoneyView], about("Fixed part of the platform fee, per order.")]
     exchange_rates: Annotated[list[ExchangeRateView], about("Rates of all supported currencies.")]
+    requires_verified_email: Annotated[
+        bool, about("Whether adding paid tickets needs a verified email address.")
+    ]
     requires_seller_approval: Annotated[
         bool, about("True if only verified organizations can add paid tickets.")
     ] = False
@@ -202,6 +205,7 @@ def settings_view(settings: PaymentSettings) -> PaymentSettingsView:
     """Convert the payment settings to their response schema."""
     return PaymentSettingsView(
         payout_mode=settings.payout_mode,
+        requires_verified_email=settings.requires_verified_email,
         requires_seller_approval=settings.requires_seller_approval,
         payout_delay_days=settings.payout_delay.days,
         currencies=list(settings.currencies),

@@ -49,6 +49,7 @@ class PhaseTerms(msgspec.Struct, frozen=True):
     until: datetime | None
     price: float
     quantity: int | None = None
+    name: str | None = None
 
 
 class Terms(msgspec.Struct, frozen=True, kw_only=True):
@@ -506,7 +507,12 @@ def _phase(terms: PhaseTerms, currency: str, minimum: int) -> Phase:
     price = money.minor("phases", terms.price, currency, minimum=minimum)
     if terms.until is None and terms.quantity is None:
         raise InvalidError("phases: expected until, quantity or both", field="phases")
-    return Phase(until=terms.until or ticket_types.NO_END, price=price, quantity=terms.quantity)
+    return Phase(
+        until=terms.until or ticket_types.NO_END,
+        price=price,
+        quantity=terms.quantity,
+        name=texts.line("phases", terms.name, ticket_types.MAX_NAME) if terms.name else None,
+    )
 
 
 def _is_shown_to(visitor: Identity | None, ticket_type: TicketType, event: Event) -> bool:

@@ -42,6 +42,7 @@ class PhaseInput(Input, frozen=True, forbid_unknown_fields=True):
         Annotated[int, Meta(ge=1, le=MAX_QUANTITY)] | None,
         about("The phase ends when this many are held or sold, including earlier phases.", 100),
     ] = None
+    name: Annotated[str | None, about("Label that buyers see.", "Early bird")] = None
 
 
 class TicketTypeChange(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -117,6 +118,7 @@ class PhaseView(View, frozen=True, kw_only=True):
     ] = None
     price: Annotated[float, about("The organizer's price during the phase, in major units.")]
     total_price: Annotated[float, about("`price` plus any booking fee.")]
+    name: Annotated[str | None, about("Label that buyers see, such as `Early bird`.")] = None
 
 
 class TicketTypeView(View, frozen=True, kw_only=True):
@@ -228,7 +230,7 @@ def terms(body: TicketTypeChange) -> Terms:
         phases=body.phases
         if body.phases is UNSET
         else [
-            PhaseTerms(_utc("phases", phase.until), phase.price, phase.quantity)
+            PhaseTerms(_utc("phases", phase.until), phase.price, phase.quantity, phase.name)
             for phase in body.phases
         ],
         is_hidden=body.is_hidden,
@@ -292,6 +294,7 @@ def ticket_type_view(
                 quantity=phase.quantity,
                 price=amount(phase.price),
                 total_price=amount(ticket_type.with_booking_fee(phase.price)),
+                name=phase.name,
             )
             for phase in ticket_type.phases
         ],

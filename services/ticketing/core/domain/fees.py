@@ -33,6 +33,7 @@ class PaymentSettings(msgspec.Struct, frozen=True, kw_only=True):
         payout_mode: "none" if the installation has no payment provider.
         is_live: whether the provider moves real money.
         requires_seller_approval: whether only verified organizations can add paid tickets.
+        requires_verified_email: whether paid tickets need a verified email address.
         payout_delay: the time from the end of an event to its payout.
         objection_period: how long owners can object to a change of the payout details. Zero
             disables the pause of payouts.
@@ -47,6 +48,7 @@ class PaymentSettings(msgspec.Struct, frozen=True, kw_only=True):
     payout_mode: PayoutMode = "none"
     is_live: bool = False
     requires_seller_approval: bool = False
+    requires_verified_email: bool = False
     payout_delay: timedelta = timedelta(days=3)
     objection_period: timedelta = timedelta(0)
     requires_second_factor: bool = False

@@ -30,11 +30,13 @@ class Phase(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
     Args:
         quantity: the phase ends at this `TicketType.position`, which includes earlier phases.
+        name: the label that buyers see, such as "Early bird".
     """
 
     until: datetime
     price: int
     quantity: int | None = None
+    name: str | None = None
 
     @property
     def ends_at(self) -> datetime | None:
