@@ -70,6 +70,7 @@ test("the editor shows the moved sale end before saving", async () => {
   await organizer.goto(`/en/events/${eventId}/edit`);
   await organizer.getByLabel("Date", { exact: true }).fill("2099-07-03");
   await expect(organizer.getByText(/VIP: sales will end on (Jul 4|4 Jul)/)).toBeVisible();
+  await organizer.locator("summary", { hasText: "Category" }).click();
   await expect(organizer.getByRole("button", { name: "Halloween" })).toBeVisible();
   await expect(organizer.getByRole("button", { name: "Private event" })).toBeHidden();
   await organizer.getByRole("button", { name: "Save changes" }).click();

@@ -43,6 +43,8 @@ test("an organization publishes an event by keyboard", async () => {
   await typeInto(field("Quantity"), "20");
   await expect(saved).toBeVisible();
   await activate(button("Publish"));
+  await expect(heading("Share your event")).toBeFocused();
+  await activate(link("View event"));
   await expect(heading(TITLE)).toBeVisible();
 });
 

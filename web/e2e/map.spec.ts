@@ -159,6 +159,7 @@ test.describe("with the browser in the New York time zone", () => {
     await field(page, "Latitude").fill("38.72");
     await field(page, "Longitude").fill("-9.14");
     await expect(zone).toHaveValue("Europe/Lisbon");
+    await page.getByText(/^Time zone .* and end date$/).click();
     await zone.selectOption("Europe/London");
     await field(page, "Title").fill("Fado by another clock");
     await expect(page).toHaveURL(/draft=/);

@@ -193,6 +193,10 @@ test.describe.serial("an organizer and a buyer", () => {
     await expect(page.getByRole("button", { name: "Report event" })).toBeVisible();
     await decide("profile", organizerId, ["suspend", "hold-payouts"]);
     await expectOnPage(organizer, "organizer/payouts", "Your payouts are on hold");
+    await expectOnPage(organizer, `events/${eventId}/sales`, "you can't create or edit anything");
+    await expect(organizer.getByRole("button", { name: "Duplicate event" })).toBeHidden();
+    await expectOnPage(organizer, "events/new", "you can't create or edit anything");
+    await expect(organizer.getByLabel("Title")).toBeHidden();
     await expectOnPage(organizer, `events/${eventId}`, "A moderator has hidden this event");
     await expectAccessible(organizer);
     await expectOnPage(organizer, "moderation", "Suspend account");

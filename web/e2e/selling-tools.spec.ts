@@ -56,7 +56,10 @@ test("the editor adds a hidden ticket type with a quantity phase", async () => {
   await button("Save changes").click();
   await expect
     .poll(() => ticketTypes(organizer))
-    .toMatchObject([{}, { isHidden: true, phases: [{ quantity: 1, price: 10 }] }]);
+    .toMatchObject([
+      {},
+      { isHidden: true, phases: [{ name: "Early bird", quantity: 1, price: 10 }] },
+    ]);
   expect(await ticketTypes(member)).toHaveLength(1);
 });
 
@@ -126,7 +129,9 @@ test("a sale with a promoter's link and a code is reported to both", async () =>
   await dialog().getByLabel("Name").fill("Night Owl");
   await dialog().getByRole("button", { name: "Add promoter" }).click();
   await dialog().getByLabel("Add a promo code").fill("friends");
-  await expect(dialog().getByLabel("Link for buyers")).toHaveValue(/\?ref=night-owl&code=FRIENDS$/);
+  await expect(dialog().getByLabel("Link for buyers")).toHaveValue(
+    /\/e\/[\w-]+\?ref=night-owl&code=FRIENDS$/,
+  );
   salesUrl = await dialog().getByLabel("Secret sales link").inputValue();
   expect(await violations(organizer)).toEqual([]);
   await member.goto(await dialog().getByLabel("Link for buyers").inputValue());

@@ -1,6 +1,6 @@
 /** Follows a manager from the invitation email to the removal from the team. */
 import { expect, test } from "@playwright/test";
-import { signUp } from "./kit/accounts";
+import { PASSWORD, signUp } from "./kit/accounts";
 import { api, session } from "./kit/api";
 import { mailedLink, verifyEmail } from "./kit/mail";
 
@@ -11,9 +11,8 @@ test("an invited manager edits an event, cannot see payouts, and is removed", as
   const runId = `t${Date.now().toString(36)}`;
   const email = `member-${runId}@example.com`;
   const organizer = await signUp(browser, "Organization", runId);
-  const manager = await signUp(browser, "Member", runId);
+  const manager = await (await browser.newContext()).newPage();
   await verifyEmail(organizer, `organization-${runId}@example.com`);
-  await verifyEmail(manager, email);
   const organizationId = (await session(organizer)).id;
   const event = JSON.stringify({
     creatorId: organizationId,
@@ -37,11 +36,15 @@ test("an invited manager edits an event, cannot see payouts, and is removed", as
     await expect(pending).toContainText(email);
   });
 
-  await test.step("the manager accepts", async () => {
-    await manager.goto(await mailedLink(manager, email, /invitations\/accept#/));
-    await manager.getByRole("button", { name: "Accept invitation" }).click();
+  await test.step("the manager creates an account and joins on one screen", async () => {
+    await manager.goto(await mailedLink(organizer, email, /invitations\/accept#/));
+    await manager.getByLabel("Full name").fill(`member-${runId}`);
+    await manager.getByLabel("Password", { exact: true }).fill(PASSWORD);
+    await manager.getByRole("button", { name: "Create account and join" }).click();
     await expect(manager).toHaveURL("/en/organizer");
     await expect(manager.getByText(`Working for organization-${runId}`)).toBeVisible();
+    const [, claims = ""] = (await session(manager)).accessToken.split(".");
+    expect(JSON.parse(Buffer.from(claims, "base64url").toString()).email_verified).toBe(true);
   });
 
   await test.step("the manager edits the event", async () => {

@@ -79,16 +79,27 @@ test("an event is duplicated from the list and appears under drafts", async () =
 test("an organizer signs in on a phone and can reach every section", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto("/en/sign-in?next=/en");
-  await page.getByLabel("Username").fill(`organization-${runId}`);
+  await page.getByLabel("Username").fill(`organization-${runId}@example.com`);
   await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
   await page.keyboard.press("Enter");
   await expect(page.getByRole("heading", { name: "Dashboard" })).toBeVisible();
   const navigation = page.getByRole("navigation", { name: "Organizer workspace" });
-  for (const link of await navigation.getByRole("link").all()) {
-    await link.click();
-    await expect(link).toHaveAttribute("aria-current", "page");
-    await expect(link).toBeInViewport();
+  const tabs = navigation.getByRole("link");
+  await expect(tabs).toHaveText(["Dashboard", "Events", "Before", "During", "After", "More"]);
+  const sections = page.getByRole("navigation", { name: /the event$|^Your organization$/ });
+  const paths = new Set<string>();
+  for (const tab of await tabs.all()) {
+    await tab.click();
+    await expect(tab).toHaveAttribute("aria-current", /page|true/);
+    await expect(tab).toBeInViewport();
+    paths.add(new URL(page.url()).pathname);
+    for (const link of await sections.getByRole("link").all()) {
+      await link.click();
+      await expect(link).toHaveAttribute("aria-current", "true");
+      paths.add(new URL(page.url()).pathname);
+    }
   }
+  expect(paths.size).toBe(11);
 });
 
 test("the reviews section offers a reply form", async ({ page }) => {

@@ -64,6 +64,12 @@ export const pages: RouteRecordRaw[] = [
     meta: { uninterrupted: true },
   },
   {
+    path: "events/:id/share",
+    name: "shareEvent",
+    component: () => import("@/workspace/selling/SharePage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "events/:id/sales",
     name: "sales",
     component: () => import("@/ticketing/sales/SalesPage.vue"),

@@ -50,7 +50,7 @@ export async function signUp(
   const name = `${role.toLowerCase()}-${runId}`;
   await page.goto("/en/sign-up");
   await page.getByRole("radio", { name: role === "Member" ? role : "Organizer" }).check();
-  await page.getByLabel("Username").fill(name);
+  await page.getByLabel(role === "Member" ? "Username" : "Organizer name").fill(name);
   await page.getByLabel("Email").fill(`${name}@example.com`);
   await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
   await page.getByRole("button", { name: "Create account" }).click();

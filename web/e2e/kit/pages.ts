@@ -25,6 +25,7 @@ export const PAGES: Record<Role, string[]> = {
     "imprint",
     "sign-in",
     "sign-up",
+    "sign-up?role=organization",
     "forgotten-password",
     "invitations/accept",
     "promoter",
@@ -79,6 +80,7 @@ export const PAGES: Record<Role, string[]> = {
     "settings",
     "MINE/edit",
     "MINE/sales",
+    "MINE/share",
   ],
   platform: ["platform/tonight"],
 };

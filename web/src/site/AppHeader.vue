@@ -7,6 +7,7 @@ import UnreadBadge from "@/notifications/UnreadBadge.vue";
 import { selectedTeam } from "@/teams/memberships";
 import AccountMenu from "@/users/AccountMenu.vue";
 import { isOrganization, userId } from "@/users/session";
+import SellLink from "@/users/sign-in/SellLink.vue";
 </script>
 
 <template>
@@ -37,6 +38,7 @@ import { isOrganization, userId } from "@/users/session";
           <AppIcon name="chat" />{{ t("nav.chat") }}<UnreadBadge of="chat" />
         </RouterLink>
       </template>
+      <SellLink class="button plain sell" />
     </nav>
     <div class="row small">
       <RouterLink v-if="userId" :to="{ name: 'notifications' }" class="button plain">
@@ -83,6 +85,10 @@ nav {
   display: flex;
   flex: 1;
   gap: 0.25rem;
+}
+
+.sell {
+  margin-inline-start: auto;
 }
 
 nav :is(.router-link-active, .current) {

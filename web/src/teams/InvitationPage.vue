@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Shows an invitation to a team and accepts it. The token is in the URL fragment. */
+/** Accepts an invitation to a team, with sign-in or sign-up. The token is in the URL fragment. */
 import { useMutation, useQuery } from "@pinia/colada";
 import { computed, ref, watch } from "vue";
 import { useRoute, useRouter } from "vue-router";
@@ -14,17 +14,16 @@ import { showToast } from "@/kit/toasts";
 import { moderationError } from "@/moderation/errors";
 import { selectTeam } from "@/teams/memberships";
 import { describeAccess, roleHint } from "@/teams/roles";
-import { session, signOut, userId } from "@/users/session";
+import { hasVerifiedEmail, refreshAccessToken, session, signOut } from "@/users/session";
+import QuickSignUpForm from "@/users/sign-in/QuickSignUpForm.vue";
+import SignInForm from "@/users/sign-in/SignInForm.vue";
 import UserAvatar from "@/users/UserAvatar.vue";
-import { needsVerification } from "@/users/verification";
-import VerifyEmail from "@/users/VerifyEmail.vue";
 
 const STORAGE_KEY = "team-invitation";
 
 const route = useRoute();
 const router = useRouter();
 const token = ref(tabStorage.getItem(STORAGE_KEY) ?? "");
-const returnHere = computed(() => ({ next: route.path }));
 
 // Move the token to storage. In the sign-in page's `next` parameter, it would reach server logs.
 watch(
@@ -39,7 +38,7 @@ watch(
 );
 
 const invitation = useQuery({
-  key: () => ["team invitation", token.value, userId.value],
+  key: () => ["team invitation", token.value],
   query: async () => {
     if (!token.value) return null;
     try {
@@ -63,6 +62,8 @@ const {
   mutation: () => body(users.POST("/invitations/acceptance", { body: { token: token.value } })),
   onSuccess: async (membership) => {
     tabStorage.removeItem(STORAGE_KEY);
+    // Accepting has verified the address, and services read that from the access token.
+    if (!hasVerifiedEmail.value) await refreshAccessToken().catch(() => undefined);
     selectTeam(membership);
     showToast(t("teams.joined", { name: membership.name }));
     await router.replace({ name: "dashboard" });
@@ -97,17 +98,19 @@ async function switchAccount(): Promise<void> {
         <p class="quiet small">
           {{ t("teams.expires", { time: formatDateTime(data.expiresAt) }) }}
         </p>
-        <template v-if="!session">
-          <p>{{ t("teams.signInFirst", { email: data.email }) }}</p>
-          <p class="row small">
-            <RouterLink :to="{ name: 'signIn', query: returnHere }" class="button main">
-              {{ t("signIn") }}
-            </RouterLink>
-            <RouterLink :to="{ name: 'signUp', query: returnHere }" class="button">
-              {{ t("users.signUp") }}
-            </RouterLink>
-          </p>
-        </template>
+        <SignInForm
+          v-if="!session && data.hasAccount"
+          :username="data.email"
+          :submit-label="t('teams.signInAndJoin')"
+          :after-sign-in="() => accept()"
+        />
+        <QuickSignUpForm
+          v-else-if="!session"
+          :email="data.email"
+          :invitation-token="token"
+          :submit-label="t('teams.signUpAndJoin')"
+          :after-sign-in="() => accept()"
+        />
         <template v-else>
           <div v-if="isOtherAccount" class="notice stack small">
             <p>{{ t("teams.otherAccount", { email: data.email }) }}</p>
@@ -117,7 +120,6 @@ async function switchAccount(): Promise<void> {
               </button>
             </p>
           </div>
-          <VerifyEmail v-else-if="needsVerification(error)" @retry="accept()" />
           <template v-else>
             <p v-if="problem" class="notice bad" role="alert">{{ problem }}</p>
             <p>

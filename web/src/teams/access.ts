@@ -13,6 +13,7 @@ export const PAGE_ACCESS: Record<string, [Permission, ("all" | "event")?]> = {
   dashboard: ["read-sales", "all"],
   newEvent: ["edit-events", "all"],
   editEvent: ["edit-events", "event"],
+  shareEvent: ["read-events", "event"],
   sales: ["read-sales", "event"],
   verify: ["check-in"],
   organizerEvents: ["read-events"],

@@ -112,6 +112,11 @@ export function maxQuantity(type: TicketType): number {
   return Math.min(type.availableQuantity, type.buyerLimit ?? MAX_TICKETS, MAX_TICKETS);
 }
 
+/** Returns the name of the price phase that applies to the buyer's next ticket, if it has one. */
+export function phaseName(type: TicketType, now = clock.value()): string {
+  return type.resalePrice ? "" : (openPhases(type, now)[0]?.name ?? "");
+}
+
 /** Returns notes for buyers about low stock, the next price, the sale end and the buyer limit. */
 export function offerNotes(type: BuyerTicketType, now = clock.value()): string[] {
   const reason = unavailableReason(type, now);

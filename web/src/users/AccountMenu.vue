@@ -3,6 +3,7 @@
 import { computed, ref, useTemplateRef } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { canForAllEvents } from "@/teams/acting";
 import { selectedTeam } from "@/teams/memberships";
 import UserAvatar from "@/users/UserAvatar.vue";
@@ -22,6 +23,7 @@ const menu = useTemplateRef("menu");
 // Safari has popovers since version 17. In older versions, the button shows and hides the menu.
 const hasPopover = "popover" in HTMLElement.prototype;
 const isOpen = ref(false);
+const isSuspended = useIsOrganizerSuspended();
 
 function close(): void {
   isOpen.value = false;
@@ -78,7 +80,9 @@ onSignOut(() => {
       <RouterLink v-if="isOrganization || selectedTeam" :to="{ name: 'dashboard' }">{{
         t("workspace.title")
       }}</RouterLink>
-      <RouterLink v-if="mayPublish" :to="{ name: 'newEvent' }">{{ t("nav.publish") }}</RouterLink>
+      <RouterLink v-if="mayPublish && !isSuspended" :to="{ name: 'newEvent' }">{{
+        t("nav.publish")
+      }}</RouterLink>
       <RouterLink :to="{ name: 'teams' }">{{ t("teams.title") }}</RouterLink>
       <RouterLink v-if="isStaff" :to="{ name: 'adminCases' }">{{ t("admin.title") }}</RouterLink>
       <RouterLink v-if="isPlatformAdmin" :to="{ name: 'tonight' }">{{

@@ -4,12 +4,12 @@ import { computed } from "vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { mayOpen } from "@/teams/access";
 import {
   useOrganizedEvents,
   useQueryParameter,
   type OrganizedEvent,
 } from "@/workspace/eventFilter";
+import CreateEventLink from "@/workspace/events/CreateEventLink.vue";
 import EventSelect from "@/workspace/EventSelect.vue";
 
 const { withCoHosted } = defineProps<{ withCoHosted?: boolean }>();
@@ -26,9 +26,7 @@ const selected = computed(() =>
 <template>
   <QueryResult :query="query">
     <EmptyNotice v-if="!events.length" :text="t('eventFilter.empty')">
-      <RouterLink v-if="mayOpen('newEvent')" :to="{ name: 'newEvent' }" class="button main">{{
-        t("nav.publish")
-      }}</RouterLink>
+      <CreateEventLink />
     </EmptyNotice>
     <div v-else class="stack">
       <EventSelect

@@ -3,6 +3,7 @@
 import SavedVenues from "@/events/venues/SavedVenues.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { acting, can, organizerId } from "@/teams/acting";
 import PictureSettings from "@/users/profile/PictureSettings.vue";
 import ProfileForm from "@/users/profile/ProfileForm.vue";
@@ -13,6 +14,7 @@ import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const organization = useUser(() => (acting.value && can("edit-profile") ? organizerId.value : ""));
 const { data: settings } = usePaymentSettings();
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -25,7 +27,7 @@ const { data: settings } = usePaymentSettings();
         t("workspace.accountSettings")
       }}</RouterLink>
     </template>
-    <div class="columns stack large">
+    <fieldset class="columns stack large" :disabled="isSuspended">
       <section v-if="can('edit-profile')" class="stack">
         <h2>{{ t("workspace.publicProfile") }}</h2>
         <PictureSettings class="panel" />
@@ -40,7 +42,7 @@ const { data: settings } = usePaymentSettings();
         v-if="settings?.payoutMode === 'none' && can('manage-payouts')"
         payout-mode="none"
       />
-    </div>
+    </fieldset>
   </WorkspaceLayout>
 </template>
 

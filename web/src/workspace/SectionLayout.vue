@@ -1,6 +1,10 @@
 <script setup lang="ts">
-/** A page with section navigation, which is a sidebar, or a row of tabs on small screens. */
-import { onMounted, useTemplateRef } from "vue";
+/**
+ * A page with section navigation, which is a sidebar, or a row of tabs on small screens.
+ *
+ * On small screens, each group of sections is one tab, and a second row lists the current group.
+ */
+import { computed, onMounted, useTemplateRef } from "vue";
 import { useRoute } from "vue-router";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
@@ -18,6 +22,10 @@ const { title, label, caption, sections } = defineProps<{
 
 const route = useRoute();
 const navigation = useTemplateRef("navigation");
+const current = computed(() => sections.find(({ routes }) => routes.includes(String(route.name))));
+const siblings = computed(() =>
+  sections.filter(({ group }) => group && group === current.value?.group),
+);
 
 // Centre the current tab. `scrollIntoView` would also scroll the page.
 onMounted(() => {
@@ -32,16 +40,43 @@ onMounted(() => {
       <p class="caption quiet small strong excerpt">
         {{ caption }}
       </p>
-      <RouterLink
-        v-for="section in sections"
-        :key="section.label"
-        :to="{ name: section.routes[0] }"
-        :aria-current="section.routes.includes(String(route.name)) ? 'page' : undefined"
-      >
-        <AppIcon :name="section.icon" />{{ t(section.label) }}
-      </RouterLink>
+      <template v-for="(section, index) in sections" :key="section.label">
+        <template v-if="section.group && section.group !== sections[index - 1]?.group">
+          <p class="caption group quiet small">{{ t(`workspace.stage.${section.group}`) }}</p>
+          <RouterLink
+            :to="{ name: section.routes[0] }"
+            class="group"
+            :aria-current="section.group === current?.group || undefined"
+          >
+            {{ t(`workspace.stageTab.${section.group}`) }}
+          </RouterLink>
+        </template>
+        <RouterLink
+          :to="{ name: section.routes[0] }"
+          :class="{ grouped: section.group }"
+          :aria-current="section === current ? 'page' : undefined"
+        >
+          <AppIcon :name="section.icon" />{{ t(section.label) }}
+        </RouterLink>
+      </template>
     </nav>
     <div class="page stack large">
+      <div
+        v-if="current?.group && siblings.length > 1"
+        class="siblings row small"
+        role="navigation"
+        :aria-label="t(`workspace.stage.${current.group}`)"
+      >
+        <RouterLink
+          v-for="section in siblings"
+          :key="section.label"
+          :to="{ name: section.routes[0] }"
+          class="chip"
+          :aria-current="section === current"
+        >
+          {{ t(section.label) }}
+        </RouterLink>
+      </div>
       <header class="row apart">
         <PageTitle :title="title" />
         <div v-if="$slots.actions" class="row small"><slot name="actions" /></div>
@@ -98,9 +133,18 @@ nav a[aria-current] {
     box-shadow: inset 0 -3px var(--accent);
   }
 
+  nav a {
+    padding-inline: 0.55rem;
+  }
+
   nav svg,
+  nav .grouped,
   .caption {
     display: none;
+  }
+
+  .siblings {
+    margin-block: -0.75rem -0.5rem;
   }
 }
 
@@ -114,7 +158,6 @@ nav a[aria-current] {
     position: sticky;
     inset-block-start: var(--header);
     flex-direction: column;
-    gap: 0.25rem;
     block-size: calc(100dvh - var(--header));
     overflow-y: auto;
     padding: 1.5rem 1.25rem;
@@ -124,6 +167,19 @@ nav a[aria-current] {
   .caption {
     flex: none;
     padding: 0.5rem 0.75rem;
+  }
+
+  .caption.group {
+    padding-block: 1rem 0.15rem;
+  }
+
+  nav a {
+    min-block-size: 2.5rem;
+  }
+
+  nav a.group,
+  .siblings {
+    display: none;
   }
 
   nav a[aria-current] {

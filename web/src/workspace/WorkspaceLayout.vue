@@ -3,6 +3,7 @@
 import { computed } from "vue";
 import { t } from "@/kit/language";
 import { useIsOrganizerSuspended } from "@/moderation/status";
+import SuspensionNotice from "@/moderation/SuspensionNotice.vue";
 import { mayOpen } from "@/teams/access";
 import { acting } from "@/teams/acting";
 import { session } from "@/users/session";
@@ -31,7 +32,7 @@ const sections = computed(() =>
     :sections="sections"
   >
     <template v-if="$slots.actions" #actions><slot name="actions" /></template>
-    <p v-if="isSuspended" class="notice bad">{{ t("moderation.notice.organizerSuspended") }}</p>
+    <SuspensionNotice v-if="isSuspended" />
     <slot />
   </SectionLayout>
 </template>

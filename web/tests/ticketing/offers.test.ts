@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { maxQuantity, offerNotes, permittedTypes, withOffers } from "@/ticketing/offers";
+import { maxQuantity, offerNotes, permittedTypes, phaseName, withOffers } from "@/ticketing/offers";
 import type { TicketType } from "@/ticketing/types";
 
 vi.mock("@/kit/language", () => ({
@@ -14,7 +14,7 @@ const PHASED = {
   lastPrice: 20,
   lastTotalPrice: 20,
   phases: [
-    { until: "9999-07-01T00:00:00Z", quantity: 50, price: 10, totalPrice: 10 },
+    { until: "9999-07-01T00:00:00Z", quantity: 50, price: 10, totalPrice: 10, name: "Early bird" },
     { until: "9999-07-01T00:00:00Z", quantity: 80, price: 15, totalPrice: 15 },
   ],
 } as TicketType;
@@ -33,6 +33,15 @@ it.each([
   [{}, []],
 ])("announces the next price of a quantity phase for %j", (fields, notes) => {
   expect(offerNotes({ ...PHASED, ...fields })).toEqual(notes);
+});
+
+it.each([
+  [{ currentPhase: 0 }, "Early bird"],
+  [{ currentPhase: 0, resalePrice: 8 }, ""],
+  [{ currentPhase: 1 }, ""],
+  [{}, ""],
+])("names the phase of the buyer's next ticket for %j", (fields, name) => {
+  expect(phaseName({ ...PHASED, ...fields })).toBe(name);
 });
 
 it("makes only the offered tickets of a sold-out type available", () => {

@@ -107,8 +107,13 @@ describe("the tickets per order of a new code", () => {
 });
 
 it("builds a share link from a ref and a code", () => {
-  expect(shareUrl("e1", { ref: "owl", code: "" })).toBe("https://example.com/events/e1?ref=owl");
-  expect(shareUrl("e1", { ref: "owl", code: "A&B" })).toMatch(/\?ref=owl&code=A%26B$/);
+  expect(shareUrl({ eventId: "e1", shortPath: "/e/luna-k7" }, { ref: "owl" })).toBe(
+    "https://example.com/e/luna-k7?ref=owl",
+  );
+  expect(shareUrl({ eventId: "e1" }, { ref: "owl", code: "" })).toBe(
+    "https://example.com/events/e1?ref=owl",
+  );
+  expect(shareUrl({ eventId: "e1" }, { ref: "owl", code: "A&B" })).toMatch(/\?ref=owl&code=A%26B$/);
 });
 
 it.each([

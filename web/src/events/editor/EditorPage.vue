@@ -2,6 +2,7 @@
 /** The page for creating or editing an event. */
 import { computed, ref, watch } from "vue";
 import { useRoute, useRouter } from "vue-router";
+import EditorActions from "@/events/editor/actions/EditorActions.vue";
 import PreviousEvents from "@/events/editor/actions/PreviousEvents.vue";
 import EndedEvent from "@/events/editor/EndedEvent.vue";
 import EventEditor from "@/events/editor/EventEditor.vue";
@@ -10,6 +11,8 @@ import type { EditorData } from "@/events/editor/saving/saving";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
+import SuspensionNotice from "@/moderation/SuspensionNotice.vue";
 import { organizerId } from "@/teams/acting";
 
 const EMPTY: EditorData = { event: {}, types: [] };
@@ -20,6 +23,7 @@ const openedId = ref(id.value);
 const editorKey = ref(0);
 const editorData = useEditorData(() => openedId.value);
 let createdId: string | undefined;
+const isSuspended = useIsOrganizerSuspended();
 
 /** Adds the new draft's ID to the query string. Changing the path would remount the page. */
 function onCreated(newId: string): void {
@@ -43,11 +47,24 @@ watch(id, (next) => {
   <div class="page stack">
     <header class="row apart">
       <PageTitle :title="t(route.params.id ? 'editor.editTitle' : 'nav.publish')" />
-      <PreviousEvents v-if="!id" />
+      <PreviousEvents v-if="!id && !isSuspended" />
     </header>
-    <EventEditor v-if="!openedId" :key="editorKey" :start="EMPTY" @created="onCreated" />
-    <QueryResult v-else v-slot="{ data }" :query="editorData">
+    <SuspensionNotice v-if="isSuspended" />
+    <EventEditor
+      v-if="!openedId && !isSuspended"
+      :key="editorKey"
+      :start="EMPTY"
+      @created="onCreated"
+    />
+    <QueryResult v-else-if="openedId" v-slot="{ data }" :query="editorData">
       <p v-if="!mayEdit(data)" class="notice bad">{{ t("problem.forbidden") }}</p>
+      <EditorActions
+        v-else-if="isSuspended"
+        :id="openedId"
+        :start="data"
+        :is-draft="false"
+        :is-owner="data.event.status === 'PUBLISHED' && data.event.creatorId === organizerId"
+      />
       <EventEditor
         v-else-if="data.event.status === 'DRAFT' || data.event.status === 'PUBLISHED'"
         :key="editorKey"

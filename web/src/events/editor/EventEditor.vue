@@ -8,6 +8,7 @@ import CollaboratorFields from "@/events/editor/CollaboratorFields.vue";
 import EntryFields from "@/events/editor/EntryFields.vue";
 import EventPreview from "@/events/editor/EventPreview.vue";
 import LineupFields from "@/events/editor/lineup/LineupFields.vue";
+import OptionalSection from "@/events/editor/OptionalSection.vue";
 import PosterField from "@/events/editor/poster/PosterField.vue";
 import PublishPanel from "@/events/editor/PublishPanel.vue";
 import RefundPolicyFields from "@/events/editor/refunds/RefundPolicyFields.vue";
@@ -23,6 +24,7 @@ import TicketList from "@/events/editor/tickets/TicketList.vue";
 import { isPaidTicket, rescheduleTicket } from "@/events/editor/tickets/tickets";
 import VenueFields from "@/events/editor/venue/VenueFields.vue";
 import VisibilityFields from "@/events/editor/VisibilityFields.vue";
+import { tagName } from "@/events/tags";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { moderationError } from "@/moderation/errors";
@@ -31,6 +33,7 @@ import { organizerId } from "@/teams/acting";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 import { usePaymentSettings } from "@/workspace/payouts/queries";
+import { useSellerRequirements } from "@/workspace/payouts/requirements";
 
 const { start } = defineProps<{ start: EditorData }>();
 const emit = defineEmits<{ created: [id: string] }>();
@@ -51,6 +54,12 @@ const showsRefundPolicy = computed(
   () =>
     form.refundPolicy.length > 0 ||
     (hasPaidTickets.value && paymentSettings.value?.payoutMode !== "none"),
+);
+const sellerRequirements = useSellerRequirements(() => isDraft.value && hasPaidTickets.value);
+const needsEmail = computed(
+  () =>
+    needsVerification(failure.value) ||
+    sellerRequirements.value.some(({ name, isMet }) => name === "email" && !isMet),
 );
 const needsPayoutAccount = computed(() => failure.value?.code === "payout-account-required");
 const needsApproval = computed(() => failure.value?.code === "seller-approval-required");
@@ -87,8 +96,8 @@ async function publish(): Promise<void> {
     const isInUse = failure.value?.status === 409;
     return showToast(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
   }
-  showToast(t(wasDraft ? "editor.published" : "editor.changed"));
-  await router.push({ name: "event", params: { id: id.value } });
+  if (!wasDraft) showToast(t("editor.changed"));
+  await router.push({ name: wasDraft ? "shareEvent" : "event", params: { id: id.value } });
 }
 
 if (saving.isRestored) showToast(t("editor.restored"));
@@ -128,11 +137,17 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
           :is-public="!isDraft"
           :stored-types="start.types"
         >
-          <ApprovalNotice :is-rejected="needsApproval" @approved="saveRejectedDraft" />
           <PayoutNotice
             v-if="hasPaidTickets"
+            id="event-payouts"
             :is-rejected="needsPayoutAccount"
             @activated="saveRejectedDraft"
+          />
+          <ApprovalNotice
+            id="event-approval"
+            tabindex="-1"
+            :is-rejected="needsApproval"
+            @approved="saveRejectedDraft"
           />
           <p v-if="saved.tickets.length">
             <RouterLink :to="{ name: 'organizerSelling', query: { event: id } }">{{
@@ -146,31 +161,56 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
           v-model="form.refundPolicy"
         />
       </template>
-      <LineupFields id="event-lineup" v-model="form.lineup" />
-      <EntryFields
-        v-model:minimum-age="form.minimumAge"
-        v-model:last-entry="form.lastEntry"
-        v-model:dress-code="form.dressCode"
-        v-model:accessibility="form.accessibility"
-        :is-owner="isOwner"
-      />
-      <TagFields v-model="form.tags" />
-      <CollaboratorFields
-        v-if="isOwner"
-        v-model="form.collaborators"
-        :accepted="start.event.collaboratorIds"
-      />
-      <VisibilityFields
-        v-if="isOwner"
-        v-model="form.unlisted"
-        :event-id="id"
-        :slug="start.event.slug"
-        :is-draft="isDraft"
-      />
+      <div>
+        <OptionalSection :title="t('event.lineup')" :values="form.lineup.map(({ name }) => name)">
+          <LineupFields id="event-lineup" v-model="form.lineup" />
+        </OptionalSection>
+        <OptionalSection
+          :title="t('event.entry')"
+          :values="[
+            form.minimumAge ? `${form.minimumAge}+` : '',
+            form.lastEntry,
+            form.dressCode,
+            form.accessibility,
+          ]"
+        >
+          <EntryFields
+            v-model:minimum-age="form.minimumAge"
+            v-model:last-entry="form.lastEntry"
+            v-model:dress-code="form.dressCode"
+            v-model:accessibility="form.accessibility"
+            :is-owner="isOwner"
+          />
+        </OptionalSection>
+        <OptionalSection :title="t('filter.tags')" :values="form.tags.map(tagName)">
+          <TagFields v-model="form.tags" />
+        </OptionalSection>
+        <template v-if="isOwner">
+          <OptionalSection
+            :title="t('editor.collaborators')"
+            :values="[String(form.collaborators.length || '')]"
+          >
+            <CollaboratorFields
+              v-model="form.collaborators"
+              :accepted="start.event.collaboratorIds"
+            />
+          </OptionalSection>
+          <OptionalSection
+            :title="t('editor.visibility')"
+            :values="[t(form.unlisted ? 'event.unlisted' : 'editor.public')]"
+          >
+            <VisibilityFields v-model="form.unlisted" />
+          </OptionalSection>
+        </template>
+      </div>
     </form>
     <aside class="stack">
       <EventPreview :id="id" :form="form" :poster="poster" :is-draft="isDraft" />
-      <VerifyEmail v-if="needsVerification(failure)" @retry="isDraft ? save('DRAFT') : publish()" />
+      <VerifyEmail
+        v-if="needsEmail"
+        id="event-email"
+        @retry="isDraft ? save('DRAFT') : publish()"
+      />
       <PublishPanel
         v-if="isOwner || !isDraft"
         :id="id"
@@ -180,6 +220,7 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
         :is-draft="isDraft"
         :is-changed="hasChangesToSave || failure !== null"
         :is-busy="isPublishing"
+        :seller-requirements="sellerRequirements"
         @publish="publish"
       />
       <EditorActions

@@ -14,8 +14,9 @@ import { serverNow } from "@/kit/clock";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { useSoldCount } from "@/ticketing/queries";
+import type { SellerRequirement } from "@/workspace/payouts/requirements";
 
-const { id, form, saved, hasPoster, isDraft, isChanged, isBusy } = defineProps<{
+const { id, form, saved, hasPoster, isDraft, isChanged, isBusy, sellerRequirements } = defineProps<{
   id: string;
   form: Form;
   saved: Form;
@@ -23,23 +24,27 @@ const { id, form, saved, hasPoster, isDraft, isChanged, isBusy } = defineProps<{
   isDraft: boolean;
   isChanged: boolean;
   isBusy: boolean;
+  /** What the organization needs for the paid tickets of this draft. */
+  sellerRequirements: { name: SellerRequirement; isMet: boolean }[];
 }>();
 const emit = defineEmits<{ publish: [] }>();
 
-const unmet = computed(() =>
-  unmetRequirements(
+const unmet = computed(() => [
+  ...unmetRequirements(
     form,
     hasPoster,
     new Date(serverNow()).toISOString(),
     isDraft ? undefined : saved.when,
   ),
-);
-const checklist = computed(() =>
-  REQUIREMENTS.filter(
+  ...sellerRequirements.filter(({ isMet }) => !isMet).map(({ name }) => name),
+]);
+const checklist = computed(() => [
+  ...REQUIREMENTS.filter(
     (name) =>
       (name !== "tickets" && name !== "refundPolicy" && name !== "lineup") || form[name].length > 0,
   ),
-);
+  ...sellerRequirements.map(({ name }) => name),
+]);
 const zone = computed(() => zoneLabel(form.when.timeZone));
 const impact = computed(() => changeImpact(saved, form));
 const { sold, refetch } = useSoldCount(() => id);
@@ -49,10 +54,13 @@ watch(
   () => isDraft || void refetch(),
 );
 
-function focusField(name: Requirement): void {
+function focusField(name: Requirement | SellerRequirement): void {
   const section = document.getElementById(`event-${name}`);
-  const invalidField = section?.querySelector<HTMLElement>("[aria-invalid], input:invalid");
-  (invalidField ?? section?.querySelector("input"))?.focus();
+  const field = ["[aria-invalid], input:invalid", "input", "a, button"]
+    .map((selector) => section?.querySelector<HTMLElement>(selector))
+    .find(Boolean);
+  field?.closest("details")?.setAttribute("open", "");
+  (field ?? section)?.focus();
 }
 
 function publish(): void {

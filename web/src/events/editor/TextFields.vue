@@ -24,7 +24,7 @@ const titleHint = computed(() => {
       <input v-bind="bind" v-model="title" maxlength="200" autocomplete="off" class="title" />
     </FormField>
     <FormField v-slot="{ bind }" :label="t('event.about')" :hint="t('editor.formattingHint')">
-      <textarea v-bind="bind" v-model="description" maxlength="5000" rows="6" />
+      <textarea v-bind="bind" v-model="description" maxlength="5000" rows="3" />
     </FormField>
     <details v-if="description.trim()" @toggle="isPreviewOpen = $event.newState === 'open'">
       <summary>{{ t("editor.formattingPreview") }}</summary>

@@ -12,6 +12,7 @@ import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import SellLink from "@/users/sign-in/SellLink.vue";
 
 const router = useRouter();
 const searchText = ref("");
@@ -55,6 +56,7 @@ async function exploreNearby(): Promise<void> {
           {{ t(`when.${when}`) }}
         </RouterLink>
         <button type="button" class="chip" @click="exploreNearby">{{ t("near") }}</button>
+        <SellLink class="sell strong" />
       </p>
     </header>
     <QueryResult v-if="failedSearch" :query="failedSearch" />
@@ -127,6 +129,17 @@ form {
 
   .city {
     grid-column: auto;
+  }
+}
+
+.sell {
+  padding-block: 0.35rem;
+}
+
+/* On wider screens, the header has this link. */
+@media (width >= 48rem) {
+  .sell {
+    display: none;
   }
 }
 </style>

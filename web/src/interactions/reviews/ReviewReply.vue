@@ -10,6 +10,7 @@ import { t } from "@/kit/language";
 import { formatRelativeTime } from "@/kit/time";
 import { showSaveError } from "@/moderation/errors";
 import ReportButton from "@/moderation/reports/ReportButton.vue";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { canForEvent, organizerId } from "@/teams/acting";
 import UserName from "@/users/UserName.vue";
 
@@ -17,8 +18,10 @@ const { review } = defineProps<{ review: Review }>();
 
 const isWriting = ref(false);
 useFocusFallback(useTemplateRef("part"));
+const isSuspended = useIsOrganizerSuspended();
 const mayReply = computed(
   () =>
+    !isSuspended.value &&
     canForEvent("contact-attendees", review.eventId) &&
     [review.creatorId, ...review.collaboratorIds].includes(organizerId.value),
 );

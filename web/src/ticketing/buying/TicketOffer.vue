@@ -8,6 +8,7 @@ import {
   includesFee,
   nextPrice,
   offerNotes,
+  phaseName,
   priceLabel,
   typeName,
   type BuyerTicketType,
@@ -33,6 +34,9 @@ const priceNotes = computed(() =>
   <li class="row apart">
     <div class="text">
       <p class="name">{{ typeName(type.type) }}</p>
+      <p v-if="!reservedPrices && phaseName(type)" class="small strong phase">
+        {{ phaseName(type) }}
+      </p>
       <p v-if="type.isHidden" class="small strong unlocked">{{ t("codeEntry.unlocked") }}</p>
       <template v-if="reservedPrices">
         <p class="strong number">{{ reservedPrices }}</p>
@@ -67,6 +71,11 @@ li {
 
 .name {
   font: 700 var(--step-1) / 1.2 var(--display);
+}
+
+.phase {
+  color: var(--accent);
+  overflow-wrap: anywhere;
 }
 
 .unlocked {

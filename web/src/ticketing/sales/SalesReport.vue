@@ -4,6 +4,7 @@ import { computed } from "vue";
 import type { Event } from "@/events/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
 import BuyerLimit from "@/ticketing/sales/BuyerLimit.vue";
 import RefundAll from "@/ticketing/sales/RefundAll.vue";
@@ -19,6 +20,7 @@ const report = useSales(event.eventId);
 const figuresOf = useEventFigures(() => [event.eventId]);
 const figures = computed(() => figuresOf(event.eventId));
 useSalesUpdates(event.eventId);
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -34,7 +36,7 @@ useSalesUpdates(event.eventId);
     <SalesByType v-if="data.types.length" :sales="data" />
     <SalesByDay :days="data.days" />
     <BuyerLimit
-      v-if="can('edit-events') && ['DRAFT', 'PUBLISHED'].includes(event.status)"
+      v-if="can('edit-events') && ['DRAFT', 'PUBLISHED'].includes(event.status) && !isSuspended"
       class="panel"
       :event-id="event.eventId"
       :limit="data.buyerLimit"

@@ -9,6 +9,7 @@ import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { userId } from "@/users/session";
 
 const { id, status, title } = defineProps<{
@@ -16,6 +17,7 @@ const { id, status, title } = defineProps<{
   status: "PUBLISHED" | "COMPLETED";
   title: string;
 }>();
+const isSuspended = useIsOrganizerSuspended();
 
 function useEvents(eventStatus: typeof status) {
   const list = useSearch(() => ({
@@ -55,7 +57,7 @@ const isHidden = computed(
         <EventGrid v-if="events.length" :events="events" />
         <EmptyNotice v-else :text="t('users.noEvents')">
           <RouterLink
-            v-if="id === userId && status === 'PUBLISHED'"
+            v-if="id === userId && status === 'PUBLISHED' && !isSuspended"
             :to="{ name: 'newEvent' }"
             class="button main"
           >

@@ -12,9 +12,15 @@ import TermsNotice from "@/users/sign-in/TermsNotice.vue";
 import SubmitButton from "@/users/SubmitButton.vue";
 
 // `afterSignIn` is a prop because signing in unmounts the form, which then cannot emit events.
-const { submitLabel, afterSignIn } = defineProps<{
+const {
+  submitLabel,
+  afterSignIn,
+  invitationToken = "",
+} = defineProps<{
   submitLabel: string;
   afterSignIn: () => unknown;
+  /** The token of a team invitation. It proves the email address, which is then read-only. */
+  invitationToken?: string;
 }>();
 const email = defineModel<string>("email", { required: true });
 
@@ -31,6 +37,7 @@ const { errors, isSubmitting, submit } = useFormSubmit(
       password: password.value,
       role: "member",
       language: language.value,
+      invitationToken,
     });
     afterSignIn();
   },
@@ -43,6 +50,7 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
   if (code === "already-registered") {
     return { email: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.emailTaken") };
   }
+  if (code === "invitation-not-found") return { "": t("teams.acceptError.invitation-not-found") };
   if (field === "name" && name.value.includes("@")) return { name: t("users.nameIsEmail") };
   if (field === "email") return { email: t("users.invalidEmail") };
   if (field === "password") return { password: t("users.weakPassword") };
@@ -54,7 +62,7 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
     <FormField
       v-slot="{ bind }"
       :label="t('users.fullName')"
-      :hint="t('checkout.nameHint')"
+      :hint="invitationToken ? '' : t('checkout.nameHint')"
       :error="errors.name"
     >
       <input
@@ -74,6 +82,7 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
         name="email"
         autocomplete="email"
         maxlength="255"
+        :readonly="invitationToken !== ''"
         required
       />
     </FormField>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The registration page for members and organizations. */
-import { ref, useTemplateRef } from "vue";
+import { computed, ref, useTemplateRef } from "vue";
 import { useRoute, useRouter } from "vue-router";
 import { RESERVED_NAME, type ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
@@ -19,19 +19,22 @@ const router = useRouter();
 const hasRequiredAction = ref(false);
 const registration = ref({
   role: route.query.role === "organization" ? ("organization" as const) : ("member" as const),
+  name: "",
   username: "",
   email: "",
   password: "",
 });
+// Buyers know an organizer by its name, so the server generates the username.
+const isOrganizer = computed(() => registration.value.role === "organization");
 
 const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
-    await register({ ...registration.value, language: language.value });
+    const { name, username, ...account } = registration.value;
+    const names = isOrganizer.value ? { name } : { username };
+    await register({ ...account, ...names, language: language.value });
     await router.replace(
-      registration.value.role === "organization"
-        ? { name: "dashboard" }
-        : { name: "welcome", query: route.query },
+      isOrganizer.value ? { name: "dashboard" } : { name: "welcome", query: route.query },
     );
   },
   mapError,
@@ -41,8 +44,12 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
   hasRequiredAction.value = code === "required-action";
   if (hasRequiredAction.value) return { "": t("users.setupIncomplete") };
   if (code === "already-registered") {
+    if (isOrganizer.value)
+      return { email: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.emailTaken") };
     return { username: t(mayHaveSucceeded ? "users.maybeRegistered" : "users.alreadyRegistered") };
   }
+  if (field === "name" && registration.value.name.includes("@"))
+    return { name: t("users.nameIsEmail") };
   if (field === "email") return { email: t("users.invalidEmail") };
   if (field === "username" && code !== RESERVED_NAME) return { username: t("users.badUsername") };
   if (field === "password") return { password: t("users.weakPassword") };
@@ -55,6 +62,23 @@ function mapError({ code, field }: ApiError, mayHaveSucceeded: boolean): FormErr
     <form ref="form" class="panel stack" novalidate @submit.prevent="submit">
       <RoleChoice v-model="registration.role" />
       <FormField
+        v-if="isOrganizer"
+        v-slot="{ bind }"
+        :label="t('users.organizerName')"
+        :hint="t('users.organizerNameHint')"
+        :error="errors.name"
+      >
+        <input
+          v-bind="bind"
+          v-model="registration.name"
+          name="name"
+          autocomplete="organization"
+          maxlength="200"
+          required
+        />
+      </FormField>
+      <FormField
+        v-else
         v-slot="{ bind }"
         :label="t('users.username')"
         :hint="t('users.usernameHint')"

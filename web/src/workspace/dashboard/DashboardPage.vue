@@ -5,6 +5,7 @@ import { useInvitations } from "@/events/invitations/invitations";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { acting } from "@/teams/acting";
 import { useSalesUpdates } from "@/ticketing/sales/sales";
 import GettingStarted from "@/workspace/dashboard/GettingStarted.vue";
@@ -30,6 +31,7 @@ const next = computed(() =>
 );
 const { data: invitations } = useInvitations();
 useSalesUpdates();
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -60,7 +62,11 @@ useSalesUpdates();
         </section>
         <PerformanceReport />
       </template>
-      <EmptyNotice v-else-if="acting" class="panel" :text="t('workspace.noPublishedEvents')" />
+      <EmptyNotice
+        v-else-if="acting || isSuspended"
+        class="panel"
+        :text="t('workspace.noPublishedEvents')"
+      />
       <GettingStarted v-else />
     </QueryResult>
   </WorkspaceLayout>

@@ -1,11 +1,28 @@
 <script setup lang="ts">
 /** The first steps for an organization that has not published an event yet. */
+import { computed } from "vue";
+import { useRouter } from "vue-router";
 import { t } from "@/kit/language";
 import { hasVerifiedEmail, session } from "@/users/session";
 import EventList from "@/workspace/events/EventList.vue";
 import { useOwnEvents } from "@/workspace/events/ownEvents";
+import { usePaymentSettings } from "@/workspace/payouts/queries";
+import { useSellerRequirements } from "@/workspace/payouts/requirements";
+import SellerSetup from "@/workspace/payouts/SellerSetup.vue";
+import StatusBadge from "@/workspace/StatusBadge.vue";
 
+const router = useRouter();
 const { events: drafts } = useOwnEvents({ status: ["DRAFT"] });
+const { data: settings } = usePaymentSettings();
+const requirements = useSellerRequirements();
+const payoutSteps = computed(() => requirements.value.filter(({ name }) => name !== "email"));
+const needsPayouts = computed(() => payoutSteps.value.some(({ isMet }) => !isMet));
+// After the provider's page comes the event, unless the review still has to be requested here.
+const returnPath = computed(() => {
+  if (settings.value?.requiresSellerApproval) return "";
+  const id = drafts.value[0]?.eventId;
+  return router.resolve(id ? { name: "editEvent", params: { id } } : { name: "newEvent" }).path;
+});
 </script>
 
 <template>
@@ -14,13 +31,14 @@ const { events: drafts } = useOwnEvents({ status: ["DRAFT"] });
     <p v-if="!hasVerifiedEmail" class="quiet">
       {{ t("users.verifyEmailNotice", { email: session?.account.email ?? "" }) }}
     </p>
-    <ol class="steps">
-      <li class="panel">
-        <h3>{{ t("dashboard.profileStep") }}</h3>
-        <p class="quiet">{{ t("dashboard.profileStepHint") }}</p>
-        <RouterLink :to="{ name: 'organizerSettings' }" class="button">{{
-          t("users.completeProfile")
+    <ol class="first-steps">
+      <li v-if="payoutSteps.length" class="panel">
+        <h3>{{ t("dashboard.payoutStep") }}</h3>
+        <p class="quiet">{{ t("dashboard.payoutStepHint") }}</p>
+        <RouterLink v-if="needsPayouts" :to="{ hash: '#payouts' }" class="button">{{
+          t("dashboard.payoutStepStart")
         }}</RouterLink>
+        <StatusBadge v-else tone="good">{{ t("payouts.done") }}</StatusBadge>
       </li>
       <li class="panel">
         <h3>{{ t("dashboard.eventStep") }}</h3>
@@ -34,21 +52,35 @@ const { events: drafts } = useOwnEvents({ status: ["DRAFT"] });
         <p class="quiet">{{ t("dashboard.sellStepHint") }}</p>
       </li>
     </ol>
+    <p class="quiet">
+      {{ t("dashboard.profileStepHint") }}
+      <RouterLink :to="{ name: 'organizerSettings' }">{{ t("users.completeProfile") }}</RouterLink>
+    </p>
   </section>
   <section v-if="drafts.length" class="stack">
     <h2>{{ t("workspace.tab.drafts") }}</h2>
     <EventList :events="drafts" />
   </section>
+  <SellerSetup
+    v-if="settings && needsPayouts"
+    id="payouts"
+    :payout-mode="settings.payoutMode"
+    :return-path="returnPath"
+  />
 </template>
 
 <style scoped>
-.steps {
+#payouts {
+  max-inline-size: 42rem;
+}
+
+.first-steps {
   display: grid;
   grid-template-columns: repeat(auto-fit, minmax(min(100%, 16rem), 1fr));
   gap: var(--gap);
 }
 
-.steps li {
+.first-steps li {
   display: grid;
   grid-template-rows: auto auto 1fr;
   justify-items: start;
@@ -56,7 +88,7 @@ const { events: drafts } = useOwnEvents({ status: ["DRAFT"] });
   counter-increment: step;
 }
 
-.steps li::before {
+.first-steps li::before {
   content: counter(step);
   color: var(--accent);
   font: 700 var(--step-2) / 1 var(--display);

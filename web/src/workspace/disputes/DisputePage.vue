@@ -4,6 +4,7 @@ import { useRoute } from "vue-router";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t, type Key } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
 import DisputeSummary from "@/workspace/disputes/DisputeSummary.vue";
 import { useOrderDisputes } from "@/workspace/disputes/queries";
@@ -23,6 +24,7 @@ const REASONS: Record<string, Key> = {
 
 const id = String(useRoute().params.id);
 const query = useOrderDisputes(id);
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -42,7 +44,7 @@ const query = useOrderDisputes(id);
         <template v-if="dispute.state === 'needs-response'">
           <p>{{ t(`disputes.hint.${dispute.kind}`) }}</p>
           <ResponseForm
-            v-if="data.evidence && can('refund')"
+            v-if="data.evidence && can('refund') && !isSuspended"
             :order-id="id"
             :dispute-id="dispute.id"
             :evidence="data.evidence"

@@ -10,6 +10,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { typeName } from "@/ticketing/offers";
 import { errorText } from "@/workspace/door/errors";
 import GuestForm from "@/workspace/door/GuestForm.vue";
@@ -40,6 +41,7 @@ const { mutate: remove } = useMutation({
   onError: (error) => showToast(errorText(error), "bad"),
   onSettled: useRefresh(),
 });
+const isSuspended = useIsOrganizerSuspended();
 
 function openForm(guest?: Guest): void {
   guestToEdit.value = guest;
@@ -60,7 +62,7 @@ function describe({ type, email, validUntil }: Guest): string {
           {{ t("guests.arrived", { arrived: totals.totalArrived, total: totals.totalQuantity }) }}
         </p>
         <p v-else class="quiet">{{ t(`guests.empty.${kind}`) }}</p>
-        <button type="button" class="button main" @click="openForm()">
+        <button type="button" class="button main" :disabled="isSuspended" @click="openForm()">
           {{ t(`guests.add.${kind}`) }}
         </button>
       </div>
@@ -81,11 +83,18 @@ function describe({ type, email, validUntil }: Guest): string {
               v-if="guest.arrived < guest.quantity"
               type="button"
               class="button plain"
+              :disabled="isSuspended"
               @click="guestToRemove = guest"
             >
               {{ removeLabel }} <span class="unseen">{{ guest.name }}</span>
             </button>
-            <button v-if="kind === 'guests'" type="button" class="button" @click="openForm(guest)">
+            <button
+              v-if="kind === 'guests'"
+              type="button"
+              class="button"
+              :disabled="isSuspended"
+              @click="openForm(guest)"
+            >
               {{ t("edit") }} <span class="unseen">{{ guest.name }}</span>
             </button>
           </div>

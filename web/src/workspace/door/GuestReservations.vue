@@ -6,6 +6,7 @@ import { body, ticketing } from "@/api/client";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
 import { typeName } from "@/ticketing/offers";
 import { useTicketTypes } from "@/ticketing/queries";
@@ -23,6 +24,7 @@ const query = useQuery({
 const typesQuery = useTicketTypes(() => eventId);
 const types = computed(() => typesQuery.data.value ?? []);
 const isOpen = ref(false);
+const isSuspended = useIsOrganizerSuspended();
 
 function nameOf(typeId: string): string {
   return typeName(types.value.find(({ id }) => id === typeId)?.type ?? "");
@@ -39,7 +41,13 @@ function nameOf(typeId: string): string {
           {{ t("reservations.left", { name: nameOf(ticketTypeId), remaining, size }) }}
         </p>
       </div>
-      <button v-if="can('edit-events')" type="button" class="button" @click="isOpen = true">
+      <button
+        v-if="can('edit-events')"
+        type="button"
+        class="button"
+        :disabled="isSuspended"
+        @click="isOpen = true"
+      >
         {{ t("reservations.reserve") }}
       </button>
       <ModalDialog v-model="isOpen" :title="t('reservations.title')">

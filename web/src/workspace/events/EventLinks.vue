@@ -1,15 +1,19 @@
 <script setup lang="ts">
-/** The organizer's actions on an event. The slot adds further links. */
-import { useDuplicate } from "@/events/editor/actions/duplicate";
+/** The organizer's shortcuts for an event in a list. The slot adds further links. */
+import { computed } from "vue";
 import type { Event } from "@/events/queries";
 import { eventRoute } from "@/events/routes";
 import { t } from "@/kit/language";
-import { acting, can, canForAllEvents } from "@/teams/acting";
+import { useIsOrganizerSuspended } from "@/moderation/status";
+import { acting, can } from "@/teams/acting";
+import DuplicateButton from "@/workspace/events/DuplicateButton.vue";
 import { checkInRoute } from "@/workspace/events/ownEvents";
+import { editTask } from "@/workspace/events/tasks";
 
 const { event } = defineProps<{ event: Event }>();
 
-const { mutate: duplicate, isLoading } = useDuplicate();
+const isSuspended = useIsOrganizerSuspended();
+const edit = computed(() => editTask(event, isSuspended.value));
 </script>
 
 <template>
@@ -25,26 +29,7 @@ const { mutate: duplicate, isLoading } = useDuplicate();
     <RouterLink v-if="!acting || event.status !== 'DRAFT'" :to="eventRoute(event)" class="chip">{{
       t("workspace.viewEvent")
     }}</RouterLink>
-    <RouterLink
-      v-if="can('edit-events') && ['DRAFT', 'PUBLISHED'].includes(event.status)"
-      :to="{ name: 'editEvent', params: { id: event.eventId } }"
-      class="chip"
-      >{{ t("edit") }}</RouterLink
-    >
-    <button
-      v-if="canForAllEvents('edit-events')"
-      type="button"
-      class="chip"
-      :aria-disabled="isLoading"
-      @click="!isLoading && duplicate(event)"
-    >
-      {{ t("editor.duplicate") }}
-    </button>
+    <RouterLink v-if="edit" :to="edit.to" class="chip">{{ t(edit.label) }}</RouterLink>
+    <DuplicateButton :event="event" />
   </div>
 </template>
-
-<style scoped>
-[aria-disabled="true"] {
-  opacity: 0.55;
-}
-</style>

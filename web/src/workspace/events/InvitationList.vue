@@ -9,6 +9,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import UserName from "@/users/UserName.vue";
 
 const list = useInvitations();
@@ -16,6 +17,7 @@ const invitations = computed(() => uniqueItems(list.data.value, ({ eventId }) =>
 const { mutate: accept } = useCollaboration("accepted");
 const { mutate: decline } = useCollaboration("declined");
 useFocusFallback(useTemplateRef("container"));
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -32,10 +34,15 @@ useFocusFallback(useTemplateRef("container"));
         <p v-if="date" class="quiet">{{ formatDateTime(date) }}</p>
         <UserName :id="creatorId" />
         <p class="row small">
-          <button type="button" class="button main" @click="accept(eventId)">
+          <button
+            type="button"
+            class="button main"
+            :disabled="isSuspended"
+            @click="accept(eventId)"
+          >
             {{ t("invitations.accept") }}
           </button>
-          <button type="button" class="button" @click="decline(eventId)">
+          <button type="button" class="button" :disabled="isSuspended" @click="decline(eventId)">
             {{ t("invitations.decline") }}
           </button>
         </p>

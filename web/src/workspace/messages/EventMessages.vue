@@ -8,6 +8,7 @@ import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import type { OrganizedEvent } from "@/workspace/eventFilter";
 import MessageCard from "@/workspace/messages/MessageCard.vue";
 import MessageForm from "@/workspace/messages/MessageForm.vue";
@@ -35,11 +36,13 @@ const restriction = computed(() => {
   const { limitedUntil } = firstPage.value;
   return limitedUntil ? t("messages.limited", { time: formatDateTime(limitedUntil) }) : "";
 });
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
   <QueryResult :query="list">
     <p v-if="firstPage?.isClosed" class="notice">{{ t("messages.closed") }}</p>
+    <p v-else-if="isSuspended" class="quiet">{{ t("moderation.error.account-suspended") }}</p>
     <MessageForm
       v-else
       :event="event"

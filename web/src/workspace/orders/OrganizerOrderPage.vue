@@ -45,7 +45,7 @@ const isSuspended = useIsOrganizerSuspended();
   <WorkspaceLayout :title="t('ticketing.order', { number: order?.orderNumber ?? '' })">
     <template v-if="order && !order.guestKind" #actions>
       <button
-        v-if="canResend && can('contact-attendees')"
+        v-if="canResend && can('contact-attendees') && !isSuspended"
         type="button"
         class="button"
         @click="resend(id)"
@@ -131,7 +131,7 @@ const isSuspended = useIsOrganizerSuspended();
             </div>
             <div class="row">
               <TicketReissue
-                v-if="can('contact-attendees') && isReissuable(data, ticket)"
+                v-if="can('contact-attendees') && isReissuable(data, ticket) && !isSuspended"
                 :ticket="ticket"
               />
               <span class="number">{{ format(ticket.price) }}</span>

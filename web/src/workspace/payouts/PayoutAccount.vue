@@ -10,7 +10,8 @@ import { can } from "@/teams/acting";
 import { createDashboardLink, startOnboarding, type Seller } from "@/workspace/payouts/queries";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 
-const { seller } = defineProps<{ seller: Seller }>();
+/** `returnPath` is the page to which the provider sends the organizer back. */
+const { seller, returnPath } = defineProps<{ seller: Seller; returnPath: string }>();
 
 const TONES = {
   none: "neutral",
@@ -22,7 +23,7 @@ const TONES = {
 
 const state = computed(() => seller.accountState);
 const { mutate: onboard, isLoading } = useMutation({
-  mutation: () => startOnboarding(location.origin + location.pathname),
+  mutation: () => startOnboarding(location.origin + returnPath),
   onSuccess: (url) => location.assign(url),
   onError: (error) => showSaveError(error, "payouts.onboardingFailed"),
 });

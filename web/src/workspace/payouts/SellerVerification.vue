@@ -60,6 +60,7 @@ const { mutate, isLoading } = useMutation({
       </p>
       <template v-if="state !== 'pending' && state !== 'verified'">
         <p v-if="!can('manage-payouts')" class="quiet">{{ t("verification.ownerOnly") }}</p>
+        <p v-else-if="!seller.details" class="quiet">{{ t("payouts.detailsFirst") }}</p>
         <p v-else>
           <button type="button" class="button" :aria-disabled="isLoading" @click="mutate()">
             {{ t("verification.request") }}

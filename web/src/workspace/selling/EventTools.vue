@@ -48,12 +48,14 @@ const isSuspended = useIsOrganizerSuspended();
   </p>
   <WaitingList v-else-if="tab === 'waiting-list'" :event-id="event.eventId" />
   <QueryResult v-else-if="tab === 'settings'" v-slot="{ data }" :query="terms">
-    <SaleSettings
-      :event-id="event.eventId"
-      :capacity="data.capacity ?? null"
-      :allows-transfers="data.allowsTransfers"
-      :allows-resale="data.allowsResale !== false"
-    />
+    <fieldset :disabled="isSuspended">
+      <SaleSettings
+        :event-id="event.eventId"
+        :capacity="data.capacity ?? null"
+        :allows-transfers="data.allowsTransfers"
+        :allows-resale="data.allowsResale !== false"
+      />
+    </fieldset>
     <GuestReservations v-if="can('manage-door')" :event-id="event.eventId" />
   </QueryResult>
 </template>

@@ -3,6 +3,7 @@
 import { computed } from "vue";
 import { useEvent } from "@/events/queries";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { mayOpen } from "@/teams/access";
 import { organizerId } from "@/teams/acting";
 import { useQueryParameter } from "@/workspace/eventFilter";
@@ -17,6 +18,7 @@ const draft = computed(() => {
   const event = requestedEvent.value;
   return event?.status === "DRAFT" && event.creatorId === organizerId.value ? event : undefined;
 });
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -25,7 +27,7 @@ const draft = computed(() => {
       <p class="notice row apart">
         {{ t("selling.draft", { title: draft.title || t("event.untitled") }) }}
         <RouterLink
-          v-if="mayOpen('editEvent', draft.eventId)"
+          v-if="mayOpen('editEvent', draft.eventId) && !isSuspended"
           :to="{ name: 'editEvent', params: { id: draft.eventId } }"
           class="chip"
           >{{ t("edit") }}</RouterLink

@@ -1,8 +1,15 @@
 /** Builds the links that organizers and promoters share. */
 
-/** Returns an event's URL. It has no language prefix, so each buyer gets their own language. */
-export function shareUrl(eventId: string, { ref = "", code = "" }): string {
-  const url = new URL(`/events/${eventId}`, location.origin);
+/**
+ * Returns an event's short link, or its full link while the event has no short one.
+ *
+ * Neither has a language prefix, so each buyer gets their own language.
+ */
+export function shareUrl(
+  { eventId, shortPath }: { eventId: string; shortPath?: string | null },
+  { ref = "", code = "" } = {},
+): string {
+  const url = new URL(shortPath ?? `/events/${eventId}`, location.origin);
   if (ref) url.searchParams.set("ref", ref);
   if (code) url.searchParams.set("code", code);
   return url.href;

@@ -4,6 +4,7 @@ import { useMutation } from "@pinia/colada";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 import {
   errorText,
@@ -19,6 +20,7 @@ const { mutate, isLoading } = useMutation({
   onError: (error) => showToast(errorText(error), "bad"),
   onSettled: () => policy.refetch(),
 });
+const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -45,6 +47,7 @@ const { mutate, isLoading } = useMutation({
           <button
             type="button"
             class="button"
+            :disabled="isSuspended"
             :aria-disabled="isLoading"
             @click="!isLoading && mutate(!data.required)"
           >

@@ -10,6 +10,7 @@ import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { describeAccess, roleHint, roleName, ROLES } from "@/teams/roles";
 import UserAvatar from "@/users/UserAvatar.vue";
 import AccessForm from "@/workspace/team/AccessForm.vue";
@@ -45,6 +46,7 @@ const { mutate, isLoading } = useMutation({
   onError: (error) => showToast(errorText(error), "bad"),
   onSettled: () => team.refetch(),
 });
+const isSuspended = useIsOrganizerSuspended();
 
 function resend(invitation: Invitation): void {
   const { email } = invitation;
@@ -74,7 +76,7 @@ function onSaved(): void {
       <RouterLink :to="{ name: 'organizerAuditLog' }" class="button">{{
         t("audit.title")
       }}</RouterLink>
-      <button type="button" class="button main" @click="isInviting = true">
+      <button type="button" class="button main" :disabled="isSuspended" @click="isInviting = true">
         <AppIcon name="plus" />{{ t("teams.invite") }}
       </button>
     </template>
@@ -102,7 +104,12 @@ function onSaved(): void {
                 </div>
               </div>
               <div class="row small">
-                <button type="button" class="button" @click="memberToChange = member">
+                <button
+                  type="button"
+                  class="button"
+                  :disabled="isSuspended"
+                  @click="memberToChange = member"
+                >
                   {{ t("edit") }} <span class="unseen">{{ member.name }}</span>
                 </button>
                 <button type="button" class="button plain" @click="memberToRemove = member">
@@ -131,6 +138,7 @@ function onSaved(): void {
                 <button
                   type="button"
                   class="button"
+                  :disabled="isSuspended"
                   :aria-disabled="isLoading"
                   @click="resend(invitation)"
                 >

@@ -5,6 +5,7 @@ import { useDuplicate } from "@/events/editor/actions/duplicate";
 import RemoveEvent from "@/events/editor/actions/RemoveEvent.vue";
 import type { EditorData } from "@/events/editor/saving/saving";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { canForAllEvents } from "@/teams/acting";
 
 const { id, start, isDraft, isOwner } = defineProps<{
@@ -17,6 +18,7 @@ const emit = defineEmits<{ removed: [] }>();
 
 const router = useRouter();
 const { mutate, isLoading } = useDuplicate();
+const isSuspended = useIsOrganizerSuspended();
 
 async function leave(): Promise<void> {
   emit("removed");
@@ -31,7 +33,7 @@ async function leave(): Promise<void> {
 <template>
   <p class="row small">
     <button
-      v-if="start.event.eventId && canForAllEvents('edit-events')"
+      v-if="start.event.eventId && canForAllEvents('edit-events') && !isSuspended"
       type="button"
       class="button"
       :aria-disabled="isLoading"

@@ -19,6 +19,7 @@ const { hasStarted } = defineProps<{ hasStarted?: boolean }>();
 /** `move` reports that the user changed the start, with the old and new local times. */
 const emit = defineEmits<{ move: [oldStart: string, newStart: string] }>();
 
+const isExpanded = when.value.endDay !== "";
 const zones = computed(() => [
   ...new Set([...Intl.supportedValuesOf("timeZone"), "UTC", when.value.timeZone]),
 ]);
@@ -101,19 +102,21 @@ function setStart(field: "day" | "start", { target }: Event): void {
       :wall="end"
       :time-zone="when.timeZone"
     />
-    <details :open="when.endDay !== ''">
-      <summary>{{ t("editor.multiDay") }}</summary>
-      <FormField v-slot="{ bind }" :label="t('editor.endDay')">
-        <input v-bind="bind" v-model="when.endDay" type="date" :min="when.day" max="2999-12-31" />
-      </FormField>
+    <details :open="isExpanded">
+      <summary>{{ t("editor.multiDay", { zone: zoneLabel(when.timeZone) }) }}</summary>
+      <div class="fields">
+        <FormField v-slot="{ bind }" :label="t('editor.timeZone')" :hint="t('editor.timeZoneHint')">
+          <select v-bind="bind" v-model="when.timeZone" :disabled="hasStarted">
+            <option v-for="zone in zones" :key="zone" :value="zone">
+              {{ zoneLabel(zone) }}
+            </option>
+          </select>
+        </FormField>
+        <FormField v-slot="{ bind }" :label="t('editor.endDay')">
+          <input v-bind="bind" v-model="when.endDay" type="date" :min="when.day" max="2999-12-31" />
+        </FormField>
+      </div>
     </details>
-    <FormField v-slot="{ bind }" :label="t('editor.timeZone')" :hint="t('editor.timeZoneHint')">
-      <select v-bind="bind" v-model="when.timeZone" :disabled="hasStarted">
-        <option v-for="zone in zones" :key="zone" :value="zone">
-          {{ zoneLabel(zone) }}
-        </option>
-      </select>
-    </FormField>
   </fieldset>
 </template>
 

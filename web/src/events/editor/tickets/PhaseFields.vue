@@ -14,7 +14,8 @@ const MAX_PHASES = 10;
 const list = useTemplateRef<HTMLElement>("list");
 
 async function add(): Promise<void> {
-  phases.value.push({ until: "", quantity: undefined, price: null });
+  const name = phases.value.length ? "" : t("editor.earlyBird");
+  phases.value.push({ name, until: "", quantity: undefined, price: null });
   await nextTick();
   list.value?.querySelector<HTMLElement>(".phase:nth-last-child(1 of .phase) input")?.focus();
 }
@@ -34,9 +35,12 @@ function remove(index: number): void {
 
 <template>
   <fieldset ref="list" class="stack small" tabindex="-1">
-    <legend class="strong">{{ t("editor.phases") }}</legend>
-    <p class="quiet small">{{ t("editor.phasesHint") }}</p>
+    <legend :class="{ unseen: !phases.length }">{{ t("editor.phases") }}</legend>
+    <p v-if="phases.length" class="quiet small">{{ t("editor.phasesHint") }}</p>
     <div v-for="(phase, index) in phases" :key="index" class="phase">
+      <FormField v-slot="{ bind }" :label="t('editor.phaseName')">
+        <input v-bind="bind" v-model="phase.name" maxlength="60" autocomplete="off" />
+      </FormField>
       <FormField v-slot="{ bind }" :label="t('editor.price', { currency })">
         <PriceInput v-bind="bind" v-model="phase.price" :currency="currency" required />
       </FormField>
@@ -62,10 +66,11 @@ function remove(index: number): void {
       </button>
     </div>
     <p v-if="error" class="error small" role="alert">{{ error }}</p>
-    <p v-if="phases.length < MAX_PHASES">
+    <p v-if="phases.length < MAX_PHASES" class="row">
       <button type="button" class="button" @click="add">
         <AppIcon name="plus" />{{ t("editor.phaseAdd") }}
       </button>
+      <span v-if="!phases.length" class="quiet small">{{ t("editor.phasesIntro") }}</span>
     </p>
   </fieldset>
 </template>
@@ -80,23 +85,24 @@ legend {
   display: grid;
   gap: var(--gap-small);
   align-items: end;
-  grid-template-columns: minmax(0, 1fr) minmax(13rem, 2fr) minmax(0, 1fr) auto;
+  grid-template-columns: minmax(0, 2fr) minmax(0, 1fr) auto;
+  padding-block: var(--gap-small);
+  border-block-start: 1px solid var(--line);
 }
 
+.phase > button {
+  grid-area: 1 / 3;
+}
+
+.phase > :nth-child(3) {
+  grid-column: 1;
+}
+
+/* The date and time input needs the full row. */
 @media (width < 40rem) {
-  .phase {
-    grid-template-columns: minmax(0, 1fr) auto;
-    padding-block-start: var(--gap-small);
-    border-block-start: 1px solid var(--line);
-  }
-
-  /* The date and time input needs the full row. */
-  .phase > :nth-child(2) {
-    grid-area: 2 / 1 / 3 / -1;
-  }
-
-  .phase > :nth-child(3) {
-    grid-area: 3 / 1 / 4 / -1;
+  .phase > :nth-child(3),
+  .phase > :nth-child(4) {
+    grid-column: 1 / -1;
   }
 }
 

@@ -44,7 +44,6 @@ const hasAdvancedOptions = computed(() =>
   Boolean(
     ticket.value.isHidden ||
     ticket.value.skipsWaitingLists ||
-    ticket.value.phases.length ||
     ticket.value.saleStart ||
     ticket.value.saleEnd ||
     ticket.value.buyerLimit,
@@ -114,6 +113,7 @@ function errorOf(...problems: TicketProblem[]): string {
         />
       </FormField>
     </div>
+    <PhaseFields v-model="ticket.phases" :currency="currency" :error="errorOf('phases')" />
     <FeeFields
       v-if="isPaidTicket(ticket) || problem === 'vat'"
       v-model="ticket"
@@ -165,7 +165,6 @@ function errorOf(...problems: TicketProblem[]): string {
           </label>
           <p :id="waitingHintId" class="quiet">{{ t("editor.skipsWaitingListsHint") }}</p>
         </div>
-        <PhaseFields v-model="ticket.phases" :currency="currency" :error="errorOf('phases')" />
       </div>
     </details>
   </div>

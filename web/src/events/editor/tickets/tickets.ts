@@ -11,6 +11,8 @@ export type TicketTypeBody = components["schemas"]["TicketTypeInput"];
 
 /** A price phase. It ends at a time, at a quantity, or at whichever comes first. */
 export interface Phase {
+  /** The label that buyers see, such as "Early bird". */
+  name?: string;
   /** The end in the venue's local time, such as `2026-10-25T02:30`, or "". */
   until: string;
   /** The number of tickets at which the phase ends, including those of earlier phases. */
@@ -88,6 +90,7 @@ export function toTicketFields(type: TicketType, { timeZone }: Schedule): Ticket
     saleStart: toLocal(type.saleStart),
     saleEnd: toLocal(type.saleEnd),
     phases: type.phases.map((phase) => ({
+      name: phase.name ?? undefined,
       until: toLocal(phaseEnd(phase)),
       quantity: phase.quantity ?? undefined,
       price: phase.price,
@@ -120,7 +123,8 @@ export function ticketBody(
     buyerLimit: ticket.buyerLimit || null,
     saleStart: utc(ticket.saleStart),
     saleEnd: utc(ticket.saleEnd),
-    phases: ticket.phases.map(({ until, quantity, price }) => ({
+    phases: ticket.phases.map(({ name, until, quantity, price }) => ({
+      name: name?.trim() || undefined,
       until: utc(until) ?? undefined,
       quantity,
       price: price ?? 0,

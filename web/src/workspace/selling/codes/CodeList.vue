@@ -8,7 +8,9 @@ import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import type { TicketType } from "@/ticketing/types";
+import BuyerLink from "@/workspace/selling/BuyerLink.vue";
 import BatchForm from "@/workspace/selling/codes/BatchForm.vue";
 import CodeForm from "@/workspace/selling/codes/CodeForm.vue";
 import CodeRow from "@/workspace/selling/codes/CodeRow.vue";
@@ -33,10 +35,12 @@ watchEffect(() => {
   if (!prefix.value && list.data.value) hasCodes.value = total.value > 0;
 });
 const isFormOpen = ref(false);
+const codeToShare = ref("");
 const isBatchOpen = ref(false);
 const codeToEdit = ref<PromoCode>();
 const section = useTemplateRef("section");
 const change = useChange();
+const isSuspended = useIsOrganizerSuspended();
 
 function openForm(code?: PromoCode): void {
   codeToEdit.value = code;
@@ -54,8 +58,10 @@ async function remove({ id, code }: PromoCode): Promise<void> {
     <p class="quiet">{{ t("codes.intro") }}</p>
     <p v-if="!types.length" class="notice">{{ t("guests.noTypes") }}</p>
     <div v-else class="row small">
-      <button type="button" class="button main" @click="openForm()">{{ t("codes.create") }}</button>
-      <button type="button" class="button" @click="isBatchOpen = true">
+      <button type="button" class="button main" :disabled="isSuspended" @click="openForm()">
+        {{ t("codes.create") }}
+      </button>
+      <button type="button" class="button" :disabled="isSuspended" @click="isBatchOpen = true">
         {{ t("codes.generate") }}
       </button>
       <button v-if="hasCodes" type="button" class="button" @click="downloadCodes(eventId)">
@@ -73,6 +79,7 @@ async function remove({ id, code }: PromoCode): Promise<void> {
           :key="code.id"
           v-bind="scope"
           :code="code"
+          @share="codeToShare = code.code"
           @edit="openForm(code)"
           @remove="remove(code)"
         />
@@ -84,6 +91,18 @@ async function remove({ id, code }: PromoCode): Promise<void> {
     </ModalDialog>
     <ModalDialog v-model="isBatchOpen" :title="t('codes.generate')">
       <BatchForm v-bind="scope" />
+    </ModalDialog>
+    <ModalDialog
+      :model-value="codeToShare !== ''"
+      :title="codeToShare"
+      @update:model-value="codeToShare = ''"
+    >
+      <BuyerLink
+        :event-id="eventId"
+        :code="codeToShare"
+        :label="t('promoters.shareLink')"
+        :hint="t('share.codeLinkHint')"
+      />
     </ModalDialog>
   </section>
 </template>

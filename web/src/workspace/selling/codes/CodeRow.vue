@@ -1,13 +1,12 @@
 <script setup lang="ts">
 /** A promo code with its uses and actions. */
-import { copyLink } from "@/kit/clipboard";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import type { TicketType } from "@/ticketing/types";
 import { describeRules, describeUsage } from "@/workspace/selling/codes/describe";
 import { toggledBody } from "@/workspace/selling/codes/draft";
 import { updateCode } from "@/workspace/selling/codes/requests";
 import ConfirmButton from "@/workspace/selling/ConfirmButton.vue";
-import { shareUrl } from "@/workspace/selling/links";
 import { useChange, type PromoCode } from "@/workspace/selling/queries";
 import StatusBadge from "@/workspace/StatusBadge.vue";
 
@@ -17,9 +16,10 @@ const { eventId, timeZone, types, code } = defineProps<{
   types: TicketType[];
   code: PromoCode;
 }>();
-const emit = defineEmits<{ edit: []; remove: [] }>();
+const emit = defineEmits<{ share: []; edit: []; remove: [] }>();
 
 const change = useChange();
+const isSuspended = useIsOrganizerSuspended();
 
 function toggle(click: MouseEvent): void {
   // The second click of a double click must not undo the first.
@@ -41,13 +41,9 @@ function toggle(click: MouseEvent): void {
       <p class="quiet small">{{ describeRules(code, types, timeZone) }}</p>
       <p class="small">{{ describeUsage(code) }}</p>
     </div>
-    <div class="actions row small">
-      <button
-        type="button"
-        class="button plain"
-        @click="copyLink(shareUrl(eventId, { code: code.code }))"
-      >
-        {{ t("editor.copyLink") }} <span class="unseen">{{ code.code }}</span>
+    <div v-if="!isSuspended" class="actions row small">
+      <button type="button" class="button plain" @click="emit('share')">
+        {{ t("event.share") }} <span class="unseen">{{ code.code }}</span>
       </button>
       <button type="button" class="button plain" @click="emit('edit')">
         {{ t("edit") }} <span class="unseen">{{ code.code }}</span>

@@ -4,6 +4,7 @@ import { onMounted, ref, useTemplateRef } from "vue";
 import { body, ticketing } from "@/api/client";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
 import ConfirmButton from "@/workspace/selling/ConfirmButton.vue";
 import LinkField from "@/workspace/selling/LinkField.vue";
@@ -23,6 +24,7 @@ const change = useChange();
 const section = useTemplateRef("section");
 // After adding a promoter, this component replaces the form that had the focus.
 onMounted(() => section.value?.focus());
+const isSuspended = useIsOrganizerSuspended();
 
 async function rename(): Promise<void> {
   const options = { params, body: { name: name.value } };
@@ -40,7 +42,7 @@ async function replaceSecret(): Promise<void> {
 <template>
   <section ref="section" class="stack" tabindex="-1">
     <ShareLink :event-id="eventId" :promoter-ref="promoter.ref" />
-    <template v-if="can('edit-events')">
+    <template v-if="can('edit-events') && !isSuspended">
       <LinkField
         v-if="salesUrl"
         class="notice"

@@ -6,6 +6,7 @@ import ModalDialog from "@/kit/components/ModalDialog.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
+import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
 import { formatCount } from "@/workspace/reports/numbers";
 import PromoterDetails from "@/workspace/selling/promoters/PromoterDetails.vue";
@@ -24,6 +25,7 @@ const title = computed(() => {
 });
 const section = useTemplateRef("section");
 const change = useChange();
+const isSuspended = useIsOrganizerSuspended();
 
 function open(promoter?: typeof selected.value): void {
   selected.value = promoter;
@@ -43,7 +45,9 @@ async function remove(promoterId: string): Promise<void> {
   <section ref="section" class="stack" tabindex="-1" :aria-label="t('selling.tab.promoters')">
     <p class="quiet">{{ t("promoters.intro") }}</p>
     <p v-if="can('edit-events')">
-      <button type="button" class="button main" @click="open()">{{ t("promoters.add") }}</button>
+      <button type="button" class="button main" :disabled="isSuspended" @click="open()">
+        {{ t("promoters.add") }}
+      </button>
     </p>
     <QueryResult v-slot="{ data }" :query="query">
       <p v-if="!data.items.length" class="quiet">{{ t("promoters.empty") }}</p>

@@ -13,8 +13,7 @@ import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { tabStorage } from "@/kit/storage";
 import { formatCount } from "@/workspace/reports/numbers";
-import LinkField from "@/workspace/selling/LinkField.vue";
-import { shareUrl } from "@/workspace/selling/links";
+import BuyerLink from "@/workspace/selling/BuyerLink.vue";
 
 const STORAGE_KEY = "promoter-token";
 
@@ -76,11 +75,12 @@ const sales = useQuery({
           </div>
         </dl>
         <p class="quiet small">{{ t("promoters.ownSalesHint") }}</p>
-        <LinkField
+        <BuyerLink
           class="panel"
           :label="t('promoters.shareLink')"
           :hint="t('promoters.ownShareHint')"
-          :url="shareUrl(data.eventId, { ref: data.promoter.ref })"
+          :event-id="data.eventId"
+          :promoter-ref="data.promoter.ref"
         />
       </template>
     </QueryResult>

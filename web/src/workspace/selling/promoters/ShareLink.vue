@@ -6,8 +6,7 @@ import { uniqueItems } from "@/api/pagination";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import { can } from "@/teams/acting";
-import LinkField from "@/workspace/selling/LinkField.vue";
-import { shareUrl } from "@/workspace/selling/links";
+import BuyerLink from "@/workspace/selling/BuyerLink.vue";
 import { useCodes } from "@/workspace/selling/queries";
 
 const { eventId, promoterRef } = defineProps<{ eventId: string; promoterRef: string }>();
@@ -35,28 +34,31 @@ const isUnusable = computed(() => {
 </script>
 
 <template>
-  <LinkField
+  <BuyerLink
     :label="t('promoters.shareLink')"
     :hint="t('promoters.shareLinkHint')"
-    :url="shareUrl(eventId, { ref: promoterRef, code })"
-  />
-  <FormField
-    v-if="can('edit-events')"
-    v-slot="{ bind }"
-    :label="t('promoters.code')"
-    :error="isUnusable ? t('promoters.codeUnusable') : ''"
+    :event-id="eventId"
+    :promoter-ref="promoterRef"
+    :code="code"
   >
-    <input
-      v-model.trim="enteredCode"
-      v-bind="bind"
-      :list="listId"
-      maxlength="40"
-      autocomplete="off"
-      autocapitalize="characters"
-      spellcheck="false"
-    />
-    <datalist :id="listId">
-      <option v-for="suggestion in suggestions" :key="suggestion" :value="suggestion" />
-    </datalist>
-  </FormField>
+    <FormField
+      v-if="can('edit-events')"
+      v-slot="{ bind }"
+      :label="t('promoters.code')"
+      :error="isUnusable ? t('promoters.codeUnusable') : ''"
+    >
+      <input
+        v-model.trim="enteredCode"
+        v-bind="bind"
+        :list="listId"
+        maxlength="40"
+        autocomplete="off"
+        autocapitalize="characters"
+        spellcheck="false"
+      />
+      <datalist :id="listId">
+        <option v-for="suggestion in suggestions" :key="suggestion" :value="suggestion" />
+      </datalist>
+    </FormField>
+  </BuyerLink>
 </template>
