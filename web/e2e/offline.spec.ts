@@ -4,6 +4,7 @@ import AxeBuilder from "@axe-core/playwright";
 import { expect, test, type Page } from "@playwright/test";
 import { signIn } from "./kit/accounts";
 import { resolvePath } from "./kit/pages";
+import { scanScreenshot } from "./kit/qrCodes";
 
 test.use({ serviceWorkers: "allow" });
 
@@ -28,6 +29,13 @@ test("tickets open offline and show when they were last updated", async ({ page,
   await expect(page.getByRole("img", { name: "Ticket QR code" })).toBeVisible();
   const { violations } = await new AxeBuilder({ page }).analyze();
   expect(violations.map(({ id }) => id)).toEqual([]);
+  const code = page.getByRole("img", { name: "Ticket QR code" });
+  const devTools = await context.newCDPSession(page);
+  await devTools.send("Emulation.setAutoDarkModeOverride", { enabled: true });
+  expect(await scanScreenshot(code)).toMatch(/\/verify\/\w{134}$/);
+  await page.emulateMedia({ colorScheme: "dark", forcedColors: "active" });
+  expect(await scanScreenshot(code)).toMatch(/\/verify\/\w{134}$/);
+  await expect(page.getByRole("dialog").getByText(/^\w{4}-\w{4}-\w{4}$/)).toBeVisible();
   await page.keyboard.press("Escape");
   await context.setOffline(false);
   await expect(page.getByText(/^You're offline\. Tickets last updated/)).toBeHidden();

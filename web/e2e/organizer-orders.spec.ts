@@ -83,15 +83,15 @@ test("a reissued code replaces the leaked one for the holder and at the door", a
   const leaked = await fetchCode();
   await member.goto("/en/tickets");
   await member.getByRole("button", { name: /^Show.*Łukasz/ }).click();
-  const shownCode = member.getByRole("img", { name: "Ticket QR code" }).locator("path");
-  const leakedImage = (await shownCode.getAttribute("d")) ?? "";
+  const shownCode = member.getByRole("img", { name: "Ticket QR code" });
+  const leakedImage = (await shownCode.getAttribute("src")) ?? "";
 
   await organizer.goto(`/en/organizer/orders/${orderId}`);
   await organizer.getByRole("button", { name: "Reissue code Łukasz Nowak" }).click();
   await organizer.getByRole("dialog").getByRole("button", { name: "Reissue code" }).click();
   await expect(organizer.getByText("Guest list · Code reissued")).toBeVisible();
   const current = await fetchCode();
-  await expect(shownCode).not.toHaveAttribute("d", leakedImage);
+  await expect(shownCode).not.toHaveAttribute("src", leakedImage);
   await expect.poll(() => member.evaluate(() => JSON.stringify(localStorage))).toContain(current);
 
   await organizer.goto(`${new URL(leaked).pathname}?event=${eventId}`);

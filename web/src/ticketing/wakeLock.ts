@@ -9,6 +9,6 @@ export function useWakeLock(isNeeded: () => boolean): void {
   watchEffect((onCleanup) => {
     if (!isVisible.value || !isNeeded()) return;
     const lock = navigator.wakeLock?.request("screen").catch(() => undefined);
-    onCleanup(async () => (await lock)?.release());
+    onCleanup(async () => (await lock)?.release().catch(() => undefined));
   });
 }

@@ -42,6 +42,7 @@ export class FakeDoorServer {
   token = "token";
   /** The pages of the next sync. Later syncs are empty. */
   pages: (Ticket[] | Failure)[] = [];
+  sealedTickets: Ticket[] = [];
   isReset = false;
   verdict: OnlineVerdict = { verdict: "accepted" };
   /** Failures by route. The key `*` applies to all routes. */
@@ -81,7 +82,9 @@ export class FakeDoorServer {
     if (!Array.isArray(tickets)) return fail(tickets, request);
     const { config, isReset } = this;
     this.isReset = false;
-    return Response.json({ cursor: "c", hasMore: this.pages.length > 0, isReset, config, tickets });
+    const { sealedTickets } = this;
+    const hasMore = this.pages.length > 0;
+    return Response.json({ cursor: "c", hasMore, isReset, config, tickets, sealedTickets });
   }
 }
 

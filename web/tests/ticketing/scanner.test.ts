@@ -55,6 +55,47 @@ function fillStorage() {
   return () => spies.forEach((spy) => spy.mockRestore());
 }
 
+describe("short codes", () => {
+  // tests/ticketing/door/test_short_codes.py has the same values.
+  const shortCode = "57CJ-YFWQ-E9NH";
+  const ticket = { id: "ticket_0f8fad5b-d9cb-469f-a165-70867728950e", typeId: "A" };
+  const sealed = {
+    id: "sealed_827a03f19ed2cba6",
+    typeId: "A",
+    shortCodeHash: "135369d4adabbeae",
+    sealedId: "5e36368189cfdf9363f992d18198ff26",
+  };
+
+  it.each(["sealed", "known"])("admits a %s ticket once offline", async (kind) => {
+    server.sealedTickets = kind === "sealed" ? [sealed] : [];
+    await reconnect(
+      ...(kind === "known" ? [{ ...ticket, shortCodeHash: "38432abf6c37c5af" }] : []),
+    );
+    goOffline();
+
+    const outcome = await scanner.scanTicket({ action: "in", text: " 57cj yfwqe9nh" });
+    expect(outcome).toMatchObject({ verdict: "accepted", ticket });
+    expect([await scan(shortCode), await scan("57CJ-YFWQ-E9NJ")]).toEqual(["used", "unverified"]);
+    await reconnect();
+    expect(server.uploads[0]).toMatchObject({ code: shortCode, verdict: "accepted" });
+  });
+
+  it("rejects the code of a ticket that was reissued after it was sealed", async () => {
+    server.sealedTickets = [sealed];
+    await reconnect({ ...ticket, generation: 1, shortCodeHash: "0".repeat(16) });
+    goOffline();
+    expect(await scan(shortCode)).toBe("replaced");
+  });
+
+  it("asks the server about an unknown code, and remembers the ticket", async () => {
+    const admitted = { presence: "inside", shortCodeHash: "38432abf6c37c5af" } as const;
+    server.verdict = { verdict: "accepted", ticket: { ...ticket, ...admitted } };
+    expect(await scan(shortCode)).toBe("accepted");
+    goOffline();
+    expect(await scan(shortCode)).toBe("used");
+  });
+});
+
 describe("signatures", () => {
   const vectors = JSON.parse(
     readFileSync(new URL("../../../tests/ticketing/tickets/codes.json", import.meta.url), "utf8"),

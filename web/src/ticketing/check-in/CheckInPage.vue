@@ -13,7 +13,7 @@ import { useCheckIn, useUndoCheckIn, verdict } from "@/ticketing/check-in/admiss
 import { rememberCheckInEvent, defaultCheckInEvent } from "@/ticketing/check-in/checkInEvent";
 import CheckInResult from "@/ticketing/check-in/CheckInResult.vue";
 import CodeScanner from "@/ticketing/check-in/CodeScanner.vue";
-import { parseTicketCode, type Code } from "@/ticketing/check-in/ticketCode";
+import { parseEntry, parseTicketCode, type Code } from "@/ticketing/check-in/ticketCode";
 import { useWakeLock } from "@/ticketing/wakeLock";
 
 const route = useRoute();
@@ -24,7 +24,8 @@ const code = ref<Code | null>(parseTicketCode(String(route.params.id)));
 const { mutateAsync, data, error, isLoading, reset } = useCheckIn();
 const undoCheckIn = useUndoCheckIn();
 const mayRetry = computed(
-  () => error.value && !(error.value instanceof ApiError && error.value.status === 403),
+  () =>
+    error.value && !(error.value instanceof ApiError && [400, 403].includes(error.value.status)),
 );
 const canSwitchEvent = computed(
   () =>
@@ -66,10 +67,10 @@ function describeResult({ ticketId }: Code): string {
   return `${data.value?.attendeeName || ticketId}: ${t(`ticketing.verdict.${kind}`)}`;
 }
 
-function undo({ ticketId }: Code): void {
+function undo(ticketId: string): void {
   undoCheckIn.mutateAsync(ticketId).then(
     // The next attendee's result may already be on the screen.
-    () => (code.value?.ticketId === ticketId ? enqueueCheckIn(null) : undefined),
+    () => (data.value?.ticketId === ticketId ? enqueueCheckIn(null) : undefined),
     () => undefined,
   );
 }
@@ -103,9 +104,9 @@ onMounted(() => code.value && enqueueCheckIn(code.value));
         {{ t("ticketing.switchEvent", { title: data?.event.title ?? "" }) }}
       </button>
     </p>
-    <CodeScanner @read="enqueueCheckIn(parseTicketCode($event))" />
-    <p v-if="data?.admitted && code && can('manage-door')">
-      <button type="button" class="button" @click="undo(code)">
+    <CodeScanner @read="enqueueCheckIn(parseEntry($event))" />
+    <p v-if="data?.admitted && can('manage-door')">
+      <button type="button" class="button" @click="undo(data.ticketId)">
         {{ t("ticketing.undoCheckIn") }}
       </button>
     </p>

@@ -22,9 +22,12 @@ const VIBRATIONS: Record<string, number[]> = {
   refused: [500],
 };
 
-/** Why the code got a 403: a bad signature, or not a ticket for this organizer's events. */
+/** Why the code identifies no ticket of this organizer's events. */
 const rejection = computed(() => {
-  if (!(error instanceof ApiError && error.status === 403)) return undefined;
+  if (!(error instanceof ApiError)) return undefined;
+  if (error.code === "unknown-short-code") return error.code;
+  if (error.field === "eventId") return "no-event";
+  if (error.status !== 403) return undefined;
   return error.code === "forged" ? "forged" : "foreign";
 });
 const kind = computed(() => {

@@ -5,7 +5,7 @@ import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 import CameraScanner from "@/ticketing/check-in/CameraScanner.vue";
 import { useKeyboardWedge } from "@/ticketing/check-in/keyboardWedge";
-import { parseTicketCode } from "@/ticketing/check-in/ticketCode";
+import { parseEntry } from "@/ticketing/check-in/ticketCode";
 
 const emit = defineEmits<{ read: [text: string] }>();
 
@@ -17,7 +17,7 @@ const text = ref("");
 const error = ref("");
 
 function submit(): void {
-  error.value = parseTicketCode(text.value) ? "" : t("ticketing.invalidCode");
+  error.value = parseEntry(text.value) ? "" : t("ticketing.invalidCode");
   // Emit invalid codes too, so that the previous attendee's result is cleared.
   emit("read", text.value);
   if (!error.value) text.value = "";
@@ -40,7 +40,15 @@ useKeyboardWedge(field);
         :error="error"
       >
         <div class="row small">
-          <input ref="field" v-model="text" v-bind="bind" autocomplete="off" spellcheck="false" />
+          <input
+            ref="field"
+            v-model="text"
+            v-bind="bind"
+            autocomplete="off"
+            autocapitalize="characters"
+            autocorrect="off"
+            spellcheck="false"
+          />
           <button class="button">{{ t("ticketing.submitCode") }}</button>
         </div>
       </FormField>

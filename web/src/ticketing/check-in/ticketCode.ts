@@ -2,8 +2,9 @@
 
 /** A ticket that is presented for check-in. */
 export interface Code {
+  /** For a short code, which only the server can resolve, this is the code itself. */
   ticketId: string;
-  /** The signed code, if one was scanned. */
+  /** The signed code or the short code, if one was presented. */
   text?: string;
   /** Absent for a bare ticket ID, which the server rejects once the code has been reissued. */
   generation?: number;
@@ -13,6 +14,7 @@ const CODE_LENGTH = 134;
 const ALPHABET = "0123456789ABCDEFGHIJKLNOPRSTUVWX";
 // The last symbol ends with a padding bit, which must be zero.
 const CODE = new RegExp(`^2[${ALPHABET}]{${CODE_LENGTH - 2}}[02468ACEGIKNPSUW]$`);
+const SHORT_CODE = /^[2-9ACDEFGHJKMNPQRTVWXY]{12}$/;
 /** What the digits 0 to 9 become if the layouts of a hand scanner and its host differ. */
 const DIGIT_ROWS = [
   "0123456789",
@@ -32,6 +34,18 @@ export function parseTicketCode(scanned: string): Code | null {
   if (text) return decode(text);
   const ticketId = /ticket_[\w-]+/.exec(scanned)?.[0];
   return ticketId ? { ticketId } : null;
+}
+
+/** Returns a scanned or typed code for a check-in by an account, or `null`. */
+export function parseEntry(text: string): Code | null {
+  const shortCode = parseShortCode(text);
+  return shortCode ? { ticketId: shortCode, text: shortCode } : parseTicketCode(text);
+}
+
+/** Returns the printed form of a typed short code. Case, spaces and hyphens are ignored. */
+export function parseShortCode(typed: string): string | undefined {
+  const symbols = typed.replace(/[\s-]/g, "").toUpperCase();
+  return SHORT_CODE.test(symbols) ? symbols.replace(/(.{4})(.{4})/, "$1-$2-") : undefined;
 }
 
 function correctLayout(typed: string, digitRow: string): string {

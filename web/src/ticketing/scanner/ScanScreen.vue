@@ -6,7 +6,7 @@ import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import CameraScanner from "@/ticketing/check-in/CameraScanner.vue";
 import { useKeyboardWedge } from "@/ticketing/check-in/keyboardWedge";
-import { parseTicketCode } from "@/ticketing/check-in/ticketCode";
+import { parseShortCode, parseTicketCode } from "@/ticketing/check-in/ticketCode";
 import NameSearch from "@/ticketing/scanner/NameSearch.vue";
 import OrderList from "@/ticketing/scanner/OrderList.vue";
 import OverrideForm from "@/ticketing/scanner/OverrideForm.vue";
@@ -65,7 +65,7 @@ function scanAll(tickets: Ticket[], text?: string): void {
 async function showOrder(): Promise<void> {
   const { request, ticket } = outcome.value ?? {};
   if (!ticket) return;
-  const text = parseTicketCode(request?.text ?? "")?.text;
+  const text = parseShortCode(request?.text ?? "") ?? parseTicketCode(request?.text ?? "")?.text;
   dialog.value = { kind: "order", tickets: await findOrder(device, ticket, text), text };
 }
 
@@ -108,6 +108,8 @@ useKeyboardWedge(useTemplateRef("field"));
         :aria-label="t('ticketing.codeField')"
         :placeholder="t('ticketing.codeField')"
         autocomplete="off"
+        autocapitalize="characters"
+        autocorrect="off"
         spellcheck="false"
         enterkeyhint="go"
       />

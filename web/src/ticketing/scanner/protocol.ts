@@ -31,6 +31,10 @@ export interface Ticket extends Whereabouts {
   id: string;
   typeId: string;
   generation?: number;
+  /** The hash of the current short code, salted with `id`. */
+  shortCodeHash?: string;
+  /** Only in a sealed row, whose `id` is no ticket ID: the UUID, encrypted with the short code. */
+  sealedId?: string;
   revoked?: Revocation;
   /** The guest list's cut-off. */
   validUntil?: number;
@@ -80,6 +84,7 @@ export interface SyncPage {
   isReset: boolean;
   config: Config;
   tickets: Ticket[];
+  sealedTickets?: Ticket[];
 }
 
 export interface ScanInput {

@@ -1,6 +1,7 @@
 /** Turns the outcome of a scan into the colour, icon and text that door staff see. */
 import type { Icon } from "@/kit/components/AppIcon.vue";
 import { locale, t } from "@/kit/language";
+import { parseShortCode } from "@/ticketing/check-in/ticketCode";
 import { typeName } from "@/ticketing/offers";
 import type { Tone } from "@/ticketing/scanner/feedback";
 import type { Config, EventSummary, Ticket, Verdict } from "@/ticketing/scanner/protocol";
@@ -71,6 +72,9 @@ function describeReason(
   const { ticket, otherEvent } = outcome;
   const time = (value = 0) => formatMoment(value, event);
   const now = time(scanTime(outcome));
+  const isUnmatched = verdict === "unknown" || verdict === "unverified";
+  if (isUnmatched && parseShortCode(outcome.request.text ?? ""))
+    return t("ticketing.rejection.unknown-short-code");
   switch (verdict) {
     case "used": {
       if (!ticket?.scannedAt) return t("ticketing.rejection.used");

@@ -5,11 +5,12 @@
  * responds in time, its verdict replaces the stored one. Otherwise the scan is already in the
  * upload queue, with the ID that the server may have seen.
  */
-import { parseTicketCode } from "@/ticketing/check-in/ticketCode";
+import { parseShortCode, parseTicketCode } from "@/ticketing/check-in/ticketCode";
 import { requestVerdict } from "@/ticketing/scanner/api";
 import { readClock } from "@/ticketing/scanner/clock";
 import { statusOf, stopIfRejected } from "@/ticketing/scanner/device";
 import type {
+  Config,
   Direction,
   OnlineVerdict,
   ScanInput,
@@ -18,6 +19,7 @@ import type {
   Whereabouts,
 } from "@/ticketing/scanner/protocol";
 import { verdict } from "@/ticketing/scanner/rules";
+import { findByShortCode } from "@/ticketing/scanner/shortCode";
 import { signedTypeId } from "@/ticketing/scanner/signature";
 import {
   database,
@@ -34,7 +36,7 @@ import { storedOrder, withOwnScans } from "@/ticketing/scanner/tickets";
 
 export interface ScanRequest {
   action: Direction;
-  /** The scanned text. */
+  /** The scanned text, or a typed short code. */
   text?: string;
   /** A ticket from a name search, or another ticket in the order of the code in `text`. */
   ticket?: Ticket;
@@ -58,13 +60,15 @@ export class NotReadyError extends Error {}
 export function scanTicket(request: ScanRequest): Promise<Outcome> {
   return withReadyDevice(async (device) => {
     const code = parseTicketCode(request.text ?? "");
-    const ticketId = request.ticket?.id ?? code?.ticketId;
-    const mustQueue = !ticketId || (await hasQueuedScans(ticketId));
+    const shortCode = parseShortCode(request.text ?? "");
     const { verdict, ticket } = await judgeLocally(device, request);
+    const ticketId = ticket?.id ?? code?.ticketId;
+    // The server also knows the short codes of tickets that were bought after the last sync.
+    const mustQueue = ticketId ? await hasQueuedScans(ticketId) : !shortCode;
     const input = {
       action: request.action,
       // An unreadable text is not stored, because any QR code can pass the camera.
-      code: code?.text ?? code?.ticketId.slice(0, 100),
+      code: shortCode ?? code?.text ?? code?.ticketId.slice(0, 100),
       ticketId: request.ticket?.id,
       // The server rejects a whole batch that contains half of a surrogate pair.
       overrideReason: request.overrideReason?.replace(/\p{Surrogate}/gu, "\uFFFD"),
@@ -108,25 +112,32 @@ export async function judgeLocally(
   { config, clock }: Device,
   request: ScanRequest,
 ): Promise<{ verdict: Verdict; ticket?: Ticket }> {
-  const db = await database();
-  const code = parseTicketCode(request.text ?? "");
-  let known = request.ticket;
-  if (!known) {
-    if (!code) return { verdict: "unreadable" };
-    const typeId = await signedTypeId(code, config);
-    // An override follows a verdict, and the server can verify what the device cannot.
-    if (!typeId) return { verdict: request.overrideReason ? "accepted" : "unverified" };
-    known = { id: code.ticketId, typeId };
-  }
-  const ticket = await withOwnScans((await db.get("tickets", known.id)) ?? known);
+  const known = request.ticket ?? (await identify(config, request.text ?? ""));
+  if (known === "unreadable") return { verdict: known };
+  // An override follows a verdict, and the server can verify what the device cannot.
+  if (!known) return { verdict: request.overrideReason ? "accepted" : "unverified" };
+  const stored = await (await database()).get("tickets", known.id);
+  const ticket = await withOwnScans(
+    stored ?? request.ticket ?? { id: known.id, typeId: known.typeId },
+  );
   if (request.overrideReason) return { verdict: "accepted", ticket };
   const scan = {
     action: request.action,
     gateId: config.device.gateId,
     at: readClock(clock).time,
-    generation: (request.ticket ? ticket : code)?.generation ?? 0,
+    generation: (request.ticket ? ticket : known).generation ?? 0,
   };
   return { verdict: verdict(config.rules, scan, ticket), ticket };
+}
+
+/** Returns the ticket and the generation that a text proves, or `undefined` if it proves none. */
+async function identify(config: Config, text: string): Promise<Ticket | "unreadable" | undefined> {
+  const shortCode = parseShortCode(text);
+  if (shortCode) return findByShortCode(shortCode);
+  const code = parseTicketCode(text);
+  if (!code) return "unreadable";
+  const typeId = await signedTypeId(code, config);
+  return typeId ? { id: code.ticketId, typeId, generation: code.generation } : undefined;
 }
 
 /** Returns the server's outcome, or `local` if that outcome cannot be obtained and stored. */
@@ -141,12 +152,15 @@ async function askServer(device: Device, local: Outcome): Promise<Outcome> {
       ...queued,
       input: { ...queued.input, verdict, isOnline: true },
       stage: "sent",
+      ticketId: queued.ticketId ?? ticket?.id,
       change: verdict === "accepted" ? change : undefined,
     };
     await write(async (transaction) => {
       await transaction.objectStore("scans").put(scan);
       // The next scan may be offline, and must not contradict a rejection by the server.
-      if (ticket && verdict !== "accepted") await remember(transaction, ticket);
+      // It must also recognize a short code that only the server knew.
+      if (ticket && (verdict !== "accepted" || !queued.ticketId))
+        await remember(transaction, ticket);
     });
     return { ...response, request, scan };
   } catch (error) {

@@ -105,7 +105,8 @@ async function download(device: Device, uploadAgain: () => Promise<void>): Promi
       isQueuedAgain = true;
       await uploadAgain();
     }
-    tickets = isFullSync && !page.isReset ? tickets.concat(page.tickets) : page.tickets;
+    const rows = page.tickets.concat(page.sealedTickets ?? []);
+    tickets = isFullSync && !page.isReset ? tickets.concat(rows) : rows;
     if (isFullSync && page.hasMore) continue;
     const save = async (transaction: Transaction) => {
       const store = transaction.objectStore("tickets");

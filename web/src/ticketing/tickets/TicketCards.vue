@@ -4,9 +4,12 @@ import { t } from "@/kit/language";
 import { typeName } from "@/ticketing/offers";
 import TicketCode from "@/ticketing/tickets/TicketCode.vue";
 import type { Ticket } from "@/ticketing/types";
+import { useWakeLock } from "@/ticketing/wakeLock";
 
 const { tickets } = defineProps<{ tickets: Ticket[] }>();
 const emit = defineEmits<{ open: [ticket: Ticket] }>();
+
+useWakeLock(() => tickets.length > 0);
 </script>
 
 <template>
@@ -27,7 +30,11 @@ const emit = defineEmits<{ open: [ticket: Ticket] }>();
         <div v-if="$slots.default"><slot :ticket="ticket" /></div>
       </div>
       <div class="code">
-        <TicketCode :content="ticket.code ?? ''" :label="t('ticketing.code')" />
+        <TicketCode
+          :content="ticket.code ?? ''"
+          :short-code="ticket.shortCode"
+          :label="t('ticketing.code')"
+        />
       </div>
     </li>
   </ul>

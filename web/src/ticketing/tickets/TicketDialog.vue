@@ -57,7 +57,11 @@ function next(): void {
     class="ticket day"
   >
     <template v-if="ticket?.code">
-      <TicketCode :content="ticket.code" :label="t('ticketing.code')" />
+      <TicketCode
+        :content="ticket.code"
+        :short-code="ticket.shortCode"
+        :label="t('ticketing.code')"
+      />
       <div class="words" aria-live="polite">
         <p class="name">{{ ticket.attendeeName }}</p>
         <p class="strong">{{ typeName(ticket.type) }}</p>

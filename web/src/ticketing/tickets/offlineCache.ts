@@ -61,7 +61,7 @@ export function dropCachedCode(ticketId: string): void {
   if (!stored) return;
   for (const [, data] of stored.entries) {
     const ticket = Array.isArray(data) && (data as Ticket[]).find(({ id }) => id === ticketId);
-    if (ticket) delete ticket.code;
+    if (ticket) Object.assign(ticket, { code: undefined, shortCode: undefined });
   }
   setUserItem(STORAGE_KEY, stored);
 }
