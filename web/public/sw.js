@@ -31,7 +31,8 @@ self.addEventListener("install", (event) => {
 });
 
 self.addEventListener("activate", (event) => {
-  event.waitUntil(Promise.all([deleteOldCaches(), self.registration.navigationPreload?.enable()]));
+  // Earlier workers enabled navigation preload. If it fails, Firefox ignores the worker's response.
+  event.waitUntil(Promise.all([deleteOldCaches(), self.registration.navigationPreload?.disable()]));
   event.waitUntil(self.clients.claim());
 });
 
@@ -80,9 +81,7 @@ function fromCache(request, options = {}) {
  * Fetches a page, falling back to the cached app shell on a network error, 5xx status or timeout.
  */
 async function servePage(event) {
-  const networkResponse = Promise.resolve(event.preloadResponse).then(
-    (preloaded) => preloaded ?? fetch(event.request),
-  );
+  const networkResponse = fetch(event.request);
   event.waitUntil(networkResponse.catch(() => undefined));
   const shell = await fromCache(SHELL, { cacheName: CACHE });
   if (!shell) return networkResponse;

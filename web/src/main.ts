@@ -51,6 +51,13 @@ function showFatalError(message: string): void {
   document.body.replaceChildren(main);
 }
 
+// CSS cannot select an image that failed to load, such as a flyer while offline.
+for (const type of ["error", "load"]) {
+  const mark = ({ target }: Event) =>
+    target instanceof HTMLImageElement && target.toggleAttribute("data-broken", type === "error");
+  document.addEventListener(type, mark, { capture: true });
+}
+
 configureApi({
   userId,
   mayBeSignedIn,

@@ -50,12 +50,4 @@ img {
   filter: blur(1.25rem) brightness(0.7);
   scale: 1.4;
 }
-
-/* Covers the broken-image icon. Browsers render `::after` only on images that failed to load. */
-img::after {
-  content: "";
-  position: absolute;
-  inset: 0;
-  background: var(--sunken);
-}
 </style>

@@ -11,18 +11,9 @@ const { url, size = 44 } = defineProps<{ url: string; size?: number }>();
 
 <style scoped>
 img {
-  position: relative;
   flex: none;
   border-radius: 50%;
   background: var(--sunken);
   object-fit: cover;
-}
-
-/* Covers the broken-image icon. Browsers render `::after` only on images that failed to load. */
-img::after {
-  content: "";
-  position: absolute;
-  inset: 0;
-  background: var(--sunken);
 }
 </style>
