@@ -7,6 +7,7 @@ from msgspec.structs import replace
 from services.chat.application.ports import Contacts
 from services.chat.domain import Contact, User
 from services.contracts import texts
+from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.messages import (
     Block,
     BlockCreated,
@@ -112,6 +113,8 @@ async def _order_refunded(use_cases: UseCases, message: OrderRefunded, delivery:
 async def _ticket_holder_updated(
     use_cases: UseCases, message: TicketHolderUpdated, delivery: Delivery
 ) -> None:
+    if is_guest_buyer(message.user_id):
+        return
     # A payer stays a contact through the order. Only a transfer names the organization.
     if message.is_payer or (message.has_order_tickets and not message.creator_id):
         return

@@ -39,10 +39,15 @@ def is_guest_buyer(user_id: str) -> bool:
 
 
 def recipient_id(order_id: str) -> str:
-    """Return the ID that stands for an order's guest buyer outside the ticketing service."""
+    """Return the user ID that stands for the guest buyer of an order or of another link."""
     return ID_PREFIX + order_id
 
 
 def order_id_of(recipient: str) -> str:
-    """Return the order ID in the result of `recipient_id`."""
+    """Return the ID of the order or of the link in the result of `recipient_id`."""
     return recipient.removeprefix(ID_PREFIX)
+
+
+def is_order(link_id: str) -> bool:
+    """Return whether a link opens an order, and not a received ticket or a waiting list entry."""
+    return not link_id.startswith(("transfer_", "holder_", "entry_"))

@@ -410,7 +410,9 @@ class TicketHolderUpdated(Message, frozen=True, kw_only=True, rename="camel"):
     - ``change``: ``received`` or ``transferred`` for the two sides of a transfer. Later, a received
       ticket can be ``revoked`` by a refund, ``resold``, or ``reissued`` with a new code. It is
       ``suspended`` during a chargeback, and ``reinstated`` if the payment stands. For the payer,
-      it is ``returnable`` when the event moves and the holder's account is deleted.
+      it is ``returnable`` when the event moves and the holder's account is deleted. For a guest
+      buyer, it is ``claimed`` when an account takes it over.
+    - ``userId``: starts with ``guest_`` if the user has no account.
     - ``isPayer``: the user placed the order.
     - ``hasOrderTickets``: the user still holds a ticket of this order.
     - ``hasEventTickets``: the user still holds a ticket for the event, or has checked in.
@@ -432,6 +434,22 @@ class TicketHolderUpdated(Message, frozen=True, kw_only=True, rename="camel"):
     has_order_tickets: bool
     has_event_tickets: bool
     withdrawable_until: str | None = None
+
+
+class TicketTransferOffered(Message, frozen=True, kw_only=True, rename="camel"):
+    """A ticket was offered to an email address, for which the guest buyer ID ``userId`` stands.
+
+    The notifications service requests the address and the link when it sends the email.
+    """
+
+    routing_key: ClassVar[str] = "payments.ticket-transfer.offered"
+    subject_fields: ClassVar[tuple[str, ...]] = ("user_id",)
+
+    transfer_id: str
+    ticket_id: str
+    user_id: str
+    event_id: str
+    event_name: str | None = None
 
 
 class TicketTransferExpired(Message, frozen=True, kw_only=True, rename="camel"):
@@ -1016,6 +1034,7 @@ MESSAGES: tuple[type[Message], ...] = (
     OrderResendRequested,
     OrderTicketReissued,
     TicketHolderUpdated,
+    TicketTransferOffered,
     TicketTransferExpired,
     GuestOrderConfirmed,
     GuestOrderRejected,

@@ -149,6 +149,8 @@ async def _orders_changed(
 async def _ticket_holder_updated(
     use_cases: UseCases, message: TicketHolderUpdated, delivery: Delivery
 ) -> None:
+    if is_guest_buyer(message.user_id):
+        return
     attendance = Relation(
         RelationKind.ATTENDANCE,
         message.user_id,

@@ -3,6 +3,7 @@
 from datetime import UTC, datetime
 from typing import NamedTuple
 
+from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.messages import (
     EventCancelled,
     EventCompleted,
@@ -142,6 +143,8 @@ async def _refunded(use_cases: UseCases, message: OrderRefunded, delivery: Deliv
 async def _ticket_holder_updated(
     use_cases: UseCases, message: TicketHolderUpdated, delivery: Delivery
 ) -> None:
+    if is_guest_buyer(message.user_id):
+        return
     attendance = use_cases.attendance
     at = parse_instant(delivery.occurred_at)
     if message.change == "received":

@@ -59,6 +59,7 @@ from services.contracts.messages import (
     TeamMemberInvited,
     TicketHolderUpdated,
     TicketTransferExpired,
+    TicketTransferOffered,
     UserDeleted,
     UserUpdated,
     WaitingListEntryUpdated,
@@ -261,6 +262,17 @@ async def _ticket_holder_updated(
     use_cases: UseCases, message: TicketHolderUpdated, delivery: Delivery
 ) -> None:
     await use_cases.orders.apply_holder_change(message, delivery.version)
+
+
+@subscriptions.on(TicketTransferOffered)
+async def _ticket_transfer_offered(
+    use_cases: UseCases, message: TicketTransferOffered, _: Delivery
+) -> None:
+    # This is an outcome and not a kind, because release 0.2.0 cannot read an unknown kind.
+    metadata = {**ticket_metadata(message), "outcome": "offered"}
+    await use_cases.notifier.email(
+        "transfer-accepted", message.user_id, metadata, key=message.transfer_id
+    )
 
 
 @subscriptions.on(TicketTransferExpired)

@@ -159,13 +159,6 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
     )
     door = door_wiring.build(core, order_writer=order_writer, keys=tickets.keys)
     reports = reports_wiring.build(core)
-    guest_checkout = guest_checkout_wiring.build(
-        core,
-        guest_key,
-        order_writer=order_writer,
-        checkouts=checkout.use_cases,
-        payments=payments.use_cases,
-    )
     guest_list = guest_list_wiring.build(
         core,
         order_writer=order_writer,
@@ -177,10 +170,22 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         core,
         order_writer=order_writer,
         revoked_codes=tickets.revoked_codes,
-        mailbox_id=guest_key.secrets.mailbox_id,
+        guest_ids=guest_key.secrets,
     )
     waiting_list = waiting_list_wiring.build(
-        core, tracking, order_writer=order_writer, seller_approvals=accounting.verifications
+        core,
+        tracking,
+        order_writer=order_writer,
+        seller_approvals=accounting.verifications,
+        guest_ids=guest_key.secrets,
+    )
+    guest_checkout = guest_checkout_wiring.build(
+        core,
+        guest_key,
+        order_writer=order_writer,
+        checkouts=checkout.use_cases,
+        payments=payments.use_cases,
+        holdings=[transfers.holdings, waiting_list.holdings],
     )
     order_management = order_management_wiring.build(
         core,

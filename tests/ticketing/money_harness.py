@@ -193,10 +193,14 @@ class Pod(UseCases):
             self.tracking,
             order_writer=self.order_writer,
             seller_approvals=accounting.verifications,
+            guest_ids=GuestSecrets(lambda: "guest key"),
         )
         self.revoked_codes = RevokedTicketCodes(database, TicketKeys(database))
         self.ticket_transfers = transfers_wiring.build(
-            core, order_writer=self.order_writer, revoked_codes=self.revoked_codes
+            core,
+            order_writer=self.order_writer,
+            revoked_codes=self.revoked_codes,
+            guest_ids=GuestSecrets(lambda: "guest key"),
         )
         guest_list = guest_list_wiring.build(core, order_writer=self.order_writer, senders=Mock())
         self.guests = guest_list.use_cases

@@ -387,6 +387,9 @@ messaging:
     routingKey: payments.ticket-holder.updated
   - exchange: eventonight
     queue: notifications_queue
+    routingKey: payments.ticket-transfer.offered
+  - exchange: eventonight
+    queue: notifications_queue
     routingKey: payments.ticket-transfer.expired
   - exchange: eventonight
     queue: notifications_queue

@@ -20,6 +20,7 @@ from services.contracts.messages import (
     OrderRefundReleased,
     TicketHolderUpdated,
     TicketTransferExpired,
+    TicketTransferOffered,
 )
 from services.kit.runtime.clock import Clock, parse_instant, utc_now
 from services.kit.storage.ports import Replica
@@ -50,6 +51,7 @@ HOLDER_KINDS: dict[str, Kind] = {
 }
 # These changes share a kind with another change, so the notification names them as its outcome.
 OUTCOME_CHANGES = frozenset({"suspended", "reinstated", "returnable"})
+HANDED_ON = frozenset({"transferred", "claimed"})
 MessageWithAmount = OrderRefunded | OrderRefundFailed | OrderRefundReleased | OrderDisputed
 
 
@@ -131,7 +133,7 @@ class OrderUseCases:
         if not await self.interests.deleted(user_id, event_id):
             interest = Interest(
                 user_id=user_id,
-                subject_id=event_id,
+                subject_id=guest_subject_id(event_id) if is_guest_buyer(user_id) else event_id,
                 active=message.has_order_tickets,
                 is_order=True,
             )
@@ -142,7 +144,7 @@ class OrderUseCases:
         create = self.notifier.create
         notifications = []
         event = await self.events.get(event_id)
-        if event is not None and event.status == "CANCELLED" and message.change != "transferred":
+        if event is not None and event.status == "CANCELLED" and message.change not in HANDED_ON:
             # As for a buyer, the announcement of the cancellation can miss this holder.
             notice = cancellation_metadata(event_id, event)
             notifications += create(CANCELLED, [user_id], notice, key=f"{CANCELLED}:{event_id}")
@@ -224,7 +226,7 @@ def _has_missed_move(order: Order, event: Event | None) -> bool:
 
 
 def ticket_metadata(
-    message: TicketHolderUpdated | TicketTransferExpired,
+    message: TicketHolderUpdated | TicketTransferOffered | TicketTransferExpired,
 ) -> payloads.TicketMetadata:
     """Return the content of a notification about a ticket. It reveals nothing of the order."""
     return {

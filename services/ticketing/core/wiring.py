@@ -45,12 +45,14 @@ from services.ticketing.core.storage import (
     allotments,
     counters,
     events,
+    guest_links,
     ledger,
     orders,
     ticket_types,
 )
 from services.ticketing.core.storage.allotments import MongoAllotments
 from services.ticketing.core.storage.events import MongoEvents
+from services.ticketing.core.storage.guest_links import MongoGuestLinks
 from services.ticketing.core.storage.ledger import MongoLedger
 from services.ticketing.core.storage.load_shedding import LoadSheddingCommit
 from services.ticketing.core.storage.orders import MongoOrders
@@ -170,6 +172,7 @@ class Core:
     allotments: Allotments
     stock: Stock
     orders: Orders
+    guest_links: MongoGuestLinks
     ledger: Ledger
     bulk_guard: BulkGuard
     link_tokens: Cursors
@@ -211,6 +214,7 @@ def build_core(
             ticket_types.INDEXES,
             allotments.INDEXES,
             orders.INDEXES,
+            guest_links.INDEXES,
             ledger.INDEXES,
             counters.INDEXES,
             revocations.INDEXES,
@@ -237,6 +241,7 @@ def build_core(
         allotments=allotment_repository,
         stock=Stock(ticket_types=type_repository, allotments=allotment_repository),
         orders=order_repository,
+        guest_links=MongoGuestLinks(database),
         ledger=MongoLedger(database),
         bulk_guard=bulk_guard,
         link_tokens=link_tokens,

@@ -107,7 +107,11 @@ def allowed_attempts(sent_to_mailbox: Sequence[datetime]) -> int:
 
 def claimed(order: Order, user_id: str) -> Order:
     """Return a copy of a guest buyer's order that belongs to an account."""
-    return replace(order, user_id=user_id, guest_buyer=None)
+    tickets = tuple(
+        replace(ticket, holder_id=None) if ticket.holder_id == user_id else ticket
+        for ticket in order.tickets
+    )
+    return replace(order, user_id=user_id, guest_buyer=None, tickets=tickets)
 
 
 def anonymized(order: Order) -> Order:

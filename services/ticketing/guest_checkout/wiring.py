@@ -1,15 +1,18 @@
 """Wires guest checkout."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.kit.storage.revocations import Revocations
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing.checkout.application.checkout import CheckoutUseCases
 from services.ticketing.core.application.order_writer import OrderWriter
+from services.ticketing.core.application.ports import GuestHoldings
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.guest_checkout.application.authenticator import GuestAuthenticator
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
+from services.ticketing.guest_checkout.application.links import GuestLinkUseCases
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
 from services.ticketing.guest_checkout.http import Dependencies
@@ -50,6 +53,7 @@ def build(
     order_writer: OrderWriter,
     checkouts: CheckoutUseCases,
     payments: PaymentUseCases,
+    holdings: Sequence[GuestHoldings],
 ) -> GuestCheckout:
     """Build the use cases that confirm addresses, and place, claim and erase guest orders."""
     guest_buyer_orders = MongoGuestBuyerOrders(core.database)
@@ -72,6 +76,7 @@ def build(
         guest_buyer_orders=guest_buyer_orders,
         order_writer=order_writer,
         revoked_links=revoked_links,
+        holdings=holdings,
         secrets=guest_key.secrets,
         transaction=core.transaction,
         clock=core.clock,
@@ -82,7 +87,20 @@ def build(
         guest_buyer_orders=guest_buyer_orders,
         order_writer=order_writer,
         payments=payments,
+        holdings=holdings,
         erasures=Revocations(core.database, "guest buyer erasure"),
+        transaction=core.transaction,
+        clock=core.clock,
+    )
+    links = GuestLinkUseCases(
+        links=core.guest_links,
+        holdings=holdings,
+        events=core.events,
+        users=core.users,
+        orders=core.orders,
+        order_writer=order_writer,
+        erasures=Revocations(core.database, "guest link erasure"),
+        secrets=guest_key.secrets,
         transaction=core.transaction,
         clock=core.clock,
     )
@@ -90,16 +108,24 @@ def build(
         feature=Feature(
             dependencies=Dependencies(
                 guest_authenticator=GuestAuthenticator(
-                    orders=core.orders, secrets=guest_key.secrets, clock=core.clock
+                    orders=core.orders,
+                    guest_links=core.guest_links,
+                    secrets=guest_key.secrets,
+                    clock=core.clock,
                 ),
                 guest_confirmations=confirmations,
                 guest_buyers=buyers,
+                guest_links=links,
                 guest_buyer_data=buyer_data,
             ),
             indexes=[INDEXES],
             prepare=[guest_key.key.prepare],
-            jobs={"guest buyer retention": buyer_data.run},
-            reapply_revocations=[buyers.reapply_revocations, buyer_data.reapply_erasures],
+            jobs={"guest buyer retention": buyer_data.run, "guest link retention": links.run},
+            reapply_revocations=[
+                buyers.reapply_revocations,
+                buyer_data.reapply_erasures,
+                links.reapply_revocations,
+            ],
         ),
         revoked_links=revoked_links,
     )

@@ -55,6 +55,7 @@ def build(
             transfers=transfers,
             record_revocation=revoked_codes.add,
             revoked_links=revoked_links,
+            guest_links=core.guest_links,
             outbox=core.outbox,
             transaction=core.transaction,
             clock=core.clock,

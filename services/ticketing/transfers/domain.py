@@ -23,6 +23,7 @@ class TicketTransfer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", 
     """A holder's offer to give one ticket to the first user who accepts its link.
 
     Args:
+        is_emailed: whether the offer was sent to an address. Its `GuestLink` has the same ID.
         closed_at: when the status stopped being "offered".
     """
 
@@ -35,6 +36,7 @@ class TicketTransfer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", 
     created_at: datetime
     expires_at: datetime
     recipient_id: str | None = None
+    is_emailed: bool = False
     closed_at: datetime | None = None
 
     def status_at(self, now: datetime, event: Event | None) -> TransferStatus:

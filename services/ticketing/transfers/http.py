@@ -13,6 +13,7 @@ from services.kit.http.api_docs.openapi import Parameters, described, documented
 from services.kit.http.app import (
     ALLOWS_SUSPENDED,
     BEARER,
+    OPEN_TO_GUESTS,
     AnyRequest,
     Caller,
     reject_unknown_parameters,
@@ -25,7 +26,11 @@ from services.ticketing.core.http.documents import PDF
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, EXAMPLE_TICKET
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.tickets.http.routes import Tickets
-from services.ticketing.transfers.application.transfers import TransferDetails, TransferUseCases
+from services.ticketing.transfers.application.transfers import (
+    Invitee,
+    TransferDetails,
+    TransferUseCases,
+)
 from services.ticketing.transfers.domain import TransferStatus
 
 Transfers = NamedDependency[TransferUseCases]
@@ -49,6 +54,14 @@ class TransferAcceptanceInput(TransferTokenInput, frozen=True, forbid_unknown_fi
     """A request to become the holder of an offered ticket."""
 
     attendee_name: Annotated[str, about("Attendee name to print on the ticket.", "Ada Lovelace")]
+    language: Annotated[str, about("Language of a guest buyer's emails.", "en")] = "en"
+
+
+class TransferOfferInput(Input, frozen=True, forbid_unknown_fields=True):
+    """The recipient of an offer that is sent by email."""
+
+    email: Annotated[str, about("Email address of the recipient.", "grace@example.com")]
+    language: Annotated[str, about("Language of the email.", "en")] = "en"
 
 
 class TicketTransferView(View, frozen=True, kw_only=True):
@@ -67,6 +80,10 @@ class TicketTransferView(View, frozen=True, kw_only=True):
     expires_at: ExpiresAt
     token: Annotated[
         str | None, about("Secret of the link `/transfers#TOKEN`. Present while it is `offered`.")
+    ] = None
+    email: Annotated[str | None, about("Address that an open offer was emailed to.")] = None
+    link_token: Annotated[
+        str | None, about("Token that opens the ticket, for a guest buyer who has just accepted.")
     ] = None
 
 
@@ -102,26 +119,43 @@ class TicketTransferController(Controller):
         "/tickets/{ticket_id:str}/transfer",
         status_code=200,
         security=BEARER,
-        responses=documented(401, 403, 404, 503, codes={409: OBSTACLES}),
+        responses=documented(
+            400,
+            401,
+            404,
+            503,
+            codes={
+                403: ["email-not-verified"],
+                409: [*OBSTACLES, "transfer-pending", "guest-checkout-unavailable"],
+                429: ["daily-limit"],
+            },
+        ),
         summary="Offer a ticket for transfer",
+        opt=OPEN_TO_GUESTS,
         operation_id="createTicketTransfer",
     )
     async def offer(
-        self, ticket_id: FromPath[str], caller: Caller, transfers: Transfers
+        self,
+        ticket_id: FromPath[str],
+        caller: Caller,
+        transfers: Transfers,
+        data: JSONBody[TransferOfferInput | None] = None,
     ) -> TicketTransferView:
         """Create a link for the caller's ticket, or return the ticket's open offer.
 
         The ticket stays valid until the offer is accepted. The offer expires after 48 hours, or
-        at the end of the event.
+        at the end of the event. With an `email`, the recipient gets a link with which they can
+        accept without an account.
         """
-        return _view(await transfers.offer(caller, ticket_id), caller.as_user())
+        invitee = Invitee(data.email, data.language) if data else None
+        return _view(await transfers.offer(caller, ticket_id, invitee), caller.as_user())
 
     @delete(
         "/transfers/{transfer_id:str}",
         security=BEARER,
         responses=documented(401, 403, 404, 503, codes={409: ["transfer-closed"]}),
         summary="Withdraw a ticket transfer",
-        opt=ALLOWS_SUSPENDED,
+        opt={**OPEN_TO_GUESTS, **ALLOWS_SUSPENDED},
         operation_id="withdrawTicketTransfer",
     )
     async def withdraw(
@@ -135,6 +169,7 @@ class TicketTransferController(Controller):
         security=BEARER,
         responses=documented(400, 401, 403, 503),
         summary="List a user's ticket transfers",
+        opt=OPEN_TO_GUESTS,
         operation_id="listTicketTransfers",
     )
     async def list_by_user(
@@ -189,6 +224,7 @@ class TicketTransferController(Controller):
             },
         ),
         summary="Accept a ticket transfer",
+        opt=OPEN_TO_GUESTS,
         operation_id="acceptTicketTransfer",
     )
     async def accept(
@@ -196,9 +232,10 @@ class TicketTransferController(Controller):
     ) -> TicketTransferView:
         """Make the caller the ticket's holder, and invalidate the ticket's previous code.
 
-        Repeating the request as the same user succeeds and changes nothing.
+        Repeating the request as the same user succeeds and changes nothing. Without an account,
+        authenticate with a guest token, or with the token from the email about this offer.
         """
-        details = await transfers.accept(caller, data.token, data.attendee_name)
+        details = await transfers.accept(caller, data.token, data.attendee_name, data.language)
         return _view(details, caller.as_user())
 
 
@@ -221,7 +258,7 @@ async def held_ticket_pdf(
 
 
 def _view(details: TransferDetails, user_id: str) -> TicketTransferView:
-    transfer, event, token = details
+    transfer, event, token, email, link_token = details
     return TicketTransferView(
         id=transfer.id,
         ticket_id=transfer.ticket_id,
@@ -233,6 +270,8 @@ def _view(details: TransferDetails, user_id: str) -> TicketTransferView:
         created_at=instant_text(transfer.created_at),
         expires_at=instant_text(transfer.expires_at),
         token=token,
+        email=email,
+        link_token=link_token,
     )
 
 

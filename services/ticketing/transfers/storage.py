@@ -7,6 +7,7 @@ from functools import partial
 
 from pymongo import IndexModel
 
+from services.contracts.guest_buyers import recipient_id as guest_user_id
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
@@ -17,9 +18,9 @@ from services.kit.storage.replica import USERS_COLLECTION
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.orders import Order, Ticket
-from services.ticketing.core.storage import orders
+from services.ticketing.core.storage import guest_links, orders
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
-from services.ticketing.transfers.domain import TicketTransfer
+from services.ticketing.transfers.domain import MAX_OFFERS, TicketTransfer
 
 COLLECTION = "ticket_transfers"
 RETENTION = timedelta(days=180)
@@ -62,6 +63,18 @@ class MongoTicketTransfers:
         """Count the transfers of any status that a user has created for a ticket."""
         query = {"senderId": sender_id, "ticketId": ticket_id}
         return await self._rows.count_documents(query, session=mongo.session())
+
+    async def emailed_at(self, ticket_id: str, sender_id: str) -> Sequence[datetime]:
+        """Return when a user sent offers of a ticket by email, most recent first."""
+        query = {"senderId": sender_id, "ticketId": ticket_id, "isEmailed": True}
+        rows = self._rows.find(query, session=mongo.session()).sort(orders.NEWEST)
+        return [row["createdAt"] async for row in rows.limit(MAX_OFFERS)]
+
+    async def replace_user(self, old_id: str, new_id: str) -> None:
+        """Move the transfers that one user sent or accepted to another user."""
+        for field in ("senderId", "recipientId"):
+            change = {"$set": {field: new_id}}
+            await self._rows.update_many({field: old_id}, change, session=mongo.session())
 
     async def insert(self, transfer: TicketTransfer) -> None:
         """Store a new offer. Concurrent transactions for one ticket conflict on a unique index."""
@@ -137,6 +150,7 @@ class MongoTransferLog:
 
     def __init__(self, database: Mongo, revoked_codes: RevokedTicketCodes) -> None:
         self._users = database[USERS_COLLECTION]
+        self._guest_links = database[guest_links.COLLECTION]
         self._revocations = Revocations(database, "ticket holder")
         self._revoked_codes = revoked_codes
 
@@ -154,14 +168,15 @@ class MongoTransferLog:
         return latest
 
     async def user_ids(self, digests: Collection[str]) -> Mapping[str, str]:
-        """Return the IDs of the existing users by digest."""
+        """Return the IDs of the existing users and guest buyers by digest."""
         if not digests:
             return {}
-        return {
-            digest: row["_id"]
-            async for row in self._users.find({}, {"_id": 1})
-            if (digest := _digest(row["_id"])) in digests
-        }
+        user_ids = {}
+        for rows, to_user_id in ((self._users, str), (self._guest_links, guest_user_id)):
+            async for row in rows.find({}, {"_id": 1}):
+                if (digest := _digest(user_id := to_user_id(row["_id"]))) in digests:
+                    user_ids[digest] = user_id
+        return user_ids
 
 
 def _digest(user_id: str) -> str:

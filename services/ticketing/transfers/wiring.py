@@ -1,9 +1,9 @@
 """Wires ticket transfers."""
 
-from collections.abc import Callable
 from dataclasses import dataclass
 
 from services.ticketing.core.application.order_writer import OrderWriter
+from services.ticketing.core.application.ports import GuestIds
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
 from services.ticketing.transfers.application.personal_data import TransferData
@@ -26,6 +26,7 @@ class Transfers:
     repository: MongoTicketTransfers
     use_cases: TransferUseCases
     recovery: TransferRecovery
+    holdings: TransferData
 
 
 def build(
@@ -33,7 +34,7 @@ def build(
     *,
     order_writer: OrderWriter,
     revoked_codes: RevokedTicketCodes,
-    mailbox_id: Callable[[str], str] | None = None,
+    guest_ids: GuestIds,
 ) -> Transfers:
     """Build the use cases that offer, accept and expire ticket transfers."""
     repository = MongoTicketTransfers(core.database)
@@ -51,7 +52,9 @@ def build(
         outbox=core.outbox,
         transaction=core.transaction,
         require_verified_email=core.settings.require_verified_email,
-        mailbox_id=mailbox_id,
+        guest_links=core.guest_links,
+        guest_ids=guest_ids,
+        sends_email=core.settings.sends_email,
         clock=core.clock,
     )
     recovery = TransferRecovery(
@@ -61,11 +64,16 @@ def build(
         order_writer=order_writer,
         transfers=repository,
         transfer_log=transfer_log,
+        guest_links=core.guest_links,
         transaction=core.transaction,
         clock=core.clock,
     )
     personal_data = TransferData(
-        transfers=repository, received_tickets=MongoReceivedTickets(core.database)
+        transfers=repository,
+        received_tickets=MongoReceivedTickets(core.database),
+        events=core.events,
+        orders=core.orders,
+        order_writer=order_writer,
     )
     return Transfers(
         feature=Feature(
@@ -78,4 +86,5 @@ def build(
         repository=repository,
         use_cases=use_cases,
         recovery=recovery,
+        holdings=personal_data,
     )

@@ -13,6 +13,7 @@ from services.kit.http.app import (
     ALLOWS_SUSPENDED,
     BEARER,
     DENIES_SUSPENDED,
+    OPEN_TO_GUESTS,
     Caller,
     reject_unknown_parameters,
 )
@@ -53,6 +54,7 @@ class WaitingListInput(Input, frozen=True, forbid_unknown_fields=True):
         Meta(ge=1, le=MAX_TICKETS),
         about("Number of tickets. A smaller offer can be declined without losing the place.", 2),
     ]
+    language: Annotated[str, about("Language of a guest buyer's emails.", "en")] = "en"
 
 
 class WaitingListEntryView(View, frozen=True, kw_only=True):
@@ -81,6 +83,10 @@ class WaitingListEntryView(View, frozen=True, kw_only=True):
         Timestamp | None, about("Deadline to start the checkout. Present if there was an offer.")
     ] = None
     order_id: Annotated[str | None, about("ID of the order that took the offer.")] = None
+    guest_email: Annotated[str | None, about("Email address of a guest buyer.")] = None
+    link_token: Annotated[
+        str | None, about("Token with which a guest buyer reads, leaves and buys this entry.")
+    ] = None
 
 
 class WaitingListEntryPage(CursorPage[WaitingListEntryView], frozen=True, kw_only=True):
@@ -102,6 +108,9 @@ class WaitingUserView(View, frozen=True, kw_only=True):
     status: Annotated[EntryState, about("Either `waiting` or `offered`.")]
     joined_at: Annotated[Timestamp, about("Time at which the user joined.")]
     offer_expires_at: Annotated[Timestamp | None, about("End of the current offer.")] = None
+    is_guest_buyer: Annotated[
+        bool | None, about("True if the user has no account, and therefore no name.")
+    ] = None
 
 
 class WaitingTypeView(View, frozen=True, kw_only=True):
@@ -175,6 +184,7 @@ class WaitingListController(Controller):
             },
         ),
         summary="Join a waiting list",
+        opt=OPEN_TO_GUESTS,
         operation_id="joinWaitingList",
     )
     async def join(
@@ -187,15 +197,15 @@ class WaitingListController(Controller):
         """Wait for tickets that cannot be bought now. Repeating the request returns the same entry.
 
         The list closes two hours before the event starts. To take an offer, create a Checkout
-        Session for the ticket type as usual.
+        Session for the ticket type as usual. Without an account, join with a guest token.
         """
-        return _own_view(await waiting_list.join(caller, type_id, data.quantity))
+        return _own_view(await waiting_list.join(caller, type_id, data.quantity, data.language))
 
     @delete(
         "/ticket-types/{type_id:str}/waiting-list-entry",
         responses=documented(400, 401, 403, 503),
         summary="Leave a waiting list",
-        opt=ALLOWS_SUSPENDED,
+        opt={**OPEN_TO_GUESTS, **ALLOWS_SUSPENDED},
         operation_id="leaveWaitingList",
     )
     async def leave(self, type_id: FromPath[str], caller: Caller, waiting_list: Entries) -> None:
@@ -206,7 +216,7 @@ class WaitingListController(Controller):
         "/ticket-types/{type_id:str}/waiting-list-offer",
         responses=documented(400, 401, 403, 503),
         summary="Decline a waiting list offer",
-        opt=ALLOWS_SUSPENDED,
+        opt={**OPEN_TO_GUESTS, **ALLOWS_SUSPENDED},
         operation_id="declineWaitingListOffer",
     )
     async def decline(self, type_id: FromPath[str], caller: Caller, waiting_list: Entries) -> None:
@@ -220,6 +230,7 @@ class WaitingListController(Controller):
         "/users/{user_id:str}/waiting-list-entries",
         responses=documented(400, 401, 403, 503),
         summary="List a user's waiting list entries",
+        opt=OPEN_TO_GUESTS,
         operation_id="listWaitingListEntries",
     )
     async def list_own(
@@ -282,6 +293,7 @@ class WaitingListController(Controller):
         "/tickets/{ticket_id:str}/resale-quote",
         responses=documented(400, 401, 403, 404, 503, codes={409: NOT_LISTABLE}),
         summary="Get the refund for reselling a ticket",
+        opt=OPEN_TO_GUESTS,
         operation_id="getResaleQuote",
     )
     async def quote_resale(
@@ -299,6 +311,7 @@ class WaitingListController(Controller):
             400, 401, 403, 404, 503, codes={409: [*NOT_LISTABLE, "amount-changed"]}
         ),
         summary="List a ticket for resale",
+        opt=OPEN_TO_GUESTS,
         operation_id="listTicketForResale",
     )
     async def list_ticket(
@@ -321,7 +334,7 @@ class WaitingListController(Controller):
             400, 401, 403, 404, 503, codes={409: ["resale-in-progress", "already-resold"]}
         ),
         summary="Take back a listed ticket",
-        opt=ALLOWS_SUSPENDED,
+        opt={**OPEN_TO_GUESTS, **ALLOWS_SUSPENDED},
         operation_id="takeBackTicket",
     )
     async def take_back(self, ticket_id: FromPath[str], caller: Caller, resales: Resales) -> None:
@@ -330,7 +343,7 @@ class WaitingListController(Controller):
 
 
 def _own_view(own_entry: OwnEntry) -> WaitingListEntryView:
-    entry, position = own_entry
+    entry, position, guest_email, link_token = own_entry
     return WaitingListEntryView(
         id=entry.id,
         event_id=entry.event_id,
@@ -345,6 +358,8 @@ def _own_view(own_entry: OwnEntry) -> WaitingListEntryView:
         position=position,
         offer_expires_at=_offer_expiry(entry),
         order_id=entry.order_id,
+        guest_email=guest_email,
+        link_token=link_token,
     )
 
 
@@ -355,6 +370,7 @@ def _user_view(entry_and_user: tuple[Entry, User]) -> WaitingUserView:
         user_id=entry.user_id,
         name=user.name,
         username=user.username,
+        is_guest_buyer=entry.guest_id is not None or None,
         ticket_type_id=entry.type_id,
         type=entry.type_name,
         quantity=entry.quantity,

@@ -9,6 +9,7 @@ from datetime import datetime, timedelta
 
 from pymongo import ASCENDING, DESCENDING, IndexModel
 
+from services.contracts.guest_buyers import recipient_id
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
@@ -35,6 +36,7 @@ INDEXES: mongo.Indexes = {
     COLLECTION: [
         IndexModel(["userId", "typeId"], unique=True, partialFilterExpression=IS_ACTIVE),
         IndexModel(["userId", "eventId"]),
+        IndexModel("guestId", sparse=True),
         IndexModel(["eventId", "number"]),
         IndexModel(["typeId", "state", "number"], partialFilterExpression=IS_ACTIVE),
         IndexModel(
@@ -57,13 +59,17 @@ class MongoWaitingList:
         self._types = database[ticket_types.COLLECTION]
         self.poller = Poller()
 
+    def wake_after_commit(self) -> None:
+        """Make the offer job run once the current transaction has committed."""
+        mongo.after_commit(self.poller.wake)
+
     async def get(self, entry_id: str) -> Entry | None:
         """Return an entry, or None."""
         return await self._first({"_id": entry_id})
 
     async def find_active(self, user_id: str, type_id: str) -> Entry | None:
         """Return a user's waiting or offered entry for a ticket type, or None."""
-        return await self._first({**IS_ACTIVE, "userId": user_id, "typeId": type_id})
+        return await self._first({**IS_ACTIVE, **_of_user(user_id), "typeId": type_id})
 
     async def find_offered(self, owner_id: str, type_id: str) -> Entry | None:
         """Return the entry whose offer consists of this owner's allotments, or None."""
@@ -201,7 +207,7 @@ class MongoWaitingList:
         self, user_id: str, event_id: str | None, window: Window
     ) -> Sequence[Entry]:
         """Return a page of a user's entries: the active ones, and then the newest first."""
-        query = {"userId": user_id, **({"eventId": event_id} if event_id else {})}
+        query = {**_of_user(user_id), **({"eventId": event_id} if event_id else {})}
         sort = [(name, DESCENDING) for name in ("isActive", "joinedAt", "_id")]
         return await self._page(query, sort, window)
 
@@ -253,12 +259,19 @@ class MongoWaitingList:
 
     async def iter_by_user(self, user_id: str) -> AsyncIterator[Entry]:
         """Yield a user's entries, oldest first."""
-        async for row in self._rows.find({"userId": user_id}).sort(["joinedAt", "_id"]):
+        async for row in self._rows.find(_of_user(user_id)).sort(["joinedAt", "_id"]):
             yield from_document(row, Entry)
 
     async def delete_ended(self, user_id: str) -> int:
         """Delete a user's ended entries within the write budget, and return their number."""
-        return await mongo.delete_within_budget(self._rows, {"userId": user_id, "isActive": False})
+        return await mongo.delete_within_budget(
+            self._rows, {**_of_user(user_id), "isActive": False}
+        )
+
+
+def _of_user(user_id: str) -> Document:
+    """Return a filter for the entries of an account, a mailbox or a guest buyer's link."""
+    return {"guestId" if user_id.startswith(recipient_id("entry_")) else "userId": user_id}
 
 
 class MongoListings:

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import SellerApprovals
+from services.ticketing.core.application.ports import GuestIds, SellerApprovals
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.waiting_list.application.entries import WaitingListUseCases
 from services.ticketing.waiting_list.application.entry_writer import EntryWriter
@@ -32,6 +32,7 @@ class WaitingList:
     use_cases: WaitingListUseCases
     offers: OfferJob
     resales: ResaleUseCases
+    holdings: WaitingListData
 
 
 def build_tracking(core: Core) -> Tracking:
@@ -44,7 +45,12 @@ def build_tracking(core: Core) -> Tracking:
 
 
 def build(
-    core: Core, tracking: Tracking, *, order_writer: OrderWriter, seller_approvals: SellerApprovals
+    core: Core,
+    tracking: Tracking,
+    *,
+    order_writer: OrderWriter,
+    seller_approvals: SellerApprovals,
+    guest_ids: GuestIds,
 ) -> WaitingList:
     """Build the use cases and jobs of waiting lists and resale."""
     entries = tracking.entries
@@ -64,6 +70,8 @@ def build(
         transaction=core.transaction,
         join_transaction=core.sales_commit,
         require_verified_email=core.settings.require_verified_email,
+        guest_links=core.guest_links,
+        guest_ids=guest_ids,
         clock=core.clock,
     )
     first_chance = FirstChance(
@@ -102,16 +110,16 @@ def build(
         transaction=core.transaction,
         clock=core.clock,
     )
+    personal_data = WaitingListData(entries=entries, entry_writer=entry_writer, clock=core.clock)
     return WaitingList(
         feature=Feature(
             dependencies=Dependencies(waiting_list=use_cases, resales=resales),
             indexes=[INDEXES],
             jobs={"waiting lists": offers.run, "resales": resales.run},
-            personal_data=[
-                WaitingListData(entries=entries, entry_writer=entry_writer, clock=core.clock)
-            ],
+            personal_data=[personal_data],
         ),
         use_cases=use_cases,
         offers=offers,
         resales=resales,
+        holdings=personal_data,
     )

@@ -2,14 +2,14 @@
 
 import asyncio
 from collections import Counter
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 from unittest.mock import AsyncMock, Mock
 
 import pytest
 
-from client import Person, random_ip_header
+from client import random_ip_header
 from in_process.backend import Backend
 from services.contracts.errors import ConflictError, InvalidError, TooManyRequestsError
 from services.contracts.messages import UserDeleted
@@ -18,52 +18,7 @@ from services.kit.storage import revocations
 from services.ticketing.core.application import buyer_orders
 from services.ticketing.guest_checkout import domain as guest_buyers
 from ticketing.guest_checkout.buyer import Buyer, Link
-
-
-@dataclass
-class Shop:
-    backend: Backend
-    club: Person
-    event_id: str
-    paid: str
-    free: str
-
-    async def account(self, email: str, *, is_verified: bool = True) -> Person:
-        person = await self.backend.register()
-        claims = {"user_id": person.id, "email": email, "email_verified": is_verified}
-        return replace(person, access=self.backend._issuer.sign(person.id, ["member"], **claims))
-
-    async def claim(self, person: Person) -> int:
-        path = "/guest-checkout/claims"
-        response = await self.backend.ticketing("POST", path, headers=person.auth)
-        return int(response.json()["claimedCount"])
-
-    async def as_club(self, method: str, path: str, **options: Any) -> Any:
-        response = await self.backend.ticketing(method, path, headers=self.club.auth, **options)
-        assert response.is_success, response.text
-        return response.json() if response.content else None
-
-    async def stored(self, link: Link) -> Any:
-        return await self.backend.databases["ticketing"]["orders"].find_one({"_id": link.order_id})
-
-    async def count(self, service: str, collection: str, **query: Any) -> int:
-        await self.backend.drain()
-        return await self.backend.databases[service][collection].count_documents(query)
-
-
-@pytest.fixture(scope="module")
-async def club(backend: Backend) -> Person:
-    return await backend.register("organization")
-
-
-@pytest.fixture
-async def shop(backend: Backend, club: Person) -> Shop:
-    event_id = await backend.create_event(club)
-    await backend.drain()
-    paid = await backend.sell(club, event_id)
-    return Shop(
-        backend, club, event_id, paid, await backend.sell(club, event_id, type="F", price=0)
-    )
+from ticketing.guest_checkout.shop import Shop
 
 
 def wrong(body: dict[str, str]) -> dict[str, str]:

@@ -132,6 +132,7 @@ MEANINGS: Final = {
     "unknown-device": "No door device has this token. Pair the device again.",
     "transfer-closed": "The transfer has been accepted, withdrawn or has expired.",
     "transfer-limit": "The ticket has reached the maximum number of transfers or links.",
+    "transfer-pending": "The ticket has an open offer for another recipient. Withdraw it first.",
     "transfers-disabled": "The organizer has switched transfers off for this event.",
     "unknown-generation": "The ticket never had a code with this `generation`.",
     "unknown-short-code": "No ticket of the event has the typed short code.",

@@ -19,6 +19,7 @@ Change = Literal[
     "suspended",
     "reinstated",
     "returnable",
+    "claimed",
 ]
 
 

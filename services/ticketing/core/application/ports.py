@@ -5,11 +5,13 @@ from contextlib import AbstractContextManager
 from datetime import datetime
 from typing import Protocol
 
+from services.kit.erasure import PersonalData
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
 from services.kit.storage.ports import Replica
 from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.guest_links import GuestLink
 from services.ticketing.core.domain.money import PriceRange
 from services.ticketing.core.domain.orders import Checkout, Due, Order, Ticket, TicketStatus
 from services.ticketing.core.domain.refund_policies import RefundPolicy
@@ -406,4 +408,28 @@ class OfferTracker(Protocol):
         self, before: Order | None, after: Order, offer_type_ids: Collection[str]
     ) -> None:
         """Update the buyer's entries. `offer_type_ids` are the types whose offers were taken."""
+        ...
+
+
+class GuestIds(Protocol):
+    """Derives the keyed hashes and tokens of guest buyers. `guest_checkout` implements it."""
+
+    def mailbox_id(self, email: str) -> str:
+        """Return the ID by which the limits of an address are counted."""
+        ...
+
+    def link_token(self, link: GuestLink) -> str:
+        """Return the token that opens a link."""
+        ...
+
+    def link(self, token: str) -> tuple[str, int] | None:
+        """Return the ID and the generation in a link's token, or None for any other token."""
+        ...
+
+
+class GuestHoldings(PersonalData, Protocol):
+    """What a feature stores under the ID of a guest buyer's order or link."""
+
+    async def claim(self, guest_id: str, user_id: str) -> None:
+        """Move it to an account, in the caller's transaction."""
         ...

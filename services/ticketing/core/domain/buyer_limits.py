@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from msgspec.structs import replace
 
 from services.contracts.errors import ConflictError, TooManyRequestsError
+from services.contracts.guest_buyers import is_guest_buyer
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import HELD, MAX_TICKETS, SOLD, Order
 from services.ticketing.core.domain.ticket_types import TicketType
@@ -98,9 +99,16 @@ def with_same_mailbox(
     shared = [
         replace(other, user_id=order.user_id)
         for other in mailbox_orders
-        if other.id not in own_ids and (order.guest_buyer or other.guest_buyer)
+        if _is_received_by_guest(other, order)
+        or (other.id not in own_ids and (order.guest_buyer or other.guest_buyer))
     ]
     return [*own_orders, *shared]
+
+
+def _is_received_by_guest(part: Order, order: Order) -> bool:
+    """Return whether `part` has only tickets that a guest buyer received from another mailbox."""
+    is_foreign = part.mailbox_id != order.mailbox_id and part.user_id != order.user_id
+    return is_foreign and all(is_guest_buyer(ticket.holder_id or "") for ticket in part.tickets)
 
 
 def too_many_unpaid_error() -> ConflictError:

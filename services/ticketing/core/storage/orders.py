@@ -15,7 +15,7 @@ from pymongo import ASCENDING, DESCENDING, IndexModel
 from pymongo.errors import DuplicateKeyError
 
 from services.contracts.errors import ConflictError
-from services.contracts.guest_buyers import is_guest_buyer, order_id_of
+from services.contracts.guest_buyers import is_guest_buyer, order_id_of, recipient_id
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.runtime.batching import Batcher
@@ -28,6 +28,7 @@ from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.bookings import needs_booking
 from services.ticketing.core.domain.orders import SOLD, Checkout, Due, Order, Ticket
 from services.ticketing.core.domain.ticket_types import TicketType
+from services.ticketing.core.storage import guest_links
 
 COLLECTION = "orders"
 # One document per event. Transactions that check a buyer's limit write it, so that they conflict.
@@ -83,6 +84,7 @@ class MongoOrders:
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
         self._users = database[USERS_COLLECTION]
+        self._guest_links = database[guest_links.COLLECTION]
         self._limit_locks = database[LIMIT_LOCKS]
         self._get = mongo.SharedRead(self._get_each)
         self._unpaid = Batcher(self._find_unpaid_batch, max_size=MAX_BATCHED_CALLS)
@@ -284,7 +286,7 @@ class MongoOrders:
         reduced to those tickets. Such a partial order must not be stored.
 
         If `user_id` is a mailbox ID, the result has all orders with that `mailbox_id`, and the
-        tickets that the accounts of that mailbox have received.
+        tickets that the accounts and the guest buyers of that mailbox have received.
 
         Concurrent transactions that call this for the same event conflict, and one is retried.
         """
@@ -329,6 +331,9 @@ class MongoOrders:
                 orders[row["mailboxId"]].append(from_document(row, Order))
             users = self._users.find({"mailboxId": {"$in": mailbox_ids}}, session=mongo.session())
             mailboxes_by_user = {row["_id"]: row["mailboxId"] async for row in users}
+            of_event = {"mailboxId": {"$in": mailbox_ids}, "eventId": event_id}
+            async for row in self._guest_links.find(of_event, session=mongo.session()):
+                mailboxes_by_user[recipient_id(row["_id"])] = row["mailboxId"]
         holder_ids = user_ids | mailboxes_by_user.keys()
         # An `$or` of both queries could not have a hint, and might scan all orders of the event.
         received = {"tickets.holderId": {"$in": list(holder_ids)}, "eventId": event_id}

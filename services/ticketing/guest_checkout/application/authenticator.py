@@ -3,11 +3,12 @@
 from dataclasses import dataclass
 
 from services.contracts.errors import UnauthenticatedError
-from services.contracts.guest_buyers import recipient_id
+from services.contracts.guest_buyers import is_order, recipient_id
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.ticketing.core.application.ports import Orders
+from services.ticketing.core.storage.guest_links import MongoGuestLinks
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
 
 
@@ -16,10 +17,12 @@ class GuestAuthenticator:
     """Authenticates the callers of routes with `OPEN_TO_GUESTS` who have no account.
 
     A guest token proves an email address, and its user ID owns nothing. An order token proves no
-    address, and its user ID is the `buyer_id` of exactly one order.
+    address, and its user ID is the `buyer_id` of exactly one order. The token of a `GuestLink` is
+    the same for one received ticket or one place on a waiting list.
     """
 
     orders: Orders
+    guest_links: MongoGuestLinks
     secrets: GuestSecrets
     clock: Clock = utc_now
 
@@ -31,11 +34,20 @@ class GuestAuthenticator:
                 an account has claimed the order (``order-claimed``).
         """
         if link := self.secrets.link(token):
-            return await self._open_order(*link)
+            return await (self._open_order if is_order(link[0]) else self._open_guest_link)(*link)
         if not self.secrets.is_guest_token(token):
             return None
         email = self.secrets.confirmed_address(token, self.clock()).email
         return guest_identity(recipient_id("address"), email)
+
+    async def _open_guest_link(self, link_id: str, generation: int) -> Identity:
+        link = await self.guest_links.get(link_id)
+        if link is not None and not link.email:
+            raise UnauthenticatedError("the link now belongs to an account", code="order-claimed")
+        if link is None or link.generation != generation:
+            raise _revoked_error()
+        # The link to a waiting list entry must be enough to buy its offer before it expires.
+        return guest_identity(link.user_id, link.email if link_id.startswith("entry_") else "")
 
     async def _open_order(self, order_id: str, generation: int) -> Identity:
         order = await self.orders.get(order_id)

@@ -20,9 +20,10 @@ from services.kit.storage.revocations import Revocations
 from services.ticketing.checkout.application.checkout import CheckoutUseCases
 from services.ticketing.checkout.domain import Purchase
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import Events, Orders
+from services.ticketing.core.application.ports import Events, GuestHoldings, Orders
+from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import User
-from services.ticketing.core.domain.orders import SOLD, GuestBuyer, Order, purchase_ended_error
+from services.ticketing.core.domain.orders import GuestBuyer, Order, purchase_ended_error
 from services.ticketing.guest_checkout import domain
 from services.ticketing.guest_checkout.application.authenticator import guest_identity
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
@@ -49,6 +50,7 @@ class GuestBuyerUseCases:
     revoked_links: Revocations
     secrets: GuestSecrets
     transaction: Transaction
+    holdings: Sequence[GuestHoldings] = ()
     clock: Clock = utc_now
 
     def authenticate(self, guest_token: str) -> ConfirmedAddress:
@@ -143,10 +145,12 @@ class GuestBuyerUseCases:
             event_name=order.checkout.title,
             creator_id=event.creator_id if event else None,
         )
-        messages = [message] if order.has_tickets(*SOLD) else []
         changed = replace(domain.claimed(order, user_id), version=order.version + 1)
+        messages = [message] if holders.has_tickets(changed, user_id) else []
         await self.revoked_links.add(f"{order.id}:{order.guest_buyer.link_generation}")
         await self.order_writer.write(order, changed, *messages)
+        for holding in self.holdings:
+            await holding.claim(order.buyer_id, user_id)
         return True
 
     async def reapply_revocations(self, _: Restore, __: Report) -> None:

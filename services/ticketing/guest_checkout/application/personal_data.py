@@ -1,6 +1,7 @@
 """Erases the personal data of guest buyers, on request and after the event."""
 
 import asyncio
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 
@@ -12,7 +13,7 @@ from services.kit.storage.ports import Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
-from services.ticketing.core.application.ports import Events, Orders
+from services.ticketing.core.application.ports import Events, GuestHoldings, Orders
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.orders import Order, refunded
 from services.ticketing.guest_checkout import domain
@@ -29,6 +30,7 @@ class GuestBuyerData:
     guest_buyer_orders: MongoGuestBuyerOrders
     order_writer: OrderWriter
     payments: PaymentUseCases
+    holdings: Sequence[GuestHoldings]
     erasures: Revocations
     transaction: Transaction
     clock: Clock = utc_now
@@ -94,3 +96,5 @@ class GuestBuyerData:
     async def _write_anonymized(self, order: Order, changed: Order) -> None:
         anonymized = replace(domain.anonymized(changed), version=order.version + 1)
         await self.order_writer.write(order, anonymized)
+        for holding in self.holdings:
+            await holding.erase(order.buyer_id)

@@ -11,6 +11,7 @@ from services.contracts.errors import InvalidError, UnauthenticatedError
 from services.contracts.guest_buyers import ID_PREFIX
 from services.kit.http.cursors import Cursors
 from services.ticketing.core.domain.emails import mailbox
+from services.ticketing.core.domain.guest_links import GuestLink
 from services.ticketing.guest_checkout.domain import CODE_DIGITS, ConfirmedAddress
 
 GUEST_TOKEN = b"guest-token"
@@ -63,6 +64,10 @@ class GuestSecrets:
     def order_token(self, order_id: str, generation: int) -> str:
         """Return the secret in the link to one order, as ``<order ID>.<signed generation>``."""
         return f"{order_id}.{self._signer.encode(_order_scope(order_id), str(generation).encode())}"
+
+    def link_token(self, link: GuestLink) -> str:
+        """Return the secret in the link to a received ticket or a waiting list entry."""
+        return self.order_token(link.id, link.generation)
 
     def link(self, token: str) -> tuple[str, int] | None:
         """Return the ID and the generation in a link's token, or None if it is not such a token."""

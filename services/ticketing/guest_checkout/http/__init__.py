@@ -6,6 +6,7 @@ from services.kit.http.api_docs.openapi import Parameters
 from services.ticketing.guest_checkout.application.authenticator import GuestAuthenticator
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
+from services.ticketing.guest_checkout.application.links import GuestLinkUseCases
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
 from services.ticketing.guest_checkout.http.routes import (
     GuestCheckoutController,
@@ -24,4 +25,5 @@ class Dependencies(TypedDict):
     guest_authenticator: GuestAuthenticator
     guest_confirmations: GuestConfirmations
     guest_buyers: GuestBuyerUseCases
+    guest_links: GuestLinkUseCases
     guest_buyer_data: GuestBuyerData

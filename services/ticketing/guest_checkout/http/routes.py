@@ -35,11 +35,13 @@ from services.ticketing.core.http import schemas
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
+from services.ticketing.guest_checkout.application.links import GuestLinkUseCases
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
 from services.ticketing.guest_checkout.domain import ConfirmedAddress
 from services.ticketing.guest_checkout.http import schemas as views
 
 GuestBuyers = NamedDependency[GuestBuyerUseCases]
+GuestLinks = NamedDependency[GuestLinkUseCases]
 Confirmations = NamedDependency[GuestConfirmations]
 Address = NamedDependency[ConfirmedAddress]
 TOKEN_ERRORS = {401: ["invalid-guest-token"]}
@@ -153,6 +155,7 @@ class GuestCheckoutController(Controller):
         self,
         address: Address,
         guest_buyers: GuestBuyers,
+        guest_links: GuestLinks,
         limit: Number = None,
         cursor: FromQuery[str | None] = None,
     ) -> views.GuestOrderLinkPage:
@@ -171,7 +174,11 @@ class GuestCheckoutController(Controller):
 
         window = cursor_window(limit, cursor)
         orders = await guest_buyers.list_orders(address, window)
-        return views.GuestOrderLinkPage.of(page_from_lookahead(orders, window), view)
+        return views.GuestOrderLinkPage.of(
+            page_from_lookahead(orders, window),
+            view,
+            link_tokens=[] if cursor else await guest_links.tokens(address.email),
+        )
 
     @post(
         "/claims",
@@ -181,13 +188,18 @@ class GuestCheckoutController(Controller):
         summary="Claim guest orders",
         operation_id="claimGuestOrders",
     )
-    async def claim(self, caller: Caller, guest_buyers: GuestBuyers) -> views.OrderClaimView:
+    async def claim(
+        self, caller: Caller, guest_buyers: GuestBuyers, guest_links: GuestLinks
+    ) -> views.OrderClaimView:
         """Move up to 100 orders of the caller's verified email address to the caller's account.
 
+        Up to 100 received tickets and waiting list entries move too.
         Their links stop working. Orders that are waiting for a payment are left for a later
         request. An account whose address is not verified claims nothing.
         """
-        return views.OrderClaimView(await guest_buyers.claim(caller))
+        return views.OrderClaimView(
+            await guest_buyers.claim(caller) + await guest_links.claim(caller)
+        )
 
 
 class GuestDataController(Controller):
@@ -205,14 +217,20 @@ class GuestDataController(Controller):
         summary="Export a guest buyer's data",
         operation_id="exportGuestData",
     )
-    async def export(self, caller: Caller, guest_buyers: GuestBuyers) -> views.GuestDataView:
-        """Return the personal data that is stored with an order. Needs the order token."""
+    async def export(
+        self, caller: Caller, guest_buyers: GuestBuyers, guest_links: GuestLinks
+    ) -> views.GuestDataView:
+        """Return the personal data behind an order token, or behind the token of another link."""
+        records = await guest_links.export(caller.as_user())
+        if link := await guest_links.own_link(caller):
+            return views.GuestDataView(email=link.email, language=link.language, records=records)
         order = holders.as_seen_by_payer(await guest_buyers.own_order(caller))
         return views.GuestDataView(
             email=(order.guest_buyer or GuestBuyer()).email,
             language=order.checkout.language,
             promo_code=order.code.text if order.code else None,
             ref=order.ref,
+            records=records,
             order=schemas.order_view(OrderDetails(order, User()), viewer_id=None),
         )
 
@@ -226,23 +244,31 @@ class GuestDataController(Controller):
         self,
         caller: Caller,
         guest_buyers: GuestBuyers,
+        guest_links: GuestLinks,
         guest_buyer_data: NamedDependency[GuestBuyerData],
     ) -> None:
-        """Erase the email address and the attendee names of an order. Needs the order token.
+        """Erase the email address and the attendee names behind an order token or another link.
 
         The link stops working, and no more emails are sent. An unpaid order is cancelled, and
         unused free tickets go back on sale. Paid tickets that were downloaded stay valid.
         """
-        await guest_buyer_data.erase(await guest_buyers.own_order(caller))
+        if link := await guest_links.own_link(caller):
+            await guest_links.erase(link.id)
+        else:
+            await guest_buyer_data.erase(await guest_buyers.own_order(caller))
 
 
 @get(contract.CONTACT_PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)
 async def guest_buyer_contact(
-    request: AnyRequest, order_id: FromPath[str], caller: Caller, guest_buyers: GuestBuyers
+    request: AnyRequest,
+    order_id: FromPath[str],
+    caller: Caller,
+    guest_buyers: GuestBuyers,
+    guest_links: GuestLinks,
 ) -> GuestBuyerContact | None:
-    """Return the recipient of the emails about a guest buyer's order."""
+    """Return the recipient of the emails about a guest buyer's order or other link."""
     check_service(request, caller)
-    return await guest_buyers.contact(order_id)
+    return await (guest_buyers if contract.is_order(order_id) else guest_links).contact(order_id)
 
 
 @get(contract.CODE_EMAIL_PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)

@@ -1,6 +1,7 @@
 """Request and response schemas for guest buyers."""
 
-from typing import Annotated
+from collections.abc import Mapping
+from typing import Annotated, Any
 
 from msgspec import Meta
 
@@ -82,16 +83,24 @@ class GuestOrderLinkPage(CursorPage[GuestOrderLinkView], frozen=True, kw_only=Tr
     """A page of a guest buyer's orders."""
 
     items: Annotated[list[GuestOrderLinkView], about("The orders on this page.")]
+    link_tokens: Annotated[
+        list[str], about("Tokens of received tickets and waiting list entries, on the first page.")
+    ]
 
 
 class GuestDataView(View, frozen=True, kw_only=True):
-    """The personal data that is stored with a guest buyer's order."""
+    """The personal data that is stored with a guest buyer's order or other link."""
 
     email: Annotated[str, about("Email address of the buyer.")]
     language: Annotated[str, about("Language of the emails and the tickets.")]
     promo_code: Annotated[str | None, about("Promo code that the order was placed with.")] = None
     ref: Annotated[str | None, about("The `ref` of the link that the buyer followed.")] = None
-    order: Annotated[OrderView, about("The order, with its attendee names and check-in times.")]
+    order: Annotated[
+        OrderView | None, about("The order, with its attendee names and check-in times.")
+    ] = None
+    records: Annotated[
+        list[Mapping[str, Any]], about("The transfers, received tickets and waiting list entries.")
+    ]
 
 
 class OrderClaimView(View, frozen=True):

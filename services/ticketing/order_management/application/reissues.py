@@ -7,6 +7,7 @@ from msgspec.structs import replace
 from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, NotFoundError
+from services.contracts.guest_buyers import is_guest_buyer, order_id_of
 from services.contracts.messages import DELETED_USER_ID, Message, OrderTicketReissued
 from services.kit import audit
 from services.kit.identity.verifier import Identity
@@ -21,6 +22,7 @@ from services.ticketing.core.domain.emails import DAILY_LIMIT, check_daily_limit
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Ticket
 from services.ticketing.core.domain.ticket_codes import MAX_GENERATION
+from services.ticketing.core.storage.guest_links import MongoGuestLinks
 from services.ticketing.tickets.domain import is_valid
 from services.ticketing.transfers.storage import MongoTicketTransfers
 
@@ -37,6 +39,7 @@ class ReissueUseCases:
     transfers: MongoTicketTransfers
     record_revocation: Callable[[str, int], Awaitable[None]]
     revoked_links: Revocations
+    guest_links: MongoGuestLinks
     outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
@@ -90,6 +93,8 @@ class ReissueUseCases:
             message = await holder_updated(
                 self.orders, changed, ticket_id, ticket.holder_id, "reissued"
             )
+            if is_guest_buyer(ticket.holder_id):
+                await self.guest_links.revoke(order_id_of(ticket.holder_id))
         elif (buyer := order.guest_buyer) is not None:
             # A leaked link would show the new code. The email with that code has the new link.
             await self.revoked_links.add(f"{order.id}:{buyer.link_generation}")

@@ -3,18 +3,47 @@
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 
+from msgspec.structs import replace
+
+from services.contracts.guest_buyers import is_order, order_id_of
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased
+from services.kit.http.paging import Window
 from services.kit.runtime.clock import instant_text
+from services.ticketing.core.application.order_writer import OrderWriter
+from services.ticketing.core.application.ports import Events, Orders
+from services.ticketing.core.domain.events import Event
+from services.ticketing.transfers.application.transfers import change_holder
 from services.ticketing.transfers.storage import MongoReceivedTickets, MongoTicketTransfers
 
 
 @dataclass(frozen=True, kw_only=True)
 class TransferData:
-    """Exports and erases a user's transfers and received tickets."""
+    """Exports, erases and claims a user's transfers and received tickets."""
 
     transfers: MongoTicketTransfers
     received_tickets: MongoReceivedTickets
+    events: Events
+    orders: Orders
+    order_writer: OrderWriter
+
+    async def claim(self, guest_id: str, user_id: str) -> None:
+        """Move a guest buyer's transfers and received ticket to an account. The code stays."""
+        await self.transfers.replace_user(guest_id, user_id)
+        if is_order(order_id_of(guest_id)):
+            return
+        held, _ = await self.orders.tickets(guest_id, None, Window(1, 0))
+        for listed, ticket in held:
+            # The list was read outside the transaction.
+            order = await self.orders.get(listed.id) or listed
+            if order.ticket(ticket.id).holder_id != guest_id:
+                continue
+            holder_id = None if user_id == order.user_id else user_id
+            claimed = replace(order.ticket(ticket.id), holder_id=holder_id)
+            event = await self.events.get(order.event_id) or Event()
+            await change_holder(
+                self.orders, self.order_writer, order, claimed, event.creator_id, "claimed"
+            )
 
     async def erase(self, user_id: str) -> Erased:
         """Remove a user from transfers and received tickets. No ticket returns to its payer."""

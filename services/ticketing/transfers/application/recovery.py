@@ -5,6 +5,7 @@ from functools import partial
 
 from msgspec.structs import replace
 
+from services.contracts.guest_buyers import is_guest_buyer, order_id_of
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.restore_hooks import Finding, Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
@@ -12,6 +13,7 @@ from services.kit.storage.ports import Replica, Transaction
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Events, Orders
 from services.ticketing.core.domain.events import Event, User
+from services.ticketing.core.storage.guest_links import MongoGuestLinks
 from services.ticketing.transfers.application.transfers import change_holder
 from services.ticketing.transfers.storage import MongoTicketTransfers, MongoTransferLog
 
@@ -26,6 +28,7 @@ class TransferRecovery:
     order_writer: OrderWriter
     transfers: MongoTicketTransfers
     transfer_log: MongoTransferLog
+    guest_links: MongoGuestLinks
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -50,6 +53,8 @@ class TransferRecovery:
         order = await self.orders.find_by_ticket(ticket_id)
         if order is None or order.ticket(ticket_id).transfer_count >= count:
             return False
+        if is_guest_buyer(recipient_id):
+            await self.guest_links.keep(order_id_of(recipient_id))
         recipient = await self.users.get(recipient_id) or User()
         is_payer = recipient_id == order.buyer_id and recipient_id != DELETED_USER_ID
         received = replace(

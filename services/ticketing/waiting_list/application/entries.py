@@ -8,17 +8,22 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Final, NamedTuple
 
+from msgspec.structs import replace
+
 from services.contracts.errors import ConflictError, NotFoundError, RefusedError
+from services.contracts.guest_buyers import is_guest_buyer, order_id_of
 from services.kit import audit
 from services.kit.http.paging import Page, Window, page_from_lookahead, page_from_total
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.core.application.event_replica import get_event
-from services.ticketing.core.application.ports import Events, Orders, TicketTypes
-from services.ticketing.core.domain import buyer_limits
+from services.ticketing.core.application.ports import Events, GuestIds, Orders, TicketTypes
+from services.ticketing.core.domain import buyer_limits, emails
 from services.ticketing.core.domain.events import Event, User, check_sales_allowed, is_visible
+from services.ticketing.core.domain.guest_links import GuestLink
 from services.ticketing.core.domain.ticket_types import MAX_TYPES, TicketType
+from services.ticketing.core.storage.guest_links import MongoGuestLinks
 from services.ticketing.waiting_list.application.entry_writer import EntryWriter
 from services.ticketing.waiting_list.domain.entries import (
     ACTIVE,
@@ -40,10 +45,15 @@ MAX_CONCURRENT_JOINS: Final = 8
 
 
 class OwnEntry(NamedTuple):
-    """An entry with its place in the list. `position` is None unless the entry is waiting."""
+    """An entry with its place in the list. `position` is None unless the entry is waiting.
+
+    A guest buyer also gets their `email`, and the `link_token` that opens the entry.
+    """
 
     entry: Entry
     position: int | None
+    email: str | None = None
+    link_token: str | None = None
 
 
 class Overview(NamedTuple):
@@ -75,12 +85,16 @@ class WaitingListUseCases:
     transaction: Transaction
     join_transaction: Transaction
     require_verified_email: bool
+    guest_links: MongoGuestLinks
+    guest_ids: GuestIds
     clock: Clock = utc_now
     _slots: asyncio.Semaphore = field(
         default_factory=lambda: asyncio.Semaphore(MAX_CONCURRENT_JOINS)
     )
 
-    async def join(self, caller: Identity, type_id: str, quantity: int) -> OwnEntry:
+    async def join(
+        self, caller: Identity, type_id: str, quantity: int, language: str = "en"
+    ) -> OwnEntry:
         """Add the caller to a ticket type's list. Repeating the request returns the same entry.
 
         Raises:
@@ -93,18 +107,30 @@ class WaitingListUseCases:
                 or the database is overloaded.
         """
         user_id = caller.as_user()
-        if self.require_verified_email:
+        if self.require_verified_email or is_guest_buyer(user_id):
             caller.check_verified_email()
+        link = None
+        if is_guest_buyer(user_id):
+            # The checkout finds an offer by the ID under which the buyer orders.
+            user_id = self.guest_ids.mailbox_id(caller.email)
+            link = GuestLink(
+                id=f"entry_{uuid.uuid4()}",
+                event_id="",
+                email=caller.email,
+                language=emails.valid_language(language),
+            )
         async with self._slots:
-            return await self._join(user_id, type_id, quantity)
+            return await self._join(user_id, type_id, quantity, link)
 
-    async def _join(self, user_id: str, type_id: str, quantity: int) -> OwnEntry:
+    async def _join(
+        self, user_id: str, type_id: str, quantity: int, link: GuestLink | None
+    ) -> OwnEntry:
         ticket_type, event = await self._get_visible(type_id, user_id)
         check_sales_allowed(ticket_type.event_id, event, self.restrictions.active)
         check_joinable(ticket_type, event, quantity, self.clock())
         if await self.users.is_deleted(user_id):
             raise NotFoundError("no such user")
-        add = partial(self._add, user_id, ticket_type, event, quantity)
+        add = partial(self._add, user_id, ticket_type, event, quantity, link)
         with self.orders.prefetching(user_id, ticket_type.event_id):
             result = await self.join_transaction(add)
         if isinstance(result, RefusedError):
@@ -123,15 +149,18 @@ class WaitingListUseCases:
         raise NotFoundError("no such ticket type")
 
     async def _add(
-        self, user_id: str, ticket_type: TicketType, event: Event, quantity: int
+        self,
+        user_id: str,
+        ticket_type: TicketType,
+        event: Event,
+        quantity: int,
+        link: GuestLink | None,
     ) -> Entry | RefusedError:
         """Store a new entry. An error is returned, because raising it would abort the group."""
         own_entries = await self.entries.list_by_user(user_id, ticket_type.event_id, OWN_ENTRIES)
         active = {entry.type_id: entry for entry in own_entries if entry.state in ACTIVE}
         if existing := active.get(ticket_type.id):
-            message = f"quantity: you already wait for {existing.wanted}: leave the list first"
-            conflict = ConflictError(message, code="already-waiting", field="quantity")
-            return existing if existing.wanted == quantity else conflict
+            return await self._repeat(existing, quantity, link)
         current = await self.ticket_types.current(ticket_type.id)
         if current is not None and current.available:
             return ConflictError("tickets of this type can be bought now", code="not-sold-out")
@@ -149,7 +178,7 @@ class WaitingListUseCases:
         if daily_limit := find_daily_limit(own_entries, self.clock()):
             return daily_limit
         entry = Entry(
-            id=f"entry_{uuid.uuid4()}",
+            id=link.id if link else f"entry_{uuid.uuid4()}",
             event_id=ticket_type.event_id,
             type_id=ticket_type.id,
             user_id=user_id,
@@ -159,9 +188,24 @@ class WaitingListUseCases:
             joined_at=self.clock(),
             type_name=ticket_type.name,
             event_title=event.title,
+            guest_id=link.user_id if link else None,
         )
+        if link:
+            await self.guest_links.insert(replace(link, event_id=entry.event_id))
         await self.entry_writer.add(entry)
         return entry
+
+    async def _repeat(
+        self, existing: Entry, quantity: int, link: GuestLink | None
+    ) -> Entry | ConflictError:
+        """Return the active entry if the same user asks for the same quantity again."""
+        if link and (await self._link_of(existing) or link).email != link.email:
+            message = "email: a similar address is already on this list"
+            return ConflictError(message, code="already-waiting", field="email")
+        if existing.wanted != quantity:
+            message = f"quantity: you already wait for {existing.wanted}: leave the list first"
+            return ConflictError(message, code="already-waiting", field="quantity")
+        return existing
 
     async def _find_excess(
         self, ticket_type: TicketType, event: Event, counts: Counter[str]
@@ -227,7 +271,13 @@ class WaitingListUseCases:
         return page_from_lookahead([await self._with_position(item) for item in entries], window)
 
     async def _with_position(self, entry: Entry) -> OwnEntry:
-        return OwnEntry(entry, await self.entries.position(entry) if entry.waiting else None)
+        position = await self.entries.position(entry) if entry.waiting else None
+        if link := await self._link_of(entry):
+            return OwnEntry(entry, position, link.email, self.guest_ids.link_token(link))
+        return OwnEntry(entry, position)
+
+    async def _link_of(self, entry: Entry) -> GuestLink | None:
+        return await self.guest_links.get(order_id_of(entry.guest_id)) if entry.guest_id else None
 
     async def overview(self, caller: Identity, event_id: str, window: Window) -> Overview:
         """Return an event's active entries in order of joining, with the totals by ticket type.

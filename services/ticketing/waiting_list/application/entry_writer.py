@@ -66,7 +66,7 @@ class EntryWriter:
         expires_at = entry.offer_expires_at if outcome == "offered" else None
         message = WaitingListEntryUpdated(
             entry_id=entry.id,
-            user_id=entry.user_id,
+            user_id=entry.guest_id or entry.user_id,
             event_id=entry.event_id,
             event_name=entry.event_title,
             ticket_type_id=entry.type_id,

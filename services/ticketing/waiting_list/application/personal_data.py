@@ -3,11 +3,14 @@
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 
+from msgspec.structs import replace
+
 from services.contracts.personal_data import ExportLine, Item, Section
 from services.kit.erasure import Erased
 from services.kit.http.paging import Window
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import Clock, instant_text, utc_now
+from services.ticketing.core.domain.ticket_types import MAX_TYPES
 from services.ticketing.waiting_list.application.entry_writer import EntryWriter
 from services.ticketing.waiting_list.domain.entries import ACTIVE
 from services.ticketing.waiting_list.storage import MongoWaitingList
@@ -20,6 +23,21 @@ class WaitingListData:
     entries: MongoWaitingList
     entry_writer: EntryWriter
     clock: Clock = utc_now
+
+    async def claim(self, guest_id: str, user_id: str) -> None:
+        """Move a guest buyer's entries to an account. An offer is withdrawn and then made again."""
+        for entry in await self.entries.list_by_user(guest_id, None, Window(MAX_TYPES, 0)):
+            moved = entry
+            if entry.state in ACTIVE:
+                own = await self.entries.find_active(user_id, entry.type_id)
+                # The account can have only one place on a list, and keeps the better one.
+                if own and own.state == "waiting" and entry.number < own.number:
+                    await self.entry_writer.write(own, own.ended("left", self.clock()))
+                    own = None
+                moved = entry.ended("left", self.clock()) if own else entry.requeued()
+                await self.entry_writer.write(entry, moved)
+            await self.entries.save(replace(moved, user_id=user_id, guest_id=None))
+        self.entries.wake_after_commit()
 
     async def erase(self, user_id: str) -> Erased:
         """Release a user's offers and delete their entries, within the write budget."""

@@ -41,6 +41,8 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     """A user's request for tickets of one type. Each change increments `version`.
 
     Args:
+        user_id: the account, or the mailbox ID under which a guest buyer orders.
+        guest_id: the user ID of a guest buyer's link. Only that link gives access to the entry.
         quantity: the number of tickets that the user waits for, or that the offer contains.
         party_size: the number that the user waits for. It is set only if the offer has fewer.
         declined: the size of the last smaller offer that the user did not take.
@@ -71,6 +73,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     party_size: int | None = None
     declined: int = 0
     is_copy: bool = False
+    guest_id: str | None = None
     version: int = 1
 
     @property
@@ -123,6 +126,7 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
             type_name=ticket_type.name,
             event_title=self.event_title,
             is_copy=True,
+            guest_id=self.guest_id,
         )
 
     def after_failed_checkout(self) -> "Entry":
