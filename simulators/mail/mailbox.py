@@ -1,5 +1,6 @@
 """Storage of the mail catcher. Received emails are saved as files and never forwarded."""
 
+import base64
 import email
 import email.policy
 import functools
@@ -27,6 +28,7 @@ class Mail(msgspec.Struct, frozen=True):
     subject: str
     text: str
     html: str
+    reply_to: str = ""
     attachments: tuple[str, ...] = ()
 
 
@@ -60,6 +62,22 @@ class Mailbox:
         """Return the email with this ID, or None."""
         return next((mail for mail in self._all() if mail.id == mail_id), None)
 
+    def html_with_images(self, mail: Mail) -> str:
+        """Return an email's HTML with its inline images as `data:` URLs."""
+        html = mail.html
+        for part in _parse(self._folder / f"{mail.id}.eml").walk():
+            if part.get_content_maintype() == "image" and part["Content-ID"]:
+                content = base64.b64encode(part.get_content()).decode()
+                url = f"data:{part.get_content_type()};base64,{content}"
+                html = html.replace(f'"cid:{part["Content-ID"].strip("<>")}"', f'"{url}"')
+        return html
+
+    def attachment(self, mail: Mail, index: int) -> bytes:
+        """Return the content of the attachment with this index in `mail.attachments`."""
+        parts = list(_parse(self._folder / f"{mail.id}.eml").iter_attachments())
+        content = parts[index].get_payload(decode=True)
+        return content if isinstance(content, bytes) else b""
+
     def _all(self) -> Iterator[Mail]:
         for path in sorted(self._folder.glob("*.eml"), reverse=True):
             # `add` may have deleted the oldest files since they were listed.
@@ -84,17 +102,22 @@ class _Catcher:
 @functools.lru_cache(maxsize=MAX_MAILS)
 def _read(path: Path) -> Mail:
     """Parse an email file. Cached, because files never change and parsing all takes seconds."""
-    message = email.message_from_bytes(path.read_bytes(), policy=email.policy.default)
+    message = _parse(path)
     return Mail(
         id=path.stem,
         received=time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(int(path.stem[:20]) / 1e9)),
         sender=str(message.get("From", "")),
         to=str(message.get("To", "")),
         subject=str(message.get("Subject", "")),
+        reply_to=str(message.get("Reply-To", "")),
         text=_body(message, "plain"),
         html=_body(message, "html"),
         attachments=tuple(part.get_filename("") for part in message.iter_attachments()),
     )
+
+
+def _parse(path: Path) -> EmailMessage:
+    return email.message_from_bytes(path.read_bytes(), policy=email.policy.default)
 
 
 def _body(message: EmailMessage, kind: str) -> str:

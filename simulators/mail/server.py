@@ -5,6 +5,7 @@ import re
 from collections.abc import Sequence
 from html import escape
 from typing import Any
+from urllib.parse import quote
 
 from granian.constants import Interfaces
 from granian.server.embed import Server
@@ -20,6 +21,12 @@ from simulators.mail.mailbox import MAX_MAILS, Mail, Mailbox
 
 READ_METHODS = (HttpMethod.GET, HttpMethod.HEAD)
 HEADERS = [(b"x-content-type-options", b"nosniff"), (b"cache-control", b"no-store")]
+# The catcher accepts any email, so its HTML runs no script, loads nothing and has no origin.
+SANDBOX = "allow-popups allow-popups-to-escape-sandbox"
+HTML_POLICY = (
+    f"sandbox {SANDBOX}; default-src 'none'; img-src data:; style-src 'unsafe-inline'; "
+    "form-action 'none'; base-uri 'none'; frame-ancestors 'self'"
+)
 _LINK = re.compile(r"https?://[^\s<>\"]+")
 
 
@@ -40,14 +47,23 @@ def mail_list(mails: list[Mail]) -> str:
 
 
 def mail_page(mail: Mail) -> str:
-    """Render an email's plain text with clickable links. Its HTML body is never rendered."""
+    """Render an email's headers, attachments, sandboxed HTML and plain text."""
     text = _LINK.sub(lambda match: f"<a href='{match[0]}'>{match[0]}</a>", escape(mail.text))
-    attachments = "".join(f"<p>Attachment: {escape(name)}</p>" for name in mail.attachments)
+    reply_to = f"<p>Replies go to {escape(mail.reply_to)}</p>" if mail.reply_to else ""
+    attachments = "".join(
+        f"<p>Attachment: <a href='/{mail.id}/attachments/{index}'>{escape(name)}</a></p>"
+        for index, name in enumerate(mail.attachments)
+    )
+    frame = (
+        f"<h2>HTML</h2><p><a href='/{mail.id}/html'>Open as a full page</a></p>"
+        f"<iframe class=mail title='HTML body' sandbox='{SANDBOX}' src='/{mail.id}/html'></iframe>"
+    )
     return page(
         mail.subject,
         f"<header><p><a href='/'>Back to inbox</a></p><h1>{escape(mail.subject)}</h1>"
-        f"<p>From {escape(mail.sender)} to {escape(mail.to)}, {mail.received}</p></header>"
-        f"<pre>{text}</pre>{attachments}",
+        f"<p>From {escape(mail.sender)} to {escape(mail.to)}, {mail.received}</p>"
+        f"{reply_to}{attachments}</header>"
+        f"{frame if mail.html else ''}<h2>Plain text</h2><pre>{text}</pre>",
     )
 
 
@@ -75,18 +91,43 @@ def build(mailbox: Mailbox, extra_routes: Sequence[HTTPRouteHandler] = ()) -> Li
         sync_to_thread=True,
     )
     def show_mail(mail_id: FromPath[str]) -> str:
-        mail = mailbox.get(mail_id)
-        if mail is None:
-            raise NotFoundException("no such mail")
-        return mail_page(mail)
+        return mail_page(_find(mailbox, mail_id))
+
+    @route("/mail/{mail_id:str}/html", http_method=READ_METHODS, sync_to_thread=True)
+    def show_html(mail_id: FromPath[str]) -> Response[str]:
+        # Links open in a new tab, because the web app cannot run inside the sandbox.
+        html = mailbox.html_with_images(_find(mailbox, mail_id)) + "<base target=_blank>"
+        headers = {"Content-Security-Policy": HTML_POLICY, "Referrer-Policy": "no-referrer"}
+        return Response(html, media_type=MediaType.HTML, headers=headers)
+
+    @route(
+        "/mail/{mail_id:str}/attachments/{index:int}", http_method=READ_METHODS, sync_to_thread=True
+    )
+    def download(mail_id: FromPath[str], index: FromPath[int]) -> Response[bytes]:
+        mail = _find(mailbox, mail_id)
+        if not 0 <= index < len(mail.attachments):
+            raise NotFoundException("no such attachment")
+        disposition = f"attachment; filename*=UTF-8''{quote(mail.attachments[index], safe='')}"
+        return Response(
+            mailbox.attachment(mail, index),
+            media_type="application/octet-stream",
+            headers={"Content-Disposition": disposition},
+        )
 
     return Litestar(
-        [health, mails, mails_as_data, show_mail, *extra_routes],
+        [health, mails, mails_as_data, show_mail, show_html, download, *extra_routes],
         before_send=[_add_security_headers],
         exception_handlers={NotFoundException: _no_such_page},
         openapi_config=None,
         logging_config=None,
     )
+
+
+def _find(mailbox: Mailbox, mail_id: str) -> Mail:
+    mail = mailbox.get(mail_id)
+    if mail is None:
+        raise NotFoundException("no such mail")
+    return mail
 
 
 def _no_such_page(_: Request[Any, Any, Any], error: NotFoundException) -> Response[str]:

@@ -1,6 +1,7 @@
 """The pages of the developer portal and the mail catcher."""
 
 import email
+from email.message import EmailMessage
 from pathlib import Path
 from unittest.mock import DEFAULT, Mock
 
@@ -92,3 +93,25 @@ def test_sale_health_page_shows_alerts_and_graphs() -> None:
     )
     for fragment in ("amber", "responding slowly", "a &lt; b", "now 4, max 4", "/dev/x", ":9090/"):
         assert fragment in text
+
+
+def test_mail_catcher_sandboxes_html_and_offers_attachments_as_downloads(tmp_path: Path) -> None:
+    message = EmailMessage()
+    message.set_content("Text")
+    message.add_alternative("<script>steal()</script>", subtype="html")
+    message.add_attachment(b"<script>", "text", "html", filename="<b>.html")
+    mailbox = Mailbox(tmp_path)
+    mailbox.add(message.as_bytes())
+    path = f"/mail/{mailbox.newest()[0].id}"
+    with TestClient(server.build(mailbox, "localhost:8080", [])) as client:
+        page = client.get(path).text
+        html = client.get(f"{path}/html")
+        attachment = client.get(f"{path}/attachments/0")
+        assert client.get(f"{path}/attachments/1").status_code == 404
+    assert ("<script>" in page, "<b>" in page, "<iframe" in page) == (False, False, True)
+    sandbox, sources, *_ = html.headers["content-security-policy"].split("; ")
+    assert sandbox == "sandbox allow-popups allow-popups-to-escape-sandbox"
+    assert sources == "default-src 'none'"
+    assert attachment.content == b"<script>"
+    assert attachment.headers["content-type"] == "application/octet-stream"
+    assert attachment.headers["content-disposition"].startswith("attachment")
