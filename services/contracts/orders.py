@@ -10,6 +10,10 @@ HAS_CHECK_INS_PATH = "/internal/events/{event_id}/has-check-ins"
 TICKETS_PDF_PATH = "/internal/orders/{order_id}/pdf"
 # Responds with one ticket as a PDF, or with 404 unless it is valid and the user holds it.
 HELD_TICKET_PDF_PATH = "/internal/users/{user_id}/tickets/{ticket_id}/pdf"
+# These respond with the `EmailedTickets` of the two PDFs above, or with null if there are none. The
+# query parameter `language` selects the language of the texts.
+EMAILED_TICKETS_PATH = "/internal/orders/{order_id}/email"
+EMAILED_HELD_TICKET_PATH = "/internal/users/{user_id}/tickets/{ticket_id}/email"
 # Responds with a `GuestRecipient`, or with null if the order has none or it has been erased.
 GUEST_RECIPIENT_PATH = "/internal/orders/{order_id}/recipient"
 
@@ -20,3 +24,41 @@ class GuestRecipient(msgspec.Struct, frozen=True, rename="camel"):
     email: str
     language: str
     organizer_name: str
+
+
+class EmailedTicket(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """A ticket as an email shows it.
+
+    Args:
+        qr_code: a PNG image. Only the first tickets of a large order have one.
+        void_notice: why the ticket is not valid. Such a ticket has no codes.
+    """
+
+    attendee_name: str
+    type_name: str
+    gate_name: str = ""
+    short_code: str = ""
+    qr_code: bytes | None = None
+    void_notice: str = ""
+
+
+class EmailedTickets(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """One holder's tickets for an event, with translated and formatted texts.
+
+    Args:
+        start: the event's start in the venue's time zone.
+        total: the order's total. It is empty unless the holder placed the order.
+        payment_notice: set if the payment was simulated.
+        flyer: a JPEG or PNG image.
+        reply_to: the organizer's published email address, if there is one.
+    """
+
+    title: str
+    start: str
+    venue: str
+    entry_rule: str
+    items: list[EmailedTicket]
+    total: str = ""
+    payment_notice: str = ""
+    flyer: bytes | None = None
+    reply_to: str = ""

@@ -193,6 +193,9 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         transfers=transfers.repository,
         revoked_codes=tickets.revoked_codes,
         revoked_links=guest_checkout.revoked_links,
+        tickets=tickets.use_cases,
+        flyers=tickets.flyers,
+        sellers=accounting.sellers,
     )
     consistency = consistency_wiring.build(
         core,

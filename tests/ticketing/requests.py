@@ -120,6 +120,7 @@ async def _refund_all(scene: Scene, _: RouteCase) -> Call:
 @request("ticketing POST /orders/{order_id}/refund/retry")
 @request("ticketing POST /orders/{order_id}/resend")
 @request("ticketing GET /internal/orders/{order_id}/pdf")
+@request("ticketing GET /internal/orders/{order_id}/email")
 @request("ticketing GET /internal/orders/{order_id}/recipient")
 @request("ticketing GET /admin/orders/{order_id}")
 @request("ticketing GET /admin/orders/{order_id}/timeline")
@@ -172,6 +173,7 @@ async def _offered_ticket(scene: Scene, *, fresh: bool) -> dict[str, str]:
 @request("ticketing POST /tickets/{ticket_id}/transfer")
 @request("ticketing DELETE /transfers/{transfer_id}")
 @request("ticketing GET /internal/users/{user_id}/tickets/{ticket_id}/pdf")
+@request("ticketing GET /internal/users/{user_id}/tickets/{ticket_id}/email")
 async def _transfer_request(scene: Scene, route_case: RouteCase) -> Call:
     is_withdrawn = route_case.allowed and route_case.path.startswith("/transfers/")
     transfer = await _offered_ticket(scene, fresh=is_withdrawn)

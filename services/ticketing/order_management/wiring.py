@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 
 from services.kit.storage.revocations import Revocations
+from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.order_management.application.messages import OrganizerMessageUseCases
@@ -10,9 +11,12 @@ from services.ticketing.order_management.application.personal_data import Messag
 from services.ticketing.order_management.application.reissues import ReissueUseCases
 from services.ticketing.order_management.application.resends import ResendUseCases
 from services.ticketing.order_management.application.search import OrganizerOrderUseCases
+from services.ticketing.order_management.application.ticket_emails import TicketEmails
 from services.ticketing.order_management.http import Dependencies
 from services.ticketing.order_management.storage.messages import INDEXES, MongoOrganizerMessages
 from services.ticketing.order_management.storage.search import MongoOrganizerOrders
+from services.ticketing.tickets.application import TicketUseCases
+from services.ticketing.tickets.gateways.flyers import HttpFlyers
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
 from services.ticketing.transfers.storage import MongoTicketTransfers
 
@@ -31,6 +35,9 @@ def build(
     transfers: MongoTicketTransfers,
     revoked_codes: RevokedTicketCodes,
     revoked_links: Revocations,
+    tickets: TicketUseCases,
+    flyers: HttpFlyers,
+    sellers: MongoSellers,
 ) -> OrderManagement:
     """Build the use cases with which organizers look up orders and contact their buyers."""
     messages = MongoOrganizerMessages(core.database)
@@ -58,6 +65,14 @@ def build(
             guest_links=core.guest_links,
             outbox=core.outbox,
             transaction=core.transaction,
+            clock=core.clock,
+        ),
+        ticket_emails=TicketEmails(
+            tickets=tickets,
+            sellers=sellers,
+            flyers=flyers,
+            restrictions=core.restrictions,
+            is_simulated=core.settings.is_simulated,
             clock=core.clock,
         ),
         messages=OrganizerMessageUseCases(

@@ -238,7 +238,7 @@ class TicketUseCases:
             raise NotFoundError("Wallet passes are not enabled: download the PDF")
         if not await self._scannable([(order, ticket)]):
             raise ConflictError("ticketId: expected a valid ticket")
-        (printable,), language = await self._print_data([(order, ticket)])
+        (printable,), language = await self.print_data([(order, ticket)])
         return await self.wallet.package(printable, language)
 
     async def order_pdf(self, caller: Identity, order_id: str) -> bytes:
@@ -256,11 +256,18 @@ class TicketUseCases:
         return await self._pdf([(order, ticket) for ticket in tickets])
 
     async def held_ticket_pdf(self, user_id: str, ticket_id: str) -> bytes:
-        """Return one ticket as a PDF, for an email to its holder.
+        """Return `held_ticket` as a PDF, for an email to its holder.
+
+        Raises:
+            TooManyRequestsError: the PDF renderer is busy.
+        """
+        return await self._pdf([await self.held_ticket(user_id, ticket_id)])
+
+    async def held_ticket(self, user_id: str, ticket_id: str) -> tuple[Order, Ticket]:
+        """Return a sold ticket that a user holds, and its order.
 
         Raises:
             NotFoundError: the ticket is unknown or not valid, or the user no longer holds it.
-            TooManyRequestsError: the PDF renderer is busy.
         """
         order = await self.orders.find_by_ticket(ticket_id)
         if order is None:
@@ -268,14 +275,21 @@ class TicketUseCases:
         ticket = order.ticket(ticket_id)
         if order.holder_of(ticket) != user_id or ticket.status not in SOLD:
             raise NotFoundError("no such ticket")
-        return await self._pdf([(order, ticket)])
+        return order, ticket
 
     async def confirmation_pdf(self, order_id: str) -> bytes:
-        """Return the valid tickets of an order as a PDF, for the confirmation email.
+        """Return `kept_tickets` as a PDF, for the confirmation email.
+
+        Raises:
+            TooManyRequestsError: the PDF renderer is busy.
+        """
+        return await self._pdf(await self.kept_tickets(order_id))
+
+    async def kept_tickets(self, order_id: str) -> list[tuple[Order, Ticket]]:
+        """Return the sold tickets that an order's buyer still holds.
 
         Raises:
             NotFoundError: the order is unknown, or all its tickets were refunded or transferred.
-            TooManyRequestsError: the PDF renderer is busy.
         """
         order = await self.orders.get(order_id)
         if order is None:
@@ -284,7 +298,7 @@ class TicketUseCases:
         valid = [(order, ticket) for ticket in tickets if ticket.status in SOLD]
         if not valid:
             raise NotFoundError("no valid tickets")
-        return await self._pdf(valid)
+        return valid
 
     async def event_pdf(self, caller: Identity, user_id: str, event_id: str) -> bytes:
         """Return a user's tickets for an event that can still be scanned, as a PDF.
@@ -305,9 +319,9 @@ class TicketUseCases:
         return await self._pdf(scannable)
 
     async def _pdf(self, tickets: Sequence[tuple[Order, Ticket]]) -> bytes:
-        return await self.printer.pdf(*await self._print_data(tickets))
+        return await self.printer.pdf(*await self.print_data(tickets))
 
-    async def _print_data(
+    async def print_data(
         self, tickets: Sequence[tuple[Order, Ticket]]
     ) -> tuple[Sequence[PrintableTicket], str]:
         """Return the print data for tickets of one holder and event, and that user's language."""

@@ -51,3 +51,9 @@ class PrintableTicket(msgspec.Struct, frozen=True, kw_only=True):
     seller_name: str = ""
     gate_name: str = ""
     entry_rules: EntryRules = EntryRules()
+
+    @property
+    def flyer_url(self) -> str | None:
+        """The URL of the flyer to show with the ticket."""
+        # A flyer can show a link or a QR code, and a guest of the organizer did not ask for it.
+        return None if self.order.guest else self.event.poster

@@ -27,6 +27,8 @@ class Tickets:
     feature: Feature
     keys: TicketKeys
     revoked_codes: RevokedTicketCodes
+    use_cases: TicketUseCases
+    flyers: HttpFlyers
 
 
 def build(
@@ -40,10 +42,11 @@ def build(
     settings = core.settings
     keys = TicketKeys(core.database, clock=core.clock)
     revoked_codes = RevokedTicketCodes(core.database, keys)
+    flyers = HttpFlyers(media_url=settings.media_url, client=http_client)
     printer = TicketPrinter(
         pdf_printer=core.pdf_printer,
         is_simulated=settings.is_simulated,
-        flyers=HttpFlyers(media_url=settings.media_url, client=http_client),
+        flyers=flyers,
     )
     tickets = TicketUseCases(
         events=core.events,
@@ -66,6 +69,8 @@ def build(
         ),
         keys=keys,
         revoked_codes=revoked_codes,
+        use_cases=tickets,
+        flyers=flyers,
     )
 
 

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
-from unittest.mock import AsyncMock
+from unittest.mock import AsyncMock, Mock
 
 import httpx
 import pypdfium2
@@ -290,6 +290,18 @@ async def test_ticket_with_unusable_flyer_is_printed_without_it(
     page = await print_with_flyer(response)
     assert not any(isinstance(item, pypdfium2.PdfImage) for item in page.get_objects())
     assert zxingcpp.read_barcodes(page.render(scale=2).to_pil())
+
+
+async def test_flyers_are_skipped_for_a_while_after_a_timeout() -> None:
+    respond = Mock(side_effect=TimeoutError)
+    poster = tickets(["Ada"])[0].flyer_url or ""
+    async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as client:
+        source = flyers.HttpFlyers(media_url="http://media", client=client)
+        assert [await source.get(poster) for _ in range(2)] == [None, None]
+        assert respond.call_count == 1
+        source.paused_until -= flyers.PAUSE_SECONDS
+        await source.get(poster)
+        assert respond.call_count == 2
 
 
 @pytest.mark.parametrize("image_format", ["JPEG", "PNG"])

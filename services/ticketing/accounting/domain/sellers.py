@@ -145,6 +145,12 @@ class Seller(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
             vat_number=approved.vat_number,
         )
 
+    def reply_address(self, now: datetime) -> str:
+        """Return where buyers' replies go. A new address waits until an owner could object."""
+        previous = self.pause.details if self.pause and self.is_paused(now) else None
+        details = previous or self.details
+        return details.email if details else ""
+
     def identity(self, user: User) -> SellerIdentity:
         """Return the current values that a verification covers, given the seller's profile."""
         details = self.details or SellerDetails(legal_name="")

@@ -25,7 +25,9 @@ Currency = Annotated[str, about("ISO 4217 currency code.")]
 LegalName = Annotated[str, about("Registered name of the seller.", "Notte Srl")]
 Address = Annotated[str, about("Postal address, on one line.", "Via Roma 1, 47521 Cesena")]
 Country = Annotated[str, about("ISO 3166-1 alpha-2 country code.", "IT")]
-Email = Annotated[str, about("Email address for receipts and payouts.", "office@example.org")]
+Email = Annotated[
+    str, about("Email address for receipts, payouts and replies from buyers.", "office@example.org")
+]
 VatNumber = Annotated[str | None, about("VAT identification number.", "IT12345670017")]
 
 

@@ -7,11 +7,22 @@ from services.ticketing.order_management.application.messages import OrganizerMe
 from services.ticketing.order_management.application.reissues import ReissueUseCases
 from services.ticketing.order_management.application.resends import ResendUseCases
 from services.ticketing.order_management.application.search import OrganizerOrderUseCases
+from services.ticketing.order_management.application.ticket_emails import TicketEmails
 from services.ticketing.order_management.http.messages import OrganizerMessageController
 from services.ticketing.order_management.http.orders import ORDER_STATES, OrganizerOrderController
 from services.ticketing.order_management.http.reissues import ReissueController
+from services.ticketing.order_management.http.ticket_emails import (
+    emailed_held_ticket,
+    emailed_tickets,
+)
 
-ROUTES = (ReissueController, OrganizerOrderController, OrganizerMessageController)
+ROUTES = (
+    ReissueController,
+    OrganizerOrderController,
+    OrganizerMessageController,
+    emailed_tickets,
+    emailed_held_ticket,
+)
 PARAMETERS: Parameters = {
     "orderState": described(
         "Only orders in this state. A partially refunded order is both confirmed and refunded.",
@@ -28,3 +39,4 @@ class Dependencies(TypedDict):
     resends: ResendUseCases
     reissues: ReissueUseCases
     messages: OrganizerMessageUseCases
+    ticket_emails: TicketEmails

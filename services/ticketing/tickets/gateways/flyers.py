@@ -1,6 +1,7 @@
-"""Fetches event flyers from the media service, for ticket PDFs."""
+"""Fetches event flyers from the media service, for ticket PDFs and emails."""
 
 import asyncio
+import time
 from dataclasses import dataclass
 
 import httpx
@@ -10,41 +11,49 @@ from services.contracts import pictures
 from services.kit.runtime import logs
 
 TIMEOUT_SECONDS = 2.0
+# After a timeout, flyers are skipped for this long. Otherwise each email of a sale would wait.
+PAUSE_SECONDS = 15.0
 MAX_BYTES = 1_000_000
 # About 250 dpi at the printed size. The media service stores a copy of this width for the web app.
 WIDTH = 640
 
 OMITTED_FLYERS = Counter(
     "eventonight_ticket_flyers_omitted_total",
-    "Ticket PDFs rendered without their flyer, because it was unavailable or too large.",
+    "Ticket PDFs and emails without their flyer, because it was unavailable or too large.",
 )
 log = logs.get(__name__)
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(kw_only=True)
 class HttpFlyers:
     """Reads flyers from the media service. The host of their public URL is ignored."""
 
     media_url: str
     client: httpx.AsyncClient
+    paused_until: float = 0.0
 
-    async def get(self, poster_url: str) -> bytes | None:
+    async def get(self, poster_url: str, width: int = WIDTH) -> bytes | None:
         """Return a flyer as JPEG or PNG, or None if it is unavailable, slow or too large."""
         path = pictures.PATH.search(poster_url)
         if path is None:
             return None
+        if time.monotonic() < self.paused_until:
+            OMITTED_FLYERS.inc()
+            return None
         try:
             async with asyncio.timeout(TIMEOUT_SECONDS):
-                return await self._download(self.media_url.rstrip("/") + path[0])
+                return await self._download(self.media_url.rstrip("/") + path[0], width)
         except (httpx.HTTPError, TimeoutError, ValueError) as error:
+            if isinstance(error, TimeoutError):
+                self.paused_until = time.monotonic() + PAUSE_SECONDS
             OMITTED_FLYERS.inc()
             log.warning("flyer omitted from ticket", path=path[0], error=repr(error))
             return None
 
-    async def _download(self, url: str) -> bytes:
+    async def _download(self, url: str, width: int) -> bytes:
         content = bytearray()
         async with self.client.stream(
-            "GET", url, params={"width": WIDTH}, headers={"Accept": "image/jpeg, image/png"}
+            "GET", url, params={"width": width}, headers={"Accept": "image/jpeg, image/png"}
         ) as response:
             async for chunk in response.raise_for_status().aiter_bytes():
                 content += chunk

@@ -7,13 +7,13 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-import zxingcpp
 from PIL import Image
 
 from services.contracts.languages import language_or_default
 from services.contracts.phishing import without_links
 from services.ticketing.core.gateways.typesetter import Typesetter
 from services.ticketing.tickets.domain import PrintableTicket
+from services.ticketing.tickets.gateways import qr_codes
 from services.ticketing.tickets.gateways.text import (
     LABELS,
     entry_rule,
@@ -100,16 +100,10 @@ def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
         **(
             {"void": void}
             if (void := void_notice(printable, labels))
-            else {"code": _qr_code(printable.qr_url), "shortCode": printable.short_code}
+            else {"code": qr_codes.svg(printable.qr_url), "shortCode": printable.short_code}
         ),
     }
 
 
 def _labelled(facts: Mapping[str, str], labels: Mapping[str, str]) -> list[tuple[str, str]]:
     return [(labels[key], without_links(value)) for key, value in facts.items() if value]
-
-
-def _qr_code(url: str) -> str:
-    """Return a QR code for a URL, as SVG."""
-    code = zxingcpp.create_barcode(url, zxingcpp.BarcodeFormat.QRCode, ec_level="M")
-    return code.to_svg()

@@ -31,8 +31,7 @@ class TicketPrinter:
         Raises:
             TooManyRequestsError: the request waited too long for other PDFs to finish.
         """
-        # A flyer can show a link or a QR code, and a guest of the organizer did not ask for it.
-        poster = None if tickets[0].order.guest else tickets[0].event.poster
+        poster = tickets[0].flyer_url
         flyer = await self.flyers.get(poster) if self.flyers and poster else None
 
         def render(typesetter: "Typesetter") -> bytes:

@@ -1,0 +1,110 @@
+"""Provides the content of the emails that work as tickets (ADR 103)."""
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from babel.numbers import format_currency
+
+from services.contracts.languages import language_or_default
+from services.contracts.orders import EmailedTicket, EmailedTickets
+from services.kit.runtime.clock import Clock, utc_now
+from services.kit.storage.ports import Restrictions
+from services.ticketing.accounting.storage.sellers import MongoSellers
+from services.ticketing.core.domain.money import major
+from services.ticketing.tickets.application import TicketUseCases
+from services.ticketing.tickets.domain import PrintableTicket
+from services.ticketing.tickets.gateways import text
+from services.ticketing.tickets.gateways.flyers import HttpFlyers
+
+# Further tickets are listed with their short code only. The attached PDF has every QR code.
+MAX_QR_CODES: Final = 10
+FLYER_WIDTH: Final = 320
+
+
+@dataclass(frozen=True, kw_only=True)
+class TicketEmails:
+    """Reads tickets when their email is sent, so that the codes are current and never queued.
+
+    Args:
+        is_simulated: whether payments are simulated.
+    """
+
+    tickets: TicketUseCases
+    sellers: MongoSellers
+    flyers: HttpFlyers
+    restrictions: Restrictions
+    is_simulated: bool
+    clock: Clock = utc_now
+
+    async def for_order(self, order_id: str, language: str) -> EmailedTickets:
+        """Return the tickets that an order's buyer still holds.
+
+        Raises:
+            NotFoundError: the order is unknown, or all its tickets were refunded or transferred.
+        """
+        printables, _ = await self.tickets.print_data(await self.tickets.kept_tickets(order_id))
+        return await self._content(printables, language_or_default(language))
+
+    async def for_holder(self, user_id: str, ticket_id: str, language: str) -> EmailedTickets:
+        """Return one ticket.
+
+        Raises:
+            NotFoundError: the ticket is unknown or not valid, or the user no longer holds it.
+        """
+        held_ticket = await self.tickets.held_ticket(user_id, ticket_id)
+        printables, _ = await self.tickets.print_data([held_ticket])
+        return await self._content(printables, language_or_default(language))
+
+    async def _content(
+        self, printables: Sequence[PrintableTicket], language: str
+    ) -> EmailedTickets:
+        first = printables[0]
+        event = first.event
+        is_hidden = self.restrictions.active.hides_event(first.order.event_id, event.creator_id)
+        poster = None if is_hidden else first.flyer_url
+        is_simulated = self.is_simulated or text.was_simulated(first)
+        is_paid = bool(first.order.total) and not first.ticket.holder_id
+        return EmailedTickets(
+            title=text.title(first),
+            start=text.format_start(event, language),
+            venue=text.format_location(event),
+            entry_rule=text.entry_rule(first, language),
+            items=await asyncio.to_thread(_emailed_tickets, printables, language),
+            total=_total(first, language) if is_paid else "",
+            payment_notice=text.LABELS[language]["simulated"] if is_simulated and is_paid else "",
+            flyer=await self.flyers.get(poster, FLYER_WIDTH) if poster else None,
+            reply_to="" if is_hidden else await self._reply_address(event.creator_id),
+        )
+
+    async def _reply_address(self, creator_id: str) -> str:
+        """Return the address that the organizer entered for buyers, never its sign-in address."""
+        # The sellers of deleted accounts have an empty user ID, as has an unknown event.
+        seller = await self.sellers.find_by_user(creator_id) if creator_id else None
+        return seller.reply_address(self.clock()) if seller else ""
+
+
+def _total(printable: PrintableTicket, language: str) -> str:
+    order = printable.order
+    return format_currency(major(order.total, order.currency), order.currency, locale=language)
+
+
+def _emailed_tickets(printables: Sequence[PrintableTicket], language: str) -> list[EmailedTicket]:
+    from services.ticketing.tickets.gateways import qr_codes  # noqa: PLC0415 - loads Pillow
+
+    tickets = []
+    for index, printable in enumerate(printables):
+        void_notice = text.void_notice(printable, text.LABELS[language])
+        has_qr_code = not void_notice and index < MAX_QR_CODES
+        tickets.append(
+            EmailedTicket(
+                attendee_name=printable.ticket.attendee_name,
+                type_name=text.type_name(printable, language),
+                gate_name=printable.gate_name,
+                short_code="" if void_notice else printable.short_code,
+                qr_code=qr_codes.png(printable.qr_url) if has_qr_code else None,
+                void_notice=void_notice,
+            )
+        )
+    return tickets

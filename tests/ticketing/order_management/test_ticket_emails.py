@@ -1,0 +1,91 @@
+"""The content that ticketing provides for the emails that work as tickets."""
+
+import io
+from datetime import UTC, datetime, timedelta
+
+import msgspec
+import zxingcpp
+from PIL import Image
+
+from client import seller_details
+from in_process.backend import Backend
+from services.contracts.orders import EmailedTickets
+from services.ticketing.accounting.domain.sellers import PayoutPause, Seller, SellerDetails
+from services.ticketing.order_management.application.ticket_emails import MAX_QR_CODES
+from ticketing.door.harness import Door
+from ticketing.transfers.test_api import Party
+
+
+async def fetch(backend: Backend, path: str, language: str = "en") -> EmailedTickets | None:
+    response = await backend.ticketing(
+        "GET", f"/internal{path}/email?language={language}", headers=await backend.service()
+    )
+    assert response.status_code == 200, response.text
+    return (
+        None
+        if response.json() is None
+        else msgspec.json.decode(response.content, type=EmailedTickets)
+    )
+
+
+def qr_urls(tickets: EmailedTickets) -> list[str]:
+    images = [Image.open(io.BytesIO(item.qr_code)) for item in tickets.items if item.qr_code]
+    return [zxingcpp.read_barcodes(image.convert("L"))[0].text for image in images]
+
+
+async def test_email_has_only_current_codes_of_its_recipient(backend: Backend) -> None:
+    door = await Door.open(backend)
+    given, *kept = await door.tickets(MAX_QR_CODES + 2)
+    party = Party(door, await backend.register(), kept[0], given)
+    received = await party.transfer(party.payer, party.friend, given)
+
+    for_payer = await fetch(backend, f"/orders/{given.order_id}")
+    assert for_payer
+    assert qr_urls(for_payer) == [ticket.code for ticket in kept[:MAX_QR_CODES]]
+    assert len(for_payer.items) == len(kept)
+    assert for_payer.items[-1].short_code == (await door.held(kept[-1].id))["shortCode"]
+    assert await fetch(backend, f"/users/{party.payer.id}/tickets/{given.id}") is None
+    for_friend = await fetch(backend, f"/users/{party.friend.id}/tickets/{given.id}")
+    assert for_friend
+    assert qr_urls(for_friend) == [received.code]
+
+
+async def test_email_has_total_flyer_and_reply_address_until_event_is_hidden(
+    backend: Backend,
+) -> None:
+    door = await Door.open(backend)
+    club = door.sale.club
+    (free,) = await door.tickets(1)
+    without_details = await fetch(backend, f"/orders/{free.order_id}")
+    assert without_details
+    assert (without_details.reply_to, without_details.total) == ("", "")
+
+    details = seller_details(club) | {"email": "hello@club.example"}
+    path = f"/organizations/{club.id}/seller"
+    await backend.ticketing("PUT", path, json=details, headers=await backend.stepped_up(club))
+    paid = await door.paid_ticket()
+    tickets = await fetch(backend, f"/orders/{paid.order_id}", "it")
+    assert tickets
+    assert (tickets.reply_to, tickets.total) == ("hello@club.example", "15,00\xa0USD")
+    assert tickets.flyer
+
+    party = Party(door, await backend.register(), free, paid)
+    await party.transfer(party.payer, party.friend, paid)
+    await backend.restrict("event", door.sale.event_id, "hide")
+    hidden = await fetch(backend, f"/users/{party.friend.id}/tickets/{paid.id}")
+    assert hidden
+    assert (hidden.reply_to, hidden.flyer, hidden.total) == ("", None, "")
+    assert len(qr_urls(hidden)) == 1
+
+
+def test_changed_reply_address_applies_after_the_objection_period() -> None:
+    ends_at = datetime(2030, 1, 1, tzinfo=UTC)
+    seller = Seller(
+        id="s",
+        details=SellerDetails(legal_name="Club", email="new@example.com"),
+        pause=PayoutPause(
+            ends_at=ends_at, details=SellerDetails(legal_name="Club", email="old@example.com")
+        ),
+    )
+    assert seller.reply_address(ends_at - timedelta(seconds=1)) == "old@example.com"
+    assert seller.reply_address(ends_at) == "new@example.com"
