@@ -352,6 +352,12 @@ web-screens: venv web ## update the reference screenshots [record=1: also record
 	@$(FIND_APP) && cd web && RECORD=$(record) npm run --silent e2e -- screens --update-snapshots=all
 	@$(BIN)/python scripts/shrink-pictures web/e2e/screens/*.png
 
+emails: venv web/node_modules/.stamp ## render a sample of every email into dist/emails [language=en] [screenshots=1]
+	@rm -rf dist/emails
+	@PYTHONPATH=tests $(BIN)/python -m notifications.email_preview dist/emails $(or $(language),en)
+	@$(if $(screenshots),$(BIN)/python -m local browser && cd web && node build/email-screens.js ../dist/emails)
+	@echo "Open dist/emails/index.html"
+
 ##@ Measurements
 
 web/speed/node_modules/.stamp: web/speed/package-lock.json | node
@@ -379,4 +385,4 @@ mutants: venv .cache/mutmut/.stamp ## run mutation tests on the domain modules, 
 .PHONY: test-faults test-browser test-charts test-apiserver test-kind test-cluster test-coverage
 .PHONY: chaos chaos-up chaos-run
 .PHONY: release release-up release-down e2e-release test-release
-.PHONY: test-full test-ids e2e e2e-web web-screens web-speed bench mutants simulate
+.PHONY: test-full test-ids e2e e2e-web web-screens emails web-speed bench mutants simulate

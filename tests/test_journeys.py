@@ -69,8 +69,11 @@ async def test_unverified_buyer_is_emailed_tickets_and_refund(product: Client, s
         return [email for email in await product.mails(buyer.email) if text in email["text"]]
 
     await product.buy(buyer, sale.ticket_type_id)
-    (confirmation,) = await eventually(lambda: emails_with("Your tickets are attached"), seconds=60)
-    assert confirmation["attachments"] == ["tickets.pdf"]
+    (confirmation,) = await eventually(
+        lambda: emails_with("Show the QR code at the door"), seconds=60
+    )
+    assert confirmation["attachments"] == ["tickets.pdf", "event.ics"]
+    assert 'src="cid:ticket-1' in confirmation["html"]
     await product.events("DELETE", f"/{sale.event_id}", headers=sale.organizer.auth)
     await eventually(lambda: emails_with("Event cancelled"))
     await eventually(lambda: emails_with("We are refunding $15.00"))

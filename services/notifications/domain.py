@@ -1,7 +1,7 @@
 """Notification kinds, preferences, delivery times and retention rules."""
 
 import uuid
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Annotated, Any, Final, Literal, get_args
 from zoneinfo import ZoneInfo
@@ -300,12 +300,23 @@ class Recipient(msgspec.Struct, frozen=True, kw_only=True):
     preferences: Preferences
 
 
+class EmailFile(msgspec.Struct, frozen=True):
+    """An attachment or an inline image. The HTML refers to an image as ``cid:<name>``."""
+
+    name: str
+    media_type: str
+    content: bytes
+
+
 class EmailContent(msgspec.Struct, frozen=True):
-    """An email's subject, plain text body and HTML body."""
+    """An email's subject, plain text body, HTML body and files. `reply_to` can be empty."""
 
     subject: str
     text: str
     html: str
+    reply_to: str = ""
+    images: Sequence[EmailFile] = ()
+    attachments: Sequence[EmailFile] = ()
 
 
 class EmailRecord(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

@@ -78,6 +78,7 @@ from services.notifications.application.notifier import Notifier
 from services.notifications.application.orders import (
     OrderChange,
     OrderUseCases,
+    buyer_metadata,
     order_metadata,
     ticket_metadata,
 )
@@ -243,7 +244,7 @@ async def _orders_changed(
 async def _resend_requested(
     use_cases: UseCases, message: OrderResendRequested, delivery: Delivery
 ) -> None:
-    metadata = order_metadata(message)
+    metadata = buyer_metadata(message)
     await use_cases.notifier.email("order-confirmed", message.user_id, metadata, key=delivery.id)
 
 
@@ -251,7 +252,7 @@ async def _resend_requested(
 async def _ticket_reissued(
     use_cases: UseCases, message: OrderTicketReissued, delivery: Delivery
 ) -> None:
-    metadata = order_metadata(message)
+    metadata = buyer_metadata(message)
     await use_cases.notifier.notify(
         "ticket-reissued", [message.user_id], metadata, message.order_id, key=delivery.id
     )
@@ -356,15 +357,18 @@ async def _organizer_message_created(
 async def _refund_failed(
     use_cases: UseCases, message: OrderRefundFailed, delivery: Delivery
 ) -> None:
-    user_ids = sorted({message.user_id, message.creator_id or message.user_id})
-    await use_cases.notifier.notify(
-        "refund-failed", user_ids, order_metadata(message), message.order_id, key=delivery.id
-    )
+    recipients = {message.user_id: buyer_metadata(message)}
+    if message.creator_id:
+        recipients.setdefault(message.creator_id, order_metadata(message))
+    for user_id, metadata in sorted(recipients.items()):
+        await use_cases.notifier.notify(
+            "refund-failed", [user_id], metadata, message.order_id, key=delivery.id
+        )
 
 
 @subscriptions.on(OrderRefundHeld, GuestOrderRefundHeld)
 async def _refund_held(use_cases: UseCases, message: OrderRefundHeld, delivery: Delivery) -> None:
-    metadata = {**order_metadata(message), "outcome": "held"}
+    metadata = {**buyer_metadata(message), "outcome": "held"}
     await use_cases.notifier.email("order-refunded", message.user_id, metadata, key=delivery.id)
 
 
@@ -372,7 +376,7 @@ async def _refund_held(use_cases: UseCases, message: OrderRefundHeld, delivery: 
 async def _refund_released(
     use_cases: UseCases, message: OrderRefundReleased, delivery: Delivery
 ) -> None:
-    metadata = {**order_metadata(message), "outcome": "released"}
+    metadata = {**buyer_metadata(message), "outcome": "released"}
     await use_cases.notifier.email("order-refunded", message.user_id, metadata, key=delivery.id)
 
 
@@ -381,7 +385,7 @@ async def _rejected(use_cases: UseCases, message: OrderRejected, _: Delivery) ->
     """Notify the buyer that an order was cancelled, unless the buyer abandoned the checkout."""
     if not message.payment_failed and not message.is_called_off:
         return
-    metadata = dict(order_metadata(message))
+    metadata = dict(buyer_metadata(message))
     if not message.payment_failed:
         metadata["outcome"] = "called-off"
     await use_cases.notifier.notify("payment-failed", [message.user_id], metadata, message.order_id)

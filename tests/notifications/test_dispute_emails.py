@@ -49,7 +49,7 @@ async def test_warning_is_emailed_only_to_the_organizer(kind: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("change", "expected"), [("suspended", "is suspended"), ("reinstated", "is valid again")]
+    ("change", "expected"), [("suspended", "is suspended"), ("reinstated", "valid again")]
 )
 async def test_holder_is_emailed_about_a_suspension_and_its_end(change: str, expected: str) -> None:
     message = TicketHolderUpdated(

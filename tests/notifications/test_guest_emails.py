@@ -27,7 +27,7 @@ async def test_recipient_gets_tickets_revocation_and_cancellation_once() -> None
         await mailroom.consume(update(outcome))
     ((address, text, tickets),) = await mailroom.flush()
     assert (address, tickets) == ("guest of o", b"tickets of o")
-    assert "Your complimentary tickets for Notte" in text
+    assert "Ticket 1 of 1: code of o" in text
     assert "The organizer Club entered" in text
     await mailroom.consume(update("revoked"))
     ((_, text, tickets),) = await mailroom.flush()

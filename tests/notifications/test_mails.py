@@ -165,7 +165,7 @@ async def test_pending_notifications_are_sent_once_in_one_digest(harness: MailHa
     (mail,) = await harness.send(minutes=2)
     assert (mail.to, mail.subject) == ("anna@example.com", "Hai 2 nuove notifiche")
     assert "Notte & <b> sta per iniziare: 2 maggio 2026, 22:00 CEST, Teatro" in mail.text
-    assert "<li>Modifiche a Notte &amp; &lt;b&gt;" in mail.html
+    assert ">Modifiche a Notte &amp; &lt;b&gt;" in mail.html
     assert len(await harness.send(days=1)) == 1
     await harness.notify("event-cancelled", "e")
     assert len(await harness.send(minutes=6)) == 2
@@ -409,7 +409,7 @@ async def test_smtp_over_tls_requires_trusted_certificate_and_valid_login(
 def test_email_headers_resist_injection_and_keep_long_url_intact() -> None:
     title = "=?utf-8?q?x=0D=0AReply-To:_e@example.com?="
     unsubscribe_url = f"https://n.localhost/{'t' * 120}"
-    message = mailer(1)._message(
+    message = mailer(1).message(
         "anna@example.com", EmailContent(title, "text", "html"), unsubscribe_url
     )
     lines = message.as_bytes().decode().splitlines()
@@ -420,7 +420,7 @@ def test_email_headers_resist_injection_and_keep_long_url_intact() -> None:
 def test_folded_subject_keeps_its_spaces() -> None:
     for length in range(1, 70):
         content = EmailContent(f"{'n' * length} al Théâtre Édouard è qui", "perché", "html")
-        sent = mailer(1)._message("anna@example.com", content, "http://n.localhost").as_bytes()
+        sent = mailer(1).message("anna@example.com", content, "http://n.localhost").as_bytes()
         assert sent.isascii()
         assert (
             email.message_from_bytes(sent, policy=email.policy.SMTP)["Subject"] == content.subject

@@ -176,7 +176,9 @@ async def test_notice_is_emailed_once_to_suspended_user_or_guest(user_id: str | 
 async def test_notice_is_escaped() -> None:
     content = templates.notice_email(await Mailroom().notice("n"), "http://app/")
     assert "<b>Fatti</b>" in content.text
-    assert "<b>" not in content.html
+    assert "<b>Fatti" not in content.html
+    assert "<b>Apri" not in content.html
+    assert '#"><b>' not in content.html
 
 
 async def test_order_timeline_records_each_delivery_outcome(database: Mongo) -> None:

@@ -177,7 +177,7 @@ def test_dispute_digest_explains_the_money(metadata: dict[str, str], expected: s
     item = templates.Item("i", "payment-disputed", metadata)
     content = templates.render_digest([item], "en", app_url="http://app/", unsubscribe_url="u")
     assert expected in content.text
-    assert content.subject == templates.render_line(item, "en")
+    assert templates.render_line(item, "en") in content.text
 
 
 @pytest.mark.parametrize(("day", "address"), [(11, "Via Roma 1"), (10, "Via Po 2")])

@@ -22,7 +22,7 @@ from services.contracts.messages import (
     TicketHolderUpdated,
 )
 from services.contracts.moderation import NoticeEmail
-from services.contracts.orders import GuestRecipient
+from services.contracts.orders import EmailedTicket, EmailedTickets, GuestRecipient
 from services.contracts.teams import InvitationEmail
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
@@ -49,6 +49,7 @@ class Mailroom(Context):
         super().__init__()
         self.is_down = False
         self.verified_ids = {"club"}
+        self.last_content = EmailContent("", "", "")
         self._sent: list[tuple[str, str, bytes | None]] = []
 
     async def get(self, user_id: str) -> Contact:
@@ -82,6 +83,17 @@ class Mailroom(Context):
             link_label="<b>Apri</b>",
         )
 
+    async def order_tickets(self, order_id: str, language: str) -> EmailedTickets:
+        ticket = EmailedTicket(
+            attendee_name="Anna", type_name="Standard", short_code=f"code of {order_id}"
+        )
+        return EmailedTickets(
+            title="Notte", start=f"start in {language}", venue="", entry_rule="", items=[ticket]
+        )
+
+    async def held_ticket(self, user_id: str, ticket_id: str, language: str) -> EmailedTickets:
+        return await self.order_tickets(f"{ticket_id} of {user_id}", language)
+
     async def held_ticket_pdf(self, user_id: str, ticket_id: str) -> bytes:
         return f"ticket {ticket_id} of {user_id}".encode()
 
@@ -94,12 +106,13 @@ class Mailroom(Context):
         content: EmailContent,
         *,
         unsubscribe_url: str | None,
-        tickets: bytes | None = None,
     ) -> bool:
         if self.is_down:
             raise UnavailableError("down")
         assert unsubscribe_url is None
-        self._sent.append((address, content.text, tickets))
+        pdfs = (file.content for file in content.attachments if file.name == "tickets.pdf")
+        self._sent.append((address, content.text, next(pdfs, None)))
+        self.last_content = content
         return True
 
     async def flush(self) -> list[tuple[str, str, bytes | None]]:
@@ -338,6 +351,6 @@ def test_organizer_message_is_quoted_and_followed_by_footer(language: str) -> No
     item = templates.Item("i", "organizer-message", metadata)
     content = templates.transactional_email(item, language, "http://app/")
     footer = TEXTS[language]["organizer-message.footer"]
-    assert f"> Hi\n>\n> Bye\n\n{footer}" in content.text
-    assert "<p>Bye</p></blockquote>" in content.html
+    assert footer in content.text.partition("> Hi\n>\n> Bye\n\n")[2]
+    assert ">Bye</p></blockquote>" in content.html
     assert f"http://app/{language}/users/club" in content.text

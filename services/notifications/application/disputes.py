@@ -20,6 +20,8 @@ async def notify_chargeback(notifier: Notifier, message: OrderDisputed) -> None:
     key = (message.outcome or "") + (message.dispute_id or "")
     if message.user_id != message.creator_id:
         for_payer = metadata.copy()
+        if message.language:
+            for_payer["language"] = message.language
         if message.withdrawable_until:
             for_payer["withdrawableUntil"] = message.withdrawable_until
         await notifier.notify(KIND, [message.user_id], for_payer, message.order_id, key=key)

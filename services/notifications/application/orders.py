@@ -175,7 +175,7 @@ class OrderUseCases:
         metadata = order_metadata(order)
         if _has_missed_move(order, event):
             metadata["hasEventMoved"] = True
-        for_buyer = metadata.copy()
+        for_buyer = metadata | buyer_metadata(order)
         if isinstance(order, OrderConfirmed) and order.withdrawable_until:
             for_buyer["withdrawableUntil"] = order.withdrawable_until
         # Refer only to the order, so that the buyer's notification survives the event's deletion.
@@ -262,4 +262,12 @@ def order_metadata(order: Order) -> payloads.OrderMetadata:
             metadata["retained"] = order.retained
         if order.awaits_dispute:
             metadata["awaitsDispute"] = True
+    return metadata
+
+
+def buyer_metadata(order: Order) -> payloads.OrderMetadata:
+    """Return `order_metadata` with the order's language, which the buyer's emails use."""
+    metadata = order_metadata(order)
+    if order.language:
+        metadata["language"] = order.language
     return metadata

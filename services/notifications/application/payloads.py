@@ -130,6 +130,7 @@ class OrderMetadata(TypedDict):
     amount: NotRequired[Annotated[float, about("Amount in major units. Only for refunds.")]]
     currency: NotRequired[Annotated[str | None, about("ISO 4217 currency code of `amount`.")]]
     reason: NotRequired[RefundReason]
+    language: NotRequired[Annotated[str, about("Language of the order. Only for its buyer.")]]
     hasEventMoved: NotRequired[
         Annotated[bool, about("True if the event moved while the order waited for its payment.")]
     ]

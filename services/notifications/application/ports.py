@@ -7,7 +7,7 @@ from typing import Protocol
 from services.contracts.contact import Contact
 from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.contracts.moderation import NoticeEmail
-from services.contracts.orders import GuestRecipient
+from services.contracts.orders import EmailedTickets, GuestRecipient
 from services.contracts.teams import InvitationEmail
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
@@ -458,6 +458,24 @@ class TicketDocuments(Protocol):
         """
         ...
 
+    async def order_tickets(self, order_id: str, language: str) -> EmailedTickets:
+        """Return the current codes of the tickets that an order's buyer still holds.
+
+        Raises:
+            NotFoundError: the order has no such tickets.
+            UnavailableError: the ticketing service is unavailable.
+        """
+        ...
+
+    async def held_ticket(self, user_id: str, ticket_id: str, language: str) -> EmailedTickets:
+        """Return the current codes of one ticket.
+
+        Raises:
+            NotFoundError: the ticket is not valid, or the user no longer holds it.
+            UnavailableError: the ticketing service is unavailable.
+        """
+        ...
+
     async def held_ticket_pdf(self, user_id: str, ticket_id: str) -> bytes:
         """Return one ticket as a PDF.
 
@@ -486,7 +504,6 @@ class Mailer(Protocol):
         content: EmailContent,
         *,
         unsubscribe_url: str | None,
-        tickets: bytes | None = None,
     ) -> bool:
         """Send an email. Return False if the address is rejected permanently.
 

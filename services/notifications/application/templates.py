@@ -1,27 +1,39 @@
-"""Renders emails and web push messages from the texts in `languages/`.
+"""Composes emails and web push messages from the texts in `languages/`.
 
 Emails pass user-written text through `without_links`, so that it cannot link elsewhere (ADR 97).
 """
 
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
-from html import escape
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
 import msgspec
 from babel.dates import format_date
 from babel.numbers import format_currency
+from msgspec.structs import replace
 
 from services.contracts import nights
 from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.contracts.languages import date_locale
 from services.contracts.moderation import NoticeEmail
-from services.contracts.orders import GuestRecipient
+from services.contracts.orders import EmailedTickets, GuestRecipient
 from services.contracts.phishing import imitates_site, without_links
 from services.contracts.teams import InvitationEmail
 from services.kit.runtime.clock import local_text
-from services.notifications.application import money_texts
+from services.notifications.application import money_texts, ticket_blocks
+from services.notifications.application.layout import (
+    Block,
+    Bullets,
+    Button,
+    ConfirmationCode,
+    Email,
+    Link,
+    Paragraph,
+    Quote,
+    render,
+    shorten,
+)
 from services.notifications.application.translations import (
     TEXTS,
     has_outcome_text,
@@ -41,7 +53,8 @@ from services.notifications.domain import (
     Kind,
 )
 
-MAX_SUBJECT: Final = 150
+# A longer name would push the rest of the sentence out of a subject.
+MAX_SUBJECT_NAME: Final = 22
 MAX_LINES: Final = 20
 # The line of a chat message, which is the same in every language.
 MESSAGE: Final = "{senderName}: {message}"
@@ -54,6 +67,7 @@ class Item(msgspec.Struct, frozen=True):
 
     `withdrawal_deadline` is set while buyers can return tickets because the event has moved.
     `is_before_payout` is set if the event cannot have been paid out, so that no refund is held.
+    `tickets` is set for an email that works as the ticket.
     """
 
     id: str
@@ -62,6 +76,7 @@ class Item(msgspec.Struct, frozen=True):
     event: Event | None = None
     withdrawal_deadline: datetime | None = None
     is_before_payout: bool = False
+    tickets: EmailedTickets | None = None
 
 
 class _TemplateValues(dict[str, str]):
@@ -190,49 +205,41 @@ def render_digest(
     lines = [_digest_line(item, language) for item in ordered[:MAX_LINES]]
     if len(items) > MAX_LINES:
         lines[-1] = TEXTS.translate_plural(locale, "digest.more", len(items) - MAX_LINES + 1)
-    digest_subject = TEXTS.translate_plural(locale, "digest.subject", len(items))
-    subject = _email_line(items[0], language) if len(lines) == 1 else digest_subject
-    open_label = translate(language, "email.open")
-    unsubscribe_label = translate(language, "unsubscribe.label")
+    heading = TEXTS.translate_plural(locale, "digest.subject", len(items))
+    subject = heading
+    if len(items) == 1:
+        heading = _heading(items[0], locale) or heading
+        subject = _subject(items[0], locale)
     event_ids = {item.metadata.get("eventId") for item in items}
     # An invitation can refer to a draft, which has no local copy.
     has_event_page = items[0].event is not None or items[0].kind == "collaboration-invited"
     if len(event_ids) == 1 and has_event_page:
         app_url = f"{app_url}{locale}/events/{event_ids.pop()}"
-    list_items = "".join(f"<li>{escape(text)}</li>" for text in lines)
-    plain = [
-        *(f"- {text}" for text in lines),
-        "",
-        f"{open_label}: {app_url}",
-        f"{unsubscribe_label}: {unsubscribe_url}",
-        "",
-    ]
-    return EmailContent(
-        subject=subject[:MAX_SUBJECT],
-        text="\n".join(plain),
-        html=(
-            f'<!doctype html><html lang="{locale}">'
-            '<body style="font-family:sans-serif">'
-            f'<ul>{list_items}</ul><p><a href="{escape(app_url)}">{open_label}</a></p>'
-            '<p style="font-size:small">'
-            f'<a href="{escape(unsubscribe_url)}">{unsubscribe_label}</a></p></body></html>'
-        ),
+    email = Email(
+        language=locale,
+        heading=heading,
+        subject=subject,
+        preview=lines[0],
+        blocks=[Bullets(lines), Button(translate(locale, "email.open"), app_url)],
+        footer=[Link(translate(locale, "unsubscribe.label"), unsubscribe_url)],
     )
+    return render(email)
 
 
 def transactional_email(item: Item, language: str, app_url: str) -> EmailContent:
     """Return the email about an order, a booked event or a payout. `app_url` ends in a slash."""
     locale = supported_language(language)
-    metadata = item.metadata
-    blocks = _transactional_blocks(item, language)
+    footer: list[Paragraph | Link] = []
     if item.kind == "organizer-message":
-        profile_url = f"{app_url}{locale}/users/{metadata['creatorId']}"
-        blocks += [
-            _paragraph(translate(language, "organizer-message.footer")),
-            _link(translate(language, "organizer-message.profile"), profile_url),
+        profile_url = f"{app_url}{locale}/users/{item.metadata['creatorId']}"
+        footer = [
+            Paragraph(translate(locale, "organizer-message.footer")),
+            Link(translate(locale, "organizer-message.profile"), profile_url),
         ]
-    blocks.append(_link(translate(language, "email.open"), f"{app_url}{locale}/{_page_path(item)}"))
-    return _email(blocks[0].text, blocks, locale)
+    path = _page_path(item)
+    label = translate(locale, "email.view-order" if path.startswith("orders/") else "email.open")
+    blocks = [*_transactional_blocks(item, locale), Button(label, f"{app_url}{locale}/{path}")]
+    return _render_item(item, locale, blocks, footer)
 
 
 def guest_buyer_email(
@@ -240,112 +247,158 @@ def guest_buyer_email(
 ) -> EmailContent:
     """Return a transactional email with the link to a guest buyer's order."""
     locale = supported_language(contact.language)
-    blocks = _transactional_blocks(item, locale)
+    footer = []
     if item.kind == "organizer-message":
         # A guest buyer has no account with which to block the organizer.
-        blocks.append(_paragraph(translate(locale, "organizer-message.guest-buyer-footer")))
+        footer.append(Paragraph(translate(locale, "organizer-message.guest-buyer-footer")))
     # Browsers do not send a URL's fragment, so the token reaches no access log.
     url = f"{app_url}{locale}/guest/orders/{order_id}#{contact.token}"
-    blocks += [
-        _link(translate(locale, "guest-buyer.view-order"), url),
-        _paragraph(translate(locale, "guest-buyer.link-warning")),
+    blocks = [
+        *_transactional_blocks(item, locale),
+        Button(translate(locale, "email.view-order"), url),
     ]
-    return _email(blocks[0].text, blocks, locale)
+    footer.append(Paragraph(translate(locale, "guest-buyer.link-warning")))
+    return _render_item(item, locale, blocks, footer)
 
 
 def guest_code_email(request: CodeEmail) -> EmailContent:
     """Return the email with a confirmation code. It has no text that the requester can choose."""
     locale = supported_language(request.language)
-    subject = translate(locale, "guest-buyer.code-subject", code=request.code)
-    blocks = [
-        _paragraph(translate(locale, "guest-buyer.code-instructions")),
-        _Block(request.code, f'<p style="font-size:2em"><b>{escape(request.code)}</b></p>'),
-        _paragraph(translate(locale, "guest-buyer.code-warning")),
-    ]
-    return _email(subject, blocks, locale)
+    email = Email(
+        language=locale,
+        heading=translate(locale, "guest-buyer.code-heading"),
+        subject=translate(locale, "guest-buyer.code-subject", code=request.code),
+        blocks=[
+            Paragraph(translate(locale, "guest-buyer.code-instructions")),
+            ConfirmationCode(request.code),
+        ],
+        footer=[Paragraph(translate(locale, "guest-buyer.code-warning"))],
+    )
+    return render(email)
 
 
-def _transactional_blocks(item: Item, language: str) -> list["_Block"]:
-    """Return the sections that do not depend on the recipient. The first one is the subject."""
+def _transactional_blocks(item: Item, language: str) -> list[Block]:
+    """Return the blocks that do not depend on the recipient."""
     metadata = item.metadata
-    paragraphs = [_email_line(item, language)]
+    details = []
     if item.kind == "waiting-list-offer":
         # The offer can have fewer tickets than the user asked for, or another ticket type.
         type_name = without_links(metadata["ticketTypeName"])
-        paragraphs.append(f"{metadata['quantity']} \N{MULTIPLICATION SIGN} {type_name}")
-    details = [f"outcome-details.{item.kind}.{metadata.get('outcome')}", f"details.{item.kind}"]
-    if key := next(filter(TEXTS.has, details), None):
-        paragraphs.append(translate(language, key))
+        details.append(f"{metadata['quantity']} \N{MULTIPLICATION SIGN} {type_name}")
+    keys = [f"outcome-details.{item.kind}.{metadata.get('outcome')}", f"details.{item.kind}"]
+    if key := next(filter(TEXTS.has, keys), None):
+        details.append(translate(language, key))
+    blocks = _opening(item, language, details)
     if money := _money_paragraph(item, language):
-        paragraphs.append(money)
+        blocks.append(Paragraph(money))
     if number := metadata.get("orderNumber"):
-        paragraphs.append(translate(language, "email.order-number", number=number))
-    blocks = [_paragraph(text) for text in paragraphs]
+        blocks.append(Paragraph(translate(language, "email.order-number", number=number)))
     if item.kind == "organizer-message":
         # Name the author, so that the text is not mistaken for a message from the platform.
         name = _organizer_name(metadata["creatorName"], language)
         intro = translate(language, "organizer-message.introduction", name=name)
-        blocks += [_paragraph(intro), _quote(metadata["text"])]
+        lines = [line for line in metadata["text"].splitlines() if line.strip()]
+        blocks += [Paragraph(intro), Quote(lines)]
     return blocks
+
+
+def _opening(item: Item, language: str, details: Sequence[str]) -> list[Block]:
+    """Return an item's line and details. Tickets follow the details, and replace the line."""
+    paragraphs = [Paragraph(text) for text in details]
+    if item.tickets is None:
+        return [Paragraph(_email_line(item, language)), *paragraphs]
+    return [*paragraphs, *ticket_blocks.blocks(item.tickets, language)]
 
 
 def team_invitation_email(invitation: InvitationEmail, app_url: str) -> EmailContent:
     """Return the email that invites its recipient to a team. `app_url` ends in a slash."""
     locale = supported_language(invitation.language)
     name = _organizer_name(invitation.organization_name, locale)
-    subject = translate(locale, "team.subject", name=name)
     role_key = f"team.roles.{invitation.role}"
     role = translate(locale, role_key) if TEXTS.has(role_key) else invitation.role
     # Browsers do not send a URL's fragment, so the token reaches no access log.
     url = f"{app_url}{locale}/invitations/accept#{invitation.token}"
-    blocks = [
-        _paragraph(subject),
-        _paragraph(translate(locale, "team.role", role=role)),
-        _link(translate(locale, "team.accept"), url),
-        _paragraph(translate(locale, "team.instructions")),
-        _paragraph(translate(locale, "email.organizer-text")),
-    ]
-    return _email(subject, blocks, locale)
+    email = Email(
+        language=locale,
+        heading=translate(locale, "team.heading"),
+        subject=translate(locale, "team.subject", name=shorten(name, MAX_SUBJECT_NAME)),
+        blocks=[
+            Paragraph(translate(locale, "team.subject", name=name)),
+            Paragraph(translate(locale, "team.role", role=role)),
+            Button(translate(locale, "team.accept"), url),
+            Paragraph(translate(locale, "team.instructions")),
+        ],
+        footer=[Paragraph(translate(locale, "email.organizer-text"))],
+    )
+    return render(email)
 
 
 def notice_email(notice: NoticeEmail, app_url: str) -> EmailContent:
     """Return an email that the users service composed. `app_url` ends in a slash."""
     locale = supported_language(notice.language)
-    blocks = [_paragraph(line) for text in notice.paragraphs for line in text.splitlines() if line]
-    blocks.append(_link(notice.link_label, f"{app_url}{locale}/{notice.link_path.lstrip('/')}"))
-    return _email(notice.subject, blocks, locale)
+    paragraphs = [
+        Paragraph(line) for text in notice.paragraphs for line in text.splitlines() if line
+    ]
+    button = Button(notice.link_label, f"{app_url}{locale}/{notice.link_path.lstrip('/')}")
+    return render(Email(language=locale, heading=notice.subject, blocks=[*paragraphs, button]))
 
 
 def complimentary_email(item: Item, recipient: GuestRecipient, app_url: str) -> EmailContent:
     """Return an email about complimentary tickets. `app_url` ends in a slash."""
     locale = supported_language(recipient.language)
-    subject = _email_line(item, locale)
     name = _organizer_name(recipient.organizer_name, locale)
+    details = translate(locale, f"complimentary.details.{item.metadata['outcome']}")
+    url = f"{app_url}{locale}/events/{item.metadata['eventId']}"
+    blocks = [*_opening(item, locale, [details]), Button(translate(locale, "email.open"), url)]
     # The recipient did not request the email, so it names its source and retention (GDPR Art. 14).
-    footer = translate(locale, "complimentary.footer", name=name)
-    blocks = [
-        _paragraph(subject),
-        _paragraph(translate(locale, f"complimentary.details.{item.metadata['outcome']}")),
-        _link(
-            translate(locale, "email.open"), f"{app_url}{locale}/events/{item.metadata['eventId']}"
-        ),
+    source = translate(locale, "complimentary.footer", name=name)
+    footer = [
         # The name is empty if the organizer's account has been deleted.
-        _paragraph(footer.replace("  ", " ")),
-        _paragraph(translate(locale, "email.organizer-text")),
+        Paragraph(source.replace("  ", " ")),
+        Paragraph(translate(locale, "email.organizer-text")),
     ]
-    return _email(subject, blocks, locale)
+    return _render_item(item, locale, blocks, footer)
 
 
-def _email(subject: str, blocks: Sequence["_Block"], locale: str) -> EmailContent:
-    body = "".join(block.html for block in blocks)
-    return EmailContent(
-        subject=subject[:MAX_SUBJECT],
-        text="\n\n".join(block.text for block in blocks) + "\n",
-        html=(
-            f'<!doctype html><html lang="{locale}"><body style="font-family:sans-serif">'
-            f"{body}</body></html>"
-        ),
+def _render_item(
+    item: Item, language: str, blocks: Sequence[Block], footer: Sequence[Paragraph | Link]
+) -> EmailContent:
+    """Render the email about a notification, with the images and reply address of its tickets."""
+    tickets = item.tickets
+    if tickets and tickets.reply_to:
+        footer = [Paragraph(translate(language, "ticket.reply")), *footer]
+    email = Email(
+        language=language,
+        heading=_heading(item, language) or "EvenToNight",
+        subject=_subject(item, language),
+        preview=_email_line(item, language),
+        blocks=blocks,
+        footer=footer,
     )
+    content = render(email)
+    if tickets is None:
+        return content
+    return replace(content, reply_to=tickets.reply_to, images=[*ticket_blocks.images(tickets)])
+
+
+def _heading(item: Item, language: str) -> str:
+    """Return the few words that say what happened. Kinds that only digests list may have none."""
+    keys = (f"heading.{_line_key(item)}", f"heading.line.{item.kind}")
+    key = next(filter(TEXTS.has, keys), None)
+    return translate(language, key) if key else ""
+
+
+def _subject(item: Item, language: str) -> str:
+    """Return the heading and the event's name. The name is last, because subjects are cut off."""
+    heading = _heading(item, language)
+    name = item.metadata.get("eventName") or (item.event and item.event.name)
+    if not heading or item.kind == "organizer-message":
+        # The line is the subject here, and its important part can follow the event's name.
+        short_name = {"eventName": shorten(name, MAX_SUBJECT_NAME)} if name else {}
+        return _email_line(replace(item, metadata={**item.metadata, **short_name}), language)
+    if not name:
+        return heading
+    return translate(language, "email.subject", heading=heading, name=without_links(name))
 
 
 def _page_path(item: Item) -> str:
@@ -362,33 +415,6 @@ def _page_path(item: Item) -> str:
     if item.kind == "event-changed" and item.withdrawal_deadline:
         return "orders"
     return f"events/{item.metadata['eventId']}"
-
-
-class _Block(msgspec.Struct, frozen=True):
-    """A section of an email body, as plain text and as HTML."""
-
-    text: str
-    html: str
-
-
-def _paragraph(text: str) -> _Block:
-    return _Block(text, f"<p>{escape(text)}</p>")
-
-
-def _link(label: str, url: str) -> _Block:
-    return _Block(
-        f"{label}: {url}", f'<p><a href="{escape(url)}">{escape(label, quote=False)}</a></p>'
-    )
-
-
-def _quote(text: str) -> _Block:
-    lines = [line for line in text.splitlines() if line.strip()]
-    body = "".join(_paragraph(line).html for line in lines)
-    style = "margin:0;padding-left:1em;border-left:3px solid #888"
-    return _Block(
-        "\n>\n".join(f"> {line}" for line in lines),
-        f'<blockquote style="{style}">{body}</blockquote>',
-    )
 
 
 def _format_time(date: str | None, zone: str | None, language: str) -> str:

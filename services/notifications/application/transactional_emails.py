@@ -17,6 +17,7 @@ from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Restrictions
 from services.notifications.application import templates
+from services.notifications.application.calendar_file import calendar_file
 from services.notifications.application.deliveries import DELIVERIES
 from services.notifications.application.moderation import is_hidden
 from services.notifications.application.ports import (
@@ -28,6 +29,7 @@ from services.notifications.application.ports import (
     TeamInvitations,
     TicketDocuments,
 )
+from services.notifications.application.translations import supported_language
 from services.notifications.domain import (
     COMPLIMENTARY,
     GUEST_CODE,
@@ -36,6 +38,8 @@ from services.notifications.domain import (
     PAYOUT,
     RESTORED,
     TEAM_INVITATION,
+    EmailContent,
+    EmailFile,
     Event,
     Notification,
     debt_email_due_at,
@@ -46,6 +50,7 @@ WORKERS = 2
 MIN_BACKOFF = timedelta(seconds=5)
 MAX_BACKOFF = timedelta(minutes=15)
 MAX_AGE = timedelta(days=3)
+HELD_TICKET_KINDS = frozenset({"ticket-received", "received-ticket-reissued"})
 log = logs.get(__name__)
 
 
@@ -156,21 +161,20 @@ class TransactionalEmails:
         contact = await self.tickets.guest_buyer(order_id)
         if contact.account_id is not None:  # The order was claimed while the email was queued.
             return await self._send_to_account(mailer, contact.account_id, notification, event)
-        item = self._item(notification, event)
+        item = await self._item(notification, event, contact.language)
         content = templates.guest_buyer_email(item, order_id, contact, self.app_url)
-        tickets = await self._attachment(notification)
-        return await mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
+        return await self._deliver(mailer, contact.email, notification, event, content)
 
     async def _send_to_account(
         self, mailer: Mailer, user_id: str, notification: Notification, event: Event | None
     ) -> bool:
         contact = await self.contacts.get(user_id)
-        item = self._item(notification, event)
+        language = notification.metadata.get("language", contact.language)
+        item = await self._item(notification, event, language)
         if notification.type == "organizer-message" and not contact.is_verified:
             item = await self._message_for_stranger(item)
-        content = templates.transactional_email(item, contact.language, self.app_url)
-        tickets = await self._attachment(notification)
-        return await mailer.send(contact.email, content, unsubscribe_url=None, tickets=tickets)
+        content = templates.transactional_email(item, language, self.app_url)
+        return await self._deliver(mailer, contact.email, notification, event, content)
 
     async def _message_for_stranger(self, item: templates.Item) -> templates.Item:
         """Remove a message's links, because an unverified address may belong to another person.
@@ -183,36 +187,70 @@ class TransactionalEmails:
         text = without_links(item.metadata["text"])
         return replace(item, metadata={**item.metadata, "text": text})
 
-    async def _attachment(self, notification: Notification) -> bytes | None:
-        metadata = notification.metadata
-        tickets = None
-        if notification.type in {"order-confirmed", "ticket-reissued"}:
-            tickets = await self.tickets.pdf(metadata["orderId"])
-        if notification.type in {"ticket-received", "received-ticket-reissued"}:
-            tickets = await self.tickets.held_ticket_pdf(notification.user_id, metadata["ticketId"])
-        return tickets
+    async def _send_to_guest(
+        self, mailer: Mailer, notification: Notification, event: Event | None
+    ) -> bool:
+        recipient = await self.tickets.recipient(notification.metadata["orderId"])
+        item = await self._item(notification, event, recipient.language)
+        content = templates.complimentary_email(item, recipient, self.app_url)
+        return await self._deliver(mailer, recipient.email, notification, event, content)
 
-    def _item(self, notification: Notification, event: Event | None) -> templates.Item:
+    async def _item(
+        self, notification: Notification, event: Event | None, language: str
+    ) -> templates.Item:
+        """Return what to render. Ticket codes are secret and can change, so none is queued."""
+        metadata = notification.metadata
+        language = supported_language(language)
+        tickets = None
+        if notification.type in HELD_TICKET_KINDS:
+            holder_id = notification.user_id
+            tickets = await self.tickets.held_ticket(holder_id, metadata["ticketId"], language)
+        elif _has_order_tickets(notification):
+            tickets = await self.tickets.order_tickets(metadata["orderId"], language)
         now = self.clock()
         return templates.Item(
             notification.id,
             notification.type,
-            notification.metadata,
+            metadata,
             event,
             withdrawal_deadline=event.withdrawal_deadline(now) if event else None,
             is_before_payout=event is not None and event.is_upcoming(now),
+            tickets=tickets,
         )
 
-    async def _send_to_guest(
-        self, mailer: Mailer, notification: Notification, event: Event | None
+    async def _deliver(
+        self,
+        mailer: Mailer,
+        address: str,
+        notification: Notification,
+        event: Event | None,
+        content: EmailContent,
     ) -> bool:
+        """Send an email with its attachments: the tickets as a PDF, and the calendar file."""
         metadata = notification.metadata
-        recipient = await self.tickets.recipient(metadata["orderId"])
-        is_issued = metadata["outcome"] == "issued"
-        tickets = await self.tickets.pdf(metadata["orderId"]) if is_issued else None
-        item = templates.Item(notification.id, notification.type, metadata, event)
-        content = templates.complimentary_email(item, recipient, self.app_url)
-        return await mailer.send(recipient.email, content, unsubscribe_url=None, tickets=tickets)
+        pdf = None
+        if notification.type in HELD_TICKET_KINDS:
+            pdf = await self.tickets.held_ticket_pdf(notification.user_id, metadata["ticketId"])
+        elif _has_order_tickets(notification):
+            pdf = await self.tickets.pdf(metadata["orderId"])
+        files = [EmailFile("tickets.pdf", "application/pdf", pdf)] if pdf else []
+        if event and event.is_public and (pdf or _is_about_change(notification)):
+            url = f"{self.app_url}events/{metadata['eventId']}"
+            if calendar := calendar_file(metadata["eventId"], event, url, self.clock()):
+                files.append(calendar)
+        return await mailer.send(address, replace(content, attachments=files), unsubscribe_url=None)
+
+
+def _has_order_tickets(notification: Notification) -> bool:
+    if notification.type == COMPLIMENTARY:
+        return bool(notification.metadata["outcome"] == "issued")
+    return notification.type in {"order-confirmed", "ticket-reissued"}
+
+
+def _is_about_change(notification: Notification) -> bool:
+    """Return whether an email announces a change that a saved calendar entry may not have."""
+    outcome = notification.metadata.get("outcome")
+    return outcome == "moved" or (notification.type == "event-changed" and outcome is None)
 
 
 def _due_at(notification: Notification, event: Event | None) -> datetime | None:

@@ -3,14 +3,16 @@
 import asyncio
 import smtplib
 import ssl
+import uuid
 from email import policy
 from email.header import Header
 from email.message import EmailMessage
 from email.utils import formataddr, formatdate, make_msgid
-from typing import Literal
+from typing import Literal, cast
 
 import idna
 
+from services.contracts import texts
 from services.contracts.errors import UnavailableError
 from services.kit.database_context import DatabaseSettings
 from services.kit.runtime import logs
@@ -55,24 +57,20 @@ class SmtpMailer:
         content: EmailContent,
         *,
         unsubscribe_url: str | None,
-        tickets: bytes | None = None,
     ) -> bool:
         """Send an email. Return False if the address is rejected permanently.
 
         Args:
             address: the recipient.
-            content: the subject and body.
+            content: the subject, body and files.
             unsubscribe_url: the unsubscribe URL, or None for a transactional email.
-            tickets: a PDF to attach.
 
         Raises:
             UnavailableError: the mail server failed, and the email can be retried.
         """
         if not self._host:
             return False
-        message = self._message(address, content, unsubscribe_url)
-        if tickets is not None:
-            message.add_attachment(tickets, "application", "pdf", filename="tickets.pdf")
+        message = self.message(address, content, unsubscribe_url)
         try:
             await asyncio.to_thread(self._submit, message)
         except smtplib.SMTPRecipientsRefused as error:
@@ -85,12 +83,15 @@ class SmtpMailer:
             raise UnavailableError("SMTP delivery failed") from error
         return True
 
-    def _message(
+    def message(
         self, address: str, content: EmailContent, unsubscribe_url: str | None
     ) -> EmailMessage:
+        """Return an email as a MIME message."""
         message = EmailMessage(policy.default.clone(refold_source="none", cte_type="7bit"))
         message["From"] = formataddr((self._sender_name, self._sender))
         message["To"] = _with_ascii_domain(address)
+        if reply_to := _reply_address(content.reply_to):
+            message["Reply-To"] = reply_to
         # Break up RFC 2047 encoded words in the subject, which could inject header lines.
         subject = " ".join(content.subject.replace("=?", "= ?").splitlines())
         # Set the subject raw, because header folding drops the space between encoded words.
@@ -102,8 +103,7 @@ class SmtpMailer:
             message.set_raw("List-Unsubscribe", f"<{unsubscribe_url}>")
             message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
         message["Auto-Submitted"] = "auto-generated"
-        message.set_content(content.text)
-        message.add_alternative(content.html, subtype="html")
+        _set_body(message, content, self._sender.rpartition("@")[2])
         return message
 
     def _submit(self, message: EmailMessage) -> None:
@@ -125,6 +125,39 @@ class SmtpMailer:
                 self._host, self._port, timeout=TIMEOUT_SECONDS, context=self._tls_context
             )
         return smtplib.SMTP(self._host, self._port, timeout=TIMEOUT_SECONDS)
+
+
+def _set_body(message: EmailMessage, content: EmailContent, domain: str) -> None:
+    # Content IDs must be unique. Otherwise a client can show the old QR code of an earlier email.
+    suffix = f".{uuid.uuid4().hex}@{domain}"
+    html = content.html
+    for image in content.images:
+        html = html.replace(f'src="cid:{image.name}"', f'src="cid:{image.name}{suffix}"')
+    message.set_content(content.text)
+    message.add_alternative(html, subtype="html")
+    html_part = cast("EmailMessage", message.get_body(["html"]))
+    for image in content.images:
+        maintype, _, subtype = image.media_type.partition("/")
+        html_part.add_related(
+            image.content,
+            maintype,
+            subtype,
+            cid=f"<{image.name}{suffix}>",
+            disposition="inline",
+            filename=f"{image.name}.{subtype}",
+        )
+    for file in content.attachments:
+        maintype, _, subtype = file.media_type.partition("/")
+        params = {"charset": "utf-8"} if maintype == "text" else None
+        message.add_attachment(file.content, maintype, subtype, filename=file.name, params=params)
+
+
+def _reply_address(address: str) -> str:
+    """Return an address in ASCII, or "" if it could add a header or a second recipient."""
+    address = _with_ascii_domain(address)
+    # The header parser decodes RFC 2047 encoded words, which can contain any character.
+    is_plain = address.isascii() and address.isprintable() and "=?" not in address
+    return address if is_plain and texts.EMAIL.fullmatch(address) else ""
 
 
 def _with_ascii_domain(address: str) -> str:

@@ -1,0 +1,129 @@
+"""Renders an email's blocks as HTML and as plain text, in the layout that all emails share.
+
+`scripts/email-theme` generates Keycloak's email theme from the same layout (ADR 103).
+"""
+
+import functools
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Final
+
+import jinja2
+import msgspec
+
+from services.notifications.domain import EmailContent
+
+# Inboxes show about 60 characters of a subject on a desktop, and fewer on a phone.
+MAX_SUBJECT: Final = 60
+
+
+class Paragraph(msgspec.Struct, frozen=True):
+    """A paragraph of plain text."""
+
+    text: str
+
+
+class Quote(msgspec.Struct, frozen=True):
+    """The lines of a text that a user wrote."""
+
+    lines: Sequence[str]
+
+
+class Bullets(msgspec.Struct, frozen=True):
+    """An unordered list."""
+
+    lines: Sequence[str]
+
+
+class ConfirmationCode(msgspec.Struct, frozen=True):
+    """A code that the recipient types into the web app."""
+
+    text: str
+
+
+class Link(msgspec.Struct, frozen=True):
+    """A link in a paragraph of its own."""
+
+    label: str
+    url: str
+
+
+class Button(Link, frozen=True):
+    """The email's main action."""
+
+
+class Image(msgspec.Struct, frozen=True):
+    """A reference to one of the email's inline images."""
+
+    content_id: str
+    description: str
+
+
+class EventSummary(msgspec.Struct, frozen=True, kw_only=True):
+    """An event's title and details, next to its flyer."""
+
+    title: str
+    lines: Sequence[str]
+    flyer: Image | None
+
+
+class TicketCard(msgspec.Struct, frozen=True, kw_only=True):
+    """A ticket. `short_code` is empty if the ticket is not valid."""
+
+    caption: str
+    lines: Sequence[str]
+    short_code: str
+    qr_code: Image | None
+
+
+Block = Paragraph | Quote | Bullets | ConfirmationCode | Link | EventSummary | TicketCard
+
+
+class Email(msgspec.Struct, frozen=True, kw_only=True):
+    """The content of an email. All texts are plain, and the HTML template escapes them.
+
+    Args:
+        subject: the subject, if it differs from the heading.
+        preview: the text that inboxes show next to the subject.
+        footer: the small print.
+    """
+
+    language: str
+    heading: str
+    subject: str = ""
+    preview: str = ""
+    blocks: Sequence[Block]
+    footer: Sequence[Paragraph | Link] = ()
+
+
+def render(email: Email) -> EmailContent:
+    """Return an email's subject, its plain text, and its HTML with inlined styles."""
+    import css_inline  # noqa: PLC0415 - only a process that sends emails loads the library
+
+    templates = _templates()
+    html = templates.get_template("email.html").render(email=email)
+    return EmailContent(
+        subject=shorten(email.subject or email.heading, MAX_SUBJECT),
+        text=templates.get_template("email.txt").render(email=email).strip() + "\n",
+        html=css_inline.inline(html, link_tags="remove", minify_css=True),
+    )
+
+
+def shorten(text: str, length: int) -> str:
+    """Return a text as one line of at most `length` characters, with an ellipsis if it was cut."""
+    line = " ".join(text.splitlines())
+    return line if len(line) <= length else line[: length - 1].rstrip() + "\N{HORIZONTAL ELLIPSIS}"
+
+
+@functools.cache
+def _templates() -> jinja2.Environment:
+    environment = jinja2.Environment(
+        loader=jinja2.FileSystemLoader(Path(__file__).parent),
+        autoescape=jinja2.select_autoescape(disabled_extensions=["txt"], default=True),
+        undefined=jinja2.StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+        auto_reload=False,
+    )
+    environment.filters["kind"] = lambda block: type(block).__name__
+    return environment
