@@ -564,6 +564,7 @@ spec:
       name: eventonight
       applicationURL: https://eventonight.example/
       loginTheme: eventonight
+      emailTheme: eventonight
       mail:
         host: smtp.eventonight.example
         port: 587

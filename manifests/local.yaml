@@ -554,6 +554,7 @@ spec:
       name: eventonight
       applicationURL: http://localhost:8080/
       loginTheme: eventonight
+      emailTheme: eventonight
       passwordPolicy: length(8) and maxLength(255) and notUsername and notEmail and passwordBlacklist(common.txt)
       mail:
         host: 127.0.0.1

@@ -66,6 +66,7 @@ async def test_verification_email_uses_profile_language(product: Client, languag
     assert response.status_code == 202, response.text
     verification = await mail_with(product, person, created)
     assert created in verification["html"]
+    assert 'class="button"' in verification["html"], "the email theme is not in use"
     link = re.findall(r"/realms/\S+action-token\S+", verification["text"])[0]
     browser = {"Accept-Language": "de" if language == "it" else "it"}
 

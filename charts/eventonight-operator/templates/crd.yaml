@@ -4575,6 +4575,13 @@ spec:
                         maxLength: 120
                         minLength: 1
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+                      emailTheme:
+                        description: Theme of Keycloak's emails, which must be installed in Keycloak.
+                          If unset, it is not changed.
+                        type: string
+                        maxLength: 120
+                        minLength: 1
+                        pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                       accountTheme:
                         description: Theme of the account console. If unset, it is not changed.
                         type: string

@@ -94,6 +94,7 @@ spec:
       {{- end }}
       {{- $realm := dict "applicationURL" (printf "%s://%s/" $v.scheme $v.host) "mail" $mail }}
       {{- if $v.keycloak.enabled }}{{ $_ := set $realm "loginTheme" "eventonight" }}{{ end }}
+      {{- if $v.keycloak.enabled }}{{ $_ := set $realm "emailTheme" "eventonight" }}{{ end }}
       {{- /* Only the bundled Keycloak has the list of common passwords. */}}
       {{- if $v.keycloak.enabled }}{{ $_ := set $realm "passwordPolicy" "length(8) and maxLength(255) and notUsername and notEmail and passwordBlacklist(common.txt)" }}{{ end }}
       {{- toYaml (mergeOverwrite $realm (deepCopy $v.realm)) | nindent 6 }}

@@ -202,6 +202,16 @@ class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
         ]
         | None
     ) = None
+    email_theme: (
+        Annotated[
+            Name,
+            Meta(
+                description="Theme of Keycloak's emails, which must be installed in Keycloak. If "
+                "unset, it is not changed."
+            ),
+        ]
+        | None
+    ) = None
     account_theme: (
         Annotated[
             Name, Meta(description="Theme of the account console. If unset, it is not changed.")

@@ -124,7 +124,11 @@ def _client_objects(client: Client, realm: Realm) -> dict[Key, Fields]:
 
 
 def _realm_fields(realm: Realm) -> dict[str, Any]:
-    themes = {"loginTheme": realm.login_theme, "accountTheme": realm.account_theme}
+    themes = {
+        "loginTheme": realm.login_theme,
+        "emailTheme": realm.email_theme,
+        "accountTheme": realm.account_theme,
+    }
     return {
         **{name: theme for name, theme in themes.items() if theme},
         "enabled": True,

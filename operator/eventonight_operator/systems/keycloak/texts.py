@@ -69,6 +69,11 @@ def texts(locale: str, application_url: str | None) -> Mapping[str, str]:
         **_mail("passwordReset", email["password-reset"], email, expiry="{3}"),
         "executeActionsSubject": email["password-reset-subject"],
         **_mail("executeActions", email["password-reset"], email, expiry="{4}"),
+        # The email theme's templates use these texts instead of the HTML bodies above.
+        "verificationIntroduction": email["verification"].format(site="{0}"),
+        "passwordResetIntroduction": email["password-reset"].format(site="{0}"),
+        "actionLabel": email["link"],
+        "actionFooter": email["footer"].format(expiry="{0}"),
         **dict.fromkeys(DEAD_LINKS, page["dead-link"] + link),
         **dict.fromkeys(HEADINGS, HEADING),
         HEADING: page["verification-heading"],
@@ -76,7 +81,7 @@ def texts(locale: str, application_url: str | None) -> Mapping[str, str]:
 
 
 def _mail(kind: str, introduction: str, email: Mapping[str, str], *, expiry: str) -> dict[str, str]:
-    """Return an email's plain text and HTML templates.
+    """Return an email's plain text, and its HTML for a Keycloak without the email theme.
 
     Keycloak inserts the link at {0}, the realm's name at {2} and the link's lifetime at `expiry`.
     """

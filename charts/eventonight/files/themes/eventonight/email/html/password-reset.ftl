@@ -1,0 +1,2 @@
+<#import "template.ftl" as layout>
+<@layout.actionEmail heading=msg("passwordResetSubject") introduction=msg("passwordResetIntroduction", realmName)/>
