@@ -64,7 +64,12 @@ const { errors, isSubmitting, submit } = useFormSubmit(
         <option v-for="{ code, name } in countries" :key="code" :value="code">{{ name }}</option>
       </select>
     </FormField>
-    <FormField v-slot="{ bind }" :label="t('users.email')" :error="errors.email">
+    <FormField
+      v-slot="{ bind }"
+      :label="t('users.email')"
+      :hint="t('seller.emailHint')"
+      :error="errors.email"
+    >
       <input
         v-bind="bind"
         v-model.trim="fields.email"
