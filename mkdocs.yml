@@ -107,6 +107,7 @@ nav:
           - guides/local-stack.md
           - guides/add-a-service.md
           - guides/add-a-language.md
+          - guides/change-an-email.md
           - guides/release.md
           - Run the benchmarks: benchmarks.md
   - Reference:
