@@ -60,7 +60,8 @@ export async function registerWorker(): Promise<void> {
 }
 
 async function prepareForOffline(): Promise<void> {
-  await registerWorker();
+  // A registration can wait until the whole app is cached, which must not delay the tickets.
+  void registerWorker();
   // Organizations sell tickets and do not need offline tickets of their own.
   if (isOrganization.value) return;
   const { cacheTickets } = await import("@/ticketing/tickets/offlineCache");
@@ -111,6 +112,6 @@ function useAppUpdates(workers: ServiceWorkerContainer): void {
 
 function requestIdle(callback: () => void): void {
   // Safari does not support requestIdleCallback.
-  if ("requestIdleCallback" in window) requestIdleCallback(callback);
+  if ("requestIdleCallback" in window) requestIdleCallback(callback, { timeout: 3_000 });
   else setTimeout(callback, 1_000);
 }
