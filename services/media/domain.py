@@ -30,6 +30,8 @@ FORMATS: Final = {
     "AVIF": "image/avif",
 }
 WIDTHS: Final = (320, 640, 1280)
+# The size that messaging apps and social networks recommend for link previews.
+WIDE_SIZE: Final = (1200, 630)
 MAX_PATH: Final = 512
 # Internal key prefixes. Clients cannot request objects under these prefixes directly.
 VARIANTS: Final = "variants"
@@ -81,11 +83,16 @@ class EncodedImage(msgspec.Struct, frozen=True):
 
 
 class ImageEncoding(StrEnum):
-    """The format of a resized picture. ``PLAIN`` is JPEG, or PNG if there is transparency."""
+    """The format of a resized picture.
+
+    ``PLAIN`` is JPEG, or PNG if there is transparency. ``WIDE`` is a JPEG for link previews, in
+    which a blurred copy of the picture fills the space around the picture.
+    """
 
     AVIF = "avif"
     WEBP = "webp"
     PLAIN = "plain"
+    WIDE = "wide"
 
 
 @dataclass(frozen=True)

@@ -335,6 +335,9 @@ def test_resize_supports_every_pixel_mode(
     outcome = worker.run_task(ResizeTask(sanitize(content.getvalue()), 320, encoding))
     assert isinstance(outcome, Encoded), outcome
     variant = decode(outcome.content)
+    if encoding is domain.ImageEncoding.WIDE:
+        assert variant.size == domain.WIDE_SIZE
+        return
     assert variant.size == (9, 9)
     pixel = variant.convert("RGBA").getpixel((4, 4))
     assert isinstance(pixel, tuple)

@@ -8,6 +8,7 @@ from typing import Any
 
 import httpx
 import pytest
+from PIL import Image
 
 from client import Client, Person, eventually, picture, same_picture
 from in_process.backend import Backend
@@ -146,6 +147,22 @@ async def test_animated_picture_is_served_without_resizing(
     assert resized.headers["content-type"] == "image/gif"
     assert resized.headers["vary"] == "Accept"
     assert getattr(decode(resized.content), "n_frames", 1) == 6
+    wide = await backend.media("GET", path, params={"wide": True})
+    assert decode(wide.content).size == (1200, 630)
+
+
+async def test_wide_picture_is_jpeg_with_whole_picture_in_its_centre(
+    backend: Backend, person: Person
+) -> None:
+    content = io.BytesIO()
+    Image.new("RGB", (400, 500), "white").save(content, "JPEG")
+    path = await put(backend, person, content.getvalue())
+    response = await backend.media("GET", path, params={"wide": True}, headers=AVIF)
+    assert response.headers["content-type"] == "image/jpeg"
+    wide = decode(response.content)
+    assert wide.size == (1200, 630)
+    bright_area = wide.convert("L").point(lambda level: level // 200).getbbox()
+    assert bright_area == pytest.approx((348, 0, 852, 630), abs=2)
 
 
 async def test_variants_are_deleted_when_original_is_replaced_or_deleted(

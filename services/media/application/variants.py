@@ -49,7 +49,7 @@ class Variants:
         Return ``None`` if the picture is animated or cannot be resized in time. The caller then
         serves the original.
         """
-        if self._has_failed(original.etag):
+        if self._has_failed(_failure_key(original, encoding)):
             return None
         key = domain.variant_key(original.key, original.etag, width, encoding)
         variant = await self._store.head(key)
@@ -91,7 +91,7 @@ class Variants:
             log.warning("image resize failed", error=error.message)
             image = None
         if image is None:
-            self._record_failure(original.etag)
+            self._record_failure(_failure_key(original, encoding))
             return None
         await self._store.put(key, image.content, image.media_type)
         current = await self._store.head(original.key)
@@ -107,10 +107,15 @@ class Variants:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
 
-    def _has_failed(self, etag: str) -> bool:
-        return self._failed.get(etag, 0.0) > time.monotonic()
+    def _has_failed(self, key: str) -> bool:
+        return self._failed.get(key, 0.0) > time.monotonic()
 
-    def _record_failure(self, etag: str) -> None:
-        self._failed[etag] = time.monotonic() + FAILED_SECONDS
+    def _record_failure(self, key: str) -> None:
+        self._failed[key] = time.monotonic() + FAILED_SECONDS
         while len(self._failed) > MAX_FAILED:
             self._failed.popitem(last=False)
+
+
+def _failure_key(original: ObjectMetadata, encoding: ImageEncoding) -> str:
+    """Identify the variants that fail together. An animation has only a wide variant."""
+    return f"{original.etag} wide" if encoding is ImageEncoding.WIDE else original.etag

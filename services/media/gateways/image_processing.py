@@ -15,6 +15,9 @@ from PIL import (
     Image,
     ImageChops,
     ImageCms,
+    ImageEnhance,
+    ImageFilter,
+    ImageOps,
     ImageSequence,
     JpegImagePlugin,
     PngImagePlugin,
@@ -37,6 +40,10 @@ LARGE_GIF_PIXELS = 25_000_000
 # ten. Each scan can be as small as 60 bytes, yet makes libjpeg process every pixel again.
 MAX_JPEG_SCANS = 64
 JPEG_SCAN_HEADER = re.compile(rb"\xff\xda\x00[\x08\x0a\x0c\x0e][\x01-\x04]")
+# The background of a wide picture is blurred at a small size, which is much faster.
+BACKDROP_SIZE = (120, 63)
+BACKDROP_BLUR = 5
+BACKDROP_BRIGHTNESS = 0.6
 MAX_8_BIT = 255
 SUBSAMPLING_420 = 2
 GIF_RESTORE_BACKGROUND = 2
@@ -99,18 +106,36 @@ def sanitize(content: bytes) -> Encoded:
 def resize(content: bytes, width: int, encoding: ImageEncoding) -> Encoded | Animated:
     """Scale a stored image down to at most `width` pixels. Animations are not resized.
 
+    A wide picture always has `domain.WIDE_SIZE`, and shows the first frame of an animation.
+
     Raises the same errors as `sanitize`.
     """
     source = _open(content)
-    if _is_animated(source):
+    if _is_animated(source) and encoding is not ImageEncoding.WIDE:
         return Animated()
     source.draft("RGB", (width, width))
     image = _to_rgb(_decode_still(source))
+    if encoding is ImageEncoding.WIDE:
+        return _encode(_widen(image), "JPEG", VARIANT_OPTIONS["JPEG"])
     image.thumbnail((width, width * MAX_ASPECT_RATIO), Image.Resampling.LANCZOS, reducing_gap=3.0)
     image_format = encoding.upper()
     if encoding is ImageEncoding.PLAIN:
         image_format = "PNG" if image.mode == "RGBA" else "JPEG"
     return _encode(image, image_format, VARIANT_OPTIONS[image_format])
+
+
+def _widen(image: Image.Image) -> Image.Image:
+    """Centre an uncropped image on a blurred and darkened copy of itself."""
+    width, height = domain.WIDE_SIZE
+    scale = min(width / image.width, height / image.height)
+    size = (max(1, round(image.width * scale)), max(1, round(image.height * scale)))
+    flyer = image.resize(size, Image.Resampling.LANCZOS, reducing_gap=3.0).convert("RGBA")
+    backdrop = ImageOps.fit(flyer.convert("RGB"), BACKDROP_SIZE)
+    backdrop = backdrop.filter(ImageFilter.GaussianBlur(BACKDROP_BLUR))
+    backdrop = ImageEnhance.Brightness(backdrop).enhance(BACKDROP_BRIGHTNESS)
+    wide = backdrop.resize(domain.WIDE_SIZE, Image.Resampling.BICUBIC)
+    wide.paste(flyer, ((width - flyer.width) // 2, (height - flyer.height) // 2), mask=flyer)
+    return wide
 
 
 def _open(content: bytes) -> Image.Image:

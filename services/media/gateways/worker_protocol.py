@@ -16,7 +16,7 @@ class SanitizeTask(msgspec.Struct, frozen=True, tag="sanitize"):
 
 
 class ResizeTask(msgspec.Struct, frozen=True, tag="resize"):
-    """A request to scale a stored picture down. Pictures are never enlarged."""
+    """A request to scale a stored picture down. Only wide pictures are enlarged."""
 
     content: bytes
     width: int

@@ -34,6 +34,12 @@ PARAMETERS: Parameters = {
     "preview": described(
         "Preview token, required to read a draft event's poster.", "x", format="opaque"
     ),
+    "wide": described(
+        "Whether to return the picture as a JPEG of 1200 x 630 pixels for link previews, on a "
+        "blurred copy of itself. `width` is then ignored.",
+        example=True,
+        type="boolean",
+    ),
     "width": described(
         "Maximum width in pixels. Omit it to get the original. The Accept header selects the "
         "format of a resized picture: AVIF, WebP, JPEG or PNG.",

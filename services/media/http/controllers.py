@@ -86,11 +86,12 @@ class MediaController(Controller):
         hidden_pictures: NamedDependency[HiddenPictures],
         *,
         width: Width = None,
+        wide: FromQuery[bool] = False,
         preview: FromQuery[str | None] = None,
     ) -> Response[Any]:
         """Return a picture, or the default picture if it does not exist."""
         path = await _readable_path(request, poster_access, hidden_pictures, preview)
-        return await _read(request, path, pictures, variants, domain.parse_width(width))
+        return await _read(request, path, pictures, variants, domain.parse_width(width), wide=wide)
 
     @route(NESTED_PATHS, http_method=READ_METHODS, include_in_schema=False, legacy=True)
     async def get_nested(
@@ -102,11 +103,12 @@ class MediaController(Controller):
         hidden_pictures: NamedDependency[HiddenPictures],
         *,
         width: Width = None,
+        wide: FromQuery[bool] = False,
         preview: FromQuery[str | None] = None,
     ) -> Response[Any]:
         """Return a picture whose path has several segments."""
         path = await _readable_path(request, poster_access, hidden_pictures, preview)
-        return await _read(request, path, pictures, variants, domain.parse_width(width))
+        return await _read(request, path, pictures, variants, domain.parse_width(width), wide=wide)
 
     @get(
         "/internal/pictures/{kind:str}/{entity_id:str}/{file_name:str}",
@@ -223,9 +225,19 @@ async def _readable_path(
 
 
 async def _read(
-    request: AnyRequest, path: str, pictures: PictureUseCases, variants: Variants, width: int | None
+    request: AnyRequest,
+    path: str,
+    pictures: PictureUseCases,
+    variants: Variants,
+    width: int | None,
+    *,
+    wide: bool,
 ) -> Response[Any]:
     conditions = _conditions(request)
+    encoding = conditional.negotiate_encoding(request.headers.get("accept", ""))
+    if wide:
+        width = domain.WIDE_SIZE[0]
+        encoding = domain.ImageEncoding.WIDE
     if request.method == HttpMethod.GET and width is None and conditions == RequestConditions():
         stored, is_default = await pictures.get_or_default(path)
         headers = _headers(stored.metadata, ConditionalResult(HTTPStatus.OK), is_default=is_default)
@@ -233,8 +245,7 @@ async def _read(
     for _ in range(MAX_READ_ATTEMPTS):
         metadata, is_default = await pictures.find(path)
         if width is not None:
-            accepted = conditional.negotiate_encoding(request.headers.get("accept", ""))
-            metadata = await variants.get_or_create(metadata, width, accepted) or metadata
+            metadata = await variants.get_or_create(metadata, width, encoding) or metadata
         result = conditional.evaluate(conditions, metadata, is_default=is_default)
         headers = _headers(metadata, result, is_default=is_default)
         if width is not None:
