@@ -363,9 +363,16 @@ emails: venv web/node_modules/.stamp ## render a sample of every email into dist
 web/speed/node_modules/.stamp: web/speed/package-lock.json | node
 	@cd web/speed && npm ci --silent --no-audit --no-fund && touch node_modules/.stamp
 
-web-speed: venv web web/speed/node_modules/.stamp ## measure how fast the running web app loads and responds (about 10 minutes)
+# The services and the built web app of the commit that `make web-speed` compares with.
+SPEED_AGAINST = $(if $(against),$(CURDIR)/.cache/speed-against/$(shell git rev-parse --verify "$(against)^{commit}"))
+$(CURDIR)/.cache/speed-against/%/.stamp: | node
+	@rm -rf $(@D) && mkdir -p $(@D) && git archive $* services web | tar -x -C $(@D)
+	@cd $(@D)/web && npm ci --silent --no-audit --no-fund && npm run --silent build -- --logLevel warn
+	@rm -rf $(@D)/web && touch $@
+
+web-speed: venv web web/speed/node_modules/.stamp $(SPEED_AGAINST:=/.stamp) ## measure how fast the running web app loads and responds (about 10 minutes) [against=COMMIT]
 	@$(BIN)/python -m local browser
-	@$(FIND_APP) && cd web && npm run --silent speed -- $(tests)
+	@$(FIND_APP) && cd web && AGAINST=$(SPEED_AGAINST) npm run --silent speed -- $(tests)
 
 bench: venv web ## measure performance ratios and fail on a regression [name="live sockets": only those] [name=costs against=COMMIT] [breakdown=1]
 	@$(BIN)/python -m local fetch
