@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -42,20 +43,25 @@ function precompressed(): Plugin {
   };
 }
 
-/** Writes summaries.json with the default meta description for each language. */
-function summaries(): Plugin {
+/** Writes texts.json with the translations, for the HTML that the frontend service renders. */
+function texts(): Plugin {
   return {
-    name: "summaries",
+    name: "texts",
     apply: "build",
     generateBundle() {
-      const entries = readdirSync(LANGUAGES).map((name) => {
-        const messages = JSON.parse(readFileSync(join(LANGUAGES, name), "utf8"));
-        return [name.slice(0, 2), messages["site.summary"]];
-      });
+      const entries = readdirSync(LANGUAGES).map((name) => [
+        name.slice(0, 2),
+        JSON.parse(readFileSync(join(LANGUAGES, name), "utf8")),
+      ]);
       const source = JSON.stringify(Object.fromEntries(entries));
-      this.emitFile({ type: "asset", fileName: "summaries.json", source });
+      this.emitFile({ type: "asset", fileName: "texts.json", source });
     },
   };
+}
+
+/** Derives a style scope from a component's path, as services/frontend does for its HTML. */
+function componentIdGenerator(path: string): string {
+  return createHash("sha256").update(path).digest("hex").slice(0, 8);
 }
 
 /** Writes scripts.json, which lists the scripts to preload for each page and language. */
@@ -100,7 +106,14 @@ function scripts(): Plugin {
 }
 
 export default defineConfig({
-  plugins: [vue(), messages(LANGUAGES), summaries(), scripts(), worker(OUT), precompressed()],
+  plugins: [
+    vue({ features: { componentIdGenerator } }),
+    messages(LANGUAGES),
+    texts(),
+    scripts(),
+    worker(OUT),
+    precompressed(),
+  ],
   resolve: { alias: { "@": join(import.meta.dirname, "src") } },
   // Assets are not inlined, because the Content Security Policy would have to allow data URLs.
   build: {

@@ -29,6 +29,7 @@ class Settings(CallerSettings, frozen=True, kw_only=True):
 
     events_url: Url
     users_url: Url
+    ticketing_url: Url
     map_style: StyleUrl = ""
     map_dark_style: StyleUrl = ""
     map_extra_origins: Origins = ""
@@ -68,12 +69,15 @@ def build(settings: Settings) -> Service:
     origin = f"{settings.public_scheme}://{settings.host}"
     pages = Pages(
         shell=with_map(app.shell, map_source),
-        summaries=app.summaries,
+        texts=app.texts,
         scripts=app.scripts,
         origin=origin,
         page_data=HttpPageData(
-            events_url=settings.events_url,
-            users_url=settings.users_url,
+            urls={
+                "events": settings.events_url,
+                "users": settings.users_url,
+                "ticketing": settings.ticketing_url,
+            },
             client=client,
             origin=origin,
         ),

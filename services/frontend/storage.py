@@ -16,11 +16,11 @@ from services.frontend.domain.pages import File, Scripts
 
 FILES: Final = Path(__file__).parent / "files"
 SHELL: Final = "index.html"
-SUMMARIES: Final = "summaries.json"
+TEXTS: Final = "texts.json"
 SCRIPTS: Final = "scripts.json"
 # File suffixes of the precompressed copies, by content encoding, in order of preference.
 CODINGS: Final = {"br": ".br", "gzip": ".gz"}
-NOT_SERVED: Final = {SHELL, SUMMARIES, SCRIPTS}
+NOT_SERVED: Final = {SHELL, TEXTS, SCRIPTS}
 # These types are listed here because slim container images have no /etc/mime.types.
 TYPES: Final = {
     ".woff2": "font/woff2",
@@ -43,7 +43,7 @@ class BuiltApp:
         if not (folder / SHELL).exists():
             raise UnavailableError(f"{folder} has no {SHELL}: build the web app, `make web`")
         self.shell = (folder / SHELL).read_text(encoding="utf-8")
-        self.summaries: Mapping[str, str] = json.loads((folder / SUMMARIES).read_bytes())
+        self.texts: Mapping[str, Mapping[str, str]] = json.loads((folder / TEXTS).read_bytes())
         self.scripts = msgspec.json.decode((folder / SCRIPTS).read_bytes(), type=Scripts)
         self._files = {
             str(path.relative_to(folder)): _file(path)

@@ -40,6 +40,7 @@ EXPECTED_FLOWS = {
     *((name, "rabbitmq", 5672) for name in CONTEXTS),
     ("frontend", "events", 9010),
     ("frontend", "users", 9000),
+    ("frontend", "ticketing", 9050),
     *((name, "users", 9000) for name in ("events", "interactions", "ticketing")),
     ("users", "mongodb", 27017),
     ("events", "mongodb", 27017),

@@ -7,16 +7,17 @@ import re
 from collections.abc import AsyncIterator, Sequence
 from pathlib import Path
 from unittest.mock import Mock
+from urllib.robotparser import RobotFileParser
 
 import httpx
 import pytest
 
+from frontend.texts import TEXTS
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.languages import LANGUAGES
 from services.frontend.application.pages import Pages
 from services.frontend.domain import pages
 from services.frontend.domain.pages import Head, MapSource, Route
-from services.frontend.gateways.page_data import HttpPageData
 from services.frontend.http.pages import POLICY, build_app, policy_with_tiles
 from services.frontend.storage import BuiltApp
 from services.kit.runtime.health import Health
@@ -60,8 +61,6 @@ class PageData:
 
     async def search(self, searches: Sequence[str]) -> Head:
         self.calls += 1
-        if self.unavailable:
-            await asyncio.Event().wait()
         return Head(poster=POSTER, responses={f"/api/events/search?{searches[0]}": "[]"})
 
     async def sitemap_paths(self) -> Sequence[str]:
@@ -78,7 +77,11 @@ def page_data() -> PageData:
 async def site(tmp_path: Path, page_data: PageData) -> AsyncIterator[httpx.AsyncClient]:
     (tmp_path / "assets").mkdir()
     (tmp_path / "index.html").write_text(SHELL)
-    (tmp_path / "summaries.json").write_text(json.dumps(dict.fromkeys(LANGUAGES, "Of the site")))
+    texts = {
+        language: {"site.summary": "Of the site", "event.cancelled": messages["event.cancelled"]}
+        for language, messages in TEXTS.items()
+    }
+    (tmp_path / "texts.json").write_text(json.dumps(texts))
     scripts = {"pages": {"events/:id": ["/assets/event-1a.js"]}, "languages": {"it": ["/it.js"]}}
     (tmp_path / "scripts.json").write_text(json.dumps(scripts))
     (tmp_path / "assets/main-1a.js").write_text("run()")
@@ -88,7 +91,7 @@ async def site(tmp_path: Path, page_data: PageData) -> AsyncIterator[httpx.Async
     app = BuiltApp(tmp_path)
     pages = Pages(
         shell=app.shell,
-        summaries=app.summaries,
+        texts=app.texts,
         scripts=app.scripts,
         origin=ORIGIN,
         page_data=page_data,
@@ -152,37 +155,9 @@ async def test_public_page_embeds_initial_api_response(site: httpx.AsyncClient, 
 async def test_filtered_or_static_page_embeds_no_search_results(
     site: httpx.AsyncClient, page_data: PageData
 ) -> None:
-    for path in ("/en/explore?when=weekend", "/en/help"):
+    for path in ("/en/explore?query=techno", "/en/explore?when=now&tags=Pop", "/en/tickets"):
         assert "data-path" not in (await site.get(path)).text
     assert page_data.calls == 0
-
-
-async def test_home_page_is_served_when_event_search_hangs(
-    site: httpx.AsyncClient, page_data: PageData
-) -> None:
-    page_data.unavailable = True
-    async with asyncio.timeout(5):
-        response = await site.get("/en")
-    assert response.status_code == 200
-    assert "data-path" not in response.text
-    assert 'content="Of the site"' in response.text
-
-
-async def test_home_page_without_events_tonight_embeds_next_row() -> None:
-    upcoming = {"eventId": "e2", "status": "PUBLISHED", "isFree": True, "poster": POSTER}
-
-    def respond(request: httpx.Request) -> httpx.Response:
-        events = [] if "tonight" in str(request.url) else [upcoming]
-        return httpx.Response(200, json={"items": events})
-
-    async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as client:
-        page_data = HttpPageData("http://events", "http://users", client, ORIGIN)
-        head = await page_data.search(pages.FIRST_SEARCHES[""])
-    assert list(head.responses) == [
-        "/api/events/search?limit=20&when=tonight",
-        "/api/events/search?limit=20&other=popular",
-    ]
-    assert head.poster == POSTER
 
 
 async def test_user_text_cannot_break_out_of_json_ld_script(site: httpx.AsyncClient) -> None:
@@ -280,7 +255,7 @@ def test_map_style_adds_only_its_origins_to_csp() -> None:
 async def test_workers_may_connect_to_tile_origins(tmp_path: Path, page_data: PageData) -> None:
     files = BuiltApp(tmp_path)
     site_pages = Pages(
-        shell=SHELL, summaries={}, scripts=files.scripts, origin=ORIGIN, page_data=page_data
+        shell=SHELL, texts={}, scripts=files.scripts, origin=ORIGIN, page_data=page_data
     )
     app = build_app(files, site_pages, Health("frontend", {}), tile_origins="https://a.example")
     transport = httpx.ASGITransport(app=app)  # type: ignore[arg-type]
@@ -295,8 +270,9 @@ def test_csp_and_shell_are_unchanged_without_map_tiles() -> None:
 
 
 async def test_event_page_uses_site_metadata_during_events_outage(
-    site: httpx.AsyncClient, page_data: PageData
+    site: httpx.AsyncClient, page_data: PageData, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr("services.frontend.application.pages.CACHE_SECONDS", 0)
     page_data.unavailable = True
     response = await site.get("/en/events/e1")
     assert response.status_code == 200
@@ -314,6 +290,36 @@ async def test_page_data_is_cached_for_half_a_second(
         await site.get("/en/events/e1")
         await site.get("/en/events/gone")
         assert page_data.calls == calls
+
+
+async def test_concurrent_page_requests_load_data_once(
+    site: httpx.AsyncClient, page_data: PageData, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.frontend.application.pages.CACHE_SECONDS", 60)
+    await asyncio.gather(*(site.get(f"/{language}/events/e1") for language in LANGUAGES))
+    assert page_data.calls == 1
+
+
+@pytest.mark.parametrize(
+    ("path", "is_allowed"),
+    [
+        ("/e/notte-k7qm4x2p", True),
+        ("/api/media/events/e1/poster.jpg?wide=true", True),
+        ("/api/events/search?limit=20", True),
+        ("/api/users/@sunset", True),
+        ("/api/ticketing/events/e1/ticket-types", True),
+        ("/api/events/calendar/secret", False),
+        ("/api/users/search?prefix=a", False),
+        ("/api/ticketing/orders/o1", False),
+        ("/api/notifications/unsubscribe/token", False),
+    ],
+)
+async def test_crawlers_may_fetch_only_what_public_pages_need(
+    site: httpx.AsyncClient, path: str, *, is_allowed: bool
+) -> None:
+    rules = RobotFileParser()
+    rules.parse((await site.get("/robots.txt")).text.splitlines())
+    assert rules.can_fetch("Googlebot", path) == is_allowed
 
 
 async def test_sitemap_lists_upcoming_events(site: httpx.AsyncClient) -> None:

@@ -36,6 +36,7 @@ test("an event page loads more events of its organizer after scrolling", async (
   const { slug, organizer } = (await response.json()).items[0];
   await page.setViewportSize({ width: 390, height: 700 });
   await page.goto(`/en/events/${slug}`);
+  await waitUntilLoaded(page);
   await page.getByRole("link", { name: organizer.name }).last().scrollIntoViewIfNeeded();
   const more = page.getByRole("region", { name: `More from ${organizer.name}` });
   await expect(more.getByRole("article").first()).toBeVisible();

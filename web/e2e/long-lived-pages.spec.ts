@@ -1,6 +1,6 @@
 /** Tests pages that stay open while time passes, the device sleeps or a new version is deployed. */
 import { expect, test, type Page } from "@playwright/test";
-import { visit } from "./kit/pages";
+import { stripEmbeddedResponses, visit } from "./kit/pages";
 import { signIn } from "./kit/accounts";
 
 const HOUR_MS = 3_600_000;
@@ -21,6 +21,7 @@ test("the buy button appears when the sale starts, even if the API is unavailabl
 }) => {
   await installClock(page);
   const saleStart = new Date(Date.now() + HOUR_MS).toISOString();
+  await stripEmbeddedResponses(page);
   await page.route("**/ticket-types", async (route) => {
     const types: object[] = await (await route.fetch()).json();
     await route.fulfill({ json: types.map((type) => ({ ...type, saleStart, saleEnd: null })) });
@@ -42,6 +43,7 @@ test("the price is polled after a price phase ends until the server returns the 
     { price: 11, totalPrice: 11, until: new Date(Date.now() + HOUR_MS).toISOString() },
   ];
   const prices = [11, 11];
+  await stripEmbeddedResponses(page);
   await page.route("**/ticket-types", async (route) => {
     const [type] = await (await route.fetch()).json();
     const price = prices.shift() ?? 77;

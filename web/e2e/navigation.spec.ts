@@ -1,20 +1,49 @@
 /** Tests navigation: scroll and focus restoration, network failures and deployments. */
 import { expect, test } from "@playwright/test";
-import { leaveAndReturn, visit } from "./kit/pages";
+import { leaveAndReturn, resolvePath, visit, waitUntilLoaded } from "./kit/pages";
 import { signUp, signIn } from "./kit/accounts";
 
 test("going back from an event restores the position in a long list", async ({ page }) => {
-  await page.goto("/en/explore");
+  await visit(page, "visitor", "explore");
   await expect(page.locator("article")).toHaveCount(20);
   await page.getByRole("button", { name: "Show more" }).press("Enter");
   await leaveAndReturn(page, page.locator("article a").nth(25));
 });
 
+/** Polls a page until its HTML has content, which the server omits if a service is slow. */
+async function waitForServerContent(page: Page, url: string): Promise<void> {
+  await expect.poll(async () => (await page.request.get(url)).text()).toContain("<article");
+}
+
 for (const path of ["", "explore", "EVENT"]) {
+  test(`nothing moves when the app replaces the server's content: /${path}`, async ({ page }) => {
+    await page.setViewportSize({ width: 390, height: 844 });
+    const url = `/en/${await resolvePath(page, path, "")}`;
+    await waitForServerContent(page, url);
+    const app = Promise.withResolvers<void>();
+    await page.route("**/assets/index-*.js", (route) => app.promise.then(() => route.fallback()));
+    await page.goto(url, { waitUntil: "commit" });
+    const flyer = page.locator("article img").first();
+    const boxes = () => Promise.all([page.locator("h1").boundingBox(), flyer.boundingBox()]);
+    await expect(flyer).toBeVisible();
+    await page.evaluate(() => Promise.all([...document.fonts].map((font) => font.load())));
+    const before = await boxes();
+    app.resolve();
+    await waitUntilLoaded(page);
+    expect(await boxes()).toEqual(before);
+  });
+}
+
+test("a short link keeps the promoter and the code", async ({ page }) => {
+  const response = await page.request.get("/api/events/search?other=upcoming&limit=1");
+  const { shortPath, slug } = (await response.json()).items[0];
+  await page.goto(`${shortPath}?ref=night-owl&code=FRIENDS`);
+  await expect(page).toHaveURL(`/en/events/${slug}?ref=night-owl&code=FRIENDS`);
+});
+
+for (const path of ["", "explore", "explore?other=popular", "EVENT", "ORGANIZER"]) {
   test(`visitors use the API responses embedded in the HTML: /${path}`, async ({ page }) => {
-    // The server omits a search that takes over 250 ms, so poll until the response is embedded.
-    const fetchHtml = async () => (await page.request.get(`/en/${path}`)).text();
-    if (path !== "EVENT") await expect.poll(fetchHtml).toContain("data-path=");
+    await waitForServerContent(page, `/en/${await resolvePath(page, path, "")}`);
     const requestedUrls: string[] = [];
     page.on("request", (request) => {
       if (request.resourceType() !== "image") requestedUrls.push(request.url());
@@ -45,7 +74,7 @@ test("navigating offline stays on the current page and shows an error", async ({
   page,
   context,
 }) => {
-  await page.goto("/en/explore");
+  await visit(page, "visitor", "explore");
   await expect(page.locator("article").first()).toBeVisible();
   await context.setOffline(true);
   await page.getByRole("link", { name: "Sign in" }).click();
@@ -58,7 +87,7 @@ test("navigating offline stays on the current page and shows an error", async ({
 test("a script missing after a deployment triggers a full load of the target page", async ({
   page,
 }) => {
-  await page.goto("/en/explore");
+  await visit(page, "visitor", "explore");
   await expect(page.locator("article").first()).toBeVisible();
   await page.route("**/SignInPage*", (route) => route.fulfill({ status: 404 }), { times: 1 });
   await page.getByRole("link", { name: "Sign in" }).click();
@@ -66,7 +95,7 @@ test("a script missing after a deployment triggers a full load of the target pag
 });
 
 test("scroll position and focus in a long list survive a reload", async ({ page }) => {
-  await page.goto("/en/explore");
+  await visit(page, "visitor", "explore");
   await expect(page.locator("article")).toHaveCount(20);
   await page.getByRole("button", { name: "Show more" }).press("Enter");
   const id = (await page.locator("article a").nth(25).getAttribute("id")) ?? "";
@@ -87,7 +116,7 @@ test("scroll position and focus in a long list survive a reload", async ({ page 
 });
 
 test("a render error shows the error page, and retrying recovers", async ({ page }) => {
-  await page.goto("/en/explore");
+  await visit(page, "visitor", "explore");
   const link = page.locator("article a").first();
   const title = await link.innerText();
   const path = await link.getAttribute("href");

@@ -1,6 +1,7 @@
 /** Tests tickets, check-in and refunds for events that have already started. */
 import { expect, test, type Page } from "@playwright/test";
 import { signIn } from "./kit/accounts";
+import { stripEmbeddedResponses } from "./kit/pages";
 
 /** Mocks the API response for an event so that the event appears to be in progress. */
 async function mockOngoingEvent(page: Page, eventId: string): Promise<void> {
@@ -31,6 +32,7 @@ for (const status of ["PUBLISHED", "COMPLETED"]) {
     await page.route(new RegExp(`search\\?.*status=${status}`), (route) =>
       route.fulfill({ json: { items: [event] } }),
     );
+    await stripEmbeddedResponses(page);
     await page.goto(`/en/users/${event.creatorId}`);
     const card = (name: string) =>
       page.getByRole("region", { name }).locator(`[href$="${event.slug}"]`);

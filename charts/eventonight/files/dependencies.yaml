@@ -14,6 +14,7 @@ events:
 frontend:
 - events
 - keycloak
+- ticketing
 - users
 interactions:
 - keycloak

@@ -1,20 +1,21 @@
-"""Renders the web app's HTML pages with their metadata, and lists the sitemap URLs."""
+"""Renders the web app's HTML pages with their metadata and content, and lists the sitemap URLs."""
 
 import asyncio
 import time
 from collections import OrderedDict
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Callable, Coroutine, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from pathlib import Path
-from typing import Protocol, runtime_checkable
+from typing import Any, Protocol, runtime_checkable
 
 import msgspec
 
 from services.contracts.errors import NotFoundError, UnavailableError
-from services.contracts.translations import Catalog
-from services.frontend.domain.pages import FIRST_SEARCHES, File, Head, Route, Scripts, render_page
+from services.frontend.application.content import Wording, render_content
+from services.frontend.domain.content import EventContent
+from services.frontend.domain.pages import APP, THEMES, File, Head, Route, Scripts, render_page
 from services.kit.runtime import logs
+from services.kit.runtime.clock import Clock, utc_now
 
 # Page data is cached so that a popular page does not cause one API call per visitor. The app
 # displays this data, so it must be less than a second old (docs/adr/0036-response-cache.md).
@@ -24,10 +25,8 @@ SITEMAP_SECONDS = 3.0
 MAX_CACHED_PAGES = 2_000
 # Not-found results are cached by path too, so limit the path length. No valid ID is this long.
 MAX_PATH = 200
-LOAD_TIMEOUT_SECONDS = 1.0
-# Embedded search results only save the app one request, so listing pages wait briefly for them.
-SEARCH_TIMEOUT_SECONDS = 0.25
-TEXTS = Catalog(Path(__file__).with_name("languages"))
+
+Loader = Callable[[], Coroutine[Any, Any, Head]]
 
 log = logs.get(__name__)
 
@@ -44,11 +43,11 @@ class Files(Protocol):
 class PageData(Protocol):
     """Loads the events and profiles shown on pages.
 
-    Methods raise `UnavailableError` if the service that owns the data is unreachable.
+    Methods raise `UnavailableError` if the service that owns the data is unreachable or slow.
     """
 
     async def event(self, event_id: str) -> Head:
-        """Return the metadata of an event's page.
+        """Return the metadata and content of an event's page.
 
         Raises:
             NotFoundError: the event does not exist or is not public.
@@ -56,11 +55,11 @@ class PageData(Protocol):
         ...
 
     async def user(self, user_id: str) -> Head:
-        """Return the metadata of a profile page, or raise `NotFoundError`."""
+        """Return the metadata and content of a profile page, or raise `NotFoundError`."""
         ...
 
     async def search(self, searches: Sequence[str]) -> Head:
-        """Run event searches until one has results. Return the responses to embed in the HTML."""
+        """Run event searches, and return their results as the content of a listing page."""
         ...
 
     async def sitemap_paths(self) -> Sequence[str]:
@@ -82,6 +81,15 @@ class Moved(msgspec.Struct, frozen=True):
 
 
 @dataclass
+class _CachedPage:
+    """A page's data, which concurrent requests share, and its HTML by language and theme."""
+
+    expires_at: float
+    head: asyncio.Task[Head | None]
+    rendered: dict[tuple[str, str], Page] = field(default_factory=dict)
+
+
+@dataclass
 class _SitemapCache:
     """Cached page paths for the public sitemap."""
 
@@ -96,33 +104,50 @@ class Pages:
 
     Args:
         shell: the built ``index.html``.
-        summaries: the site description, by language.
+        texts: the web app's translations, by language and key.
         scripts: the scripts to preload for each page and language.
         origin: the site's public origin.
         page_data: loads the events and profiles shown on pages.
     """
 
     shell: str
-    summaries: Mapping[str, str]
+    texts: Mapping[str, Mapping[str, str]]
     scripts: Scripts
     origin: str
     page_data: PageData
-    _heads: OrderedDict[str, tuple[float, Head | None]] = field(default_factory=OrderedDict)
+    clock: Clock = utc_now
+    _cache: OrderedDict[tuple[str, str], _CachedPage] = field(default_factory=OrderedDict)
     _sitemap_cache: _SitemapCache = field(default_factory=_SitemapCache)
 
     async def page(self, route: Route, theme: str) -> Page | Moved:
         """Render a page, unless it has a more readable URL than the requested one."""
-        site_head = Head(summary=self.summaries.get(route.language, ""))
-        head = await self._head(route, site_head) if route.is_known else None
+        load = self._loader(route)
+        if not route.is_known or (load and len(route.path) > MAX_PATH):
+            return self._render(route, None, theme)
+        if load is None:
+            return self._render(route, Head(), theme)
+        cached = self._cached(route, load)
+        head = await asyncio.shield(cached.head)
         if head and head.slug and head.slug != route.path.rpartition("/")[2]:
             # A redirect would cost the visitors of a short link another round trip.
             if not route.is_short_link:
                 return Moved(head.slug)
             route = msgspec.structs.replace(route, path=f"events/{head.slug}")
-        texts = TEXTS[route.language]
-        html = render_page(
-            self.shell, self.origin, route, head or site_head, theme, self.scripts, texts
-        )
+        variant = (route.language, theme if theme in THEMES else THEMES[0])
+        if variant not in cached.rendered:
+            cached.rendered[variant] = self._render(route, head, theme)
+        return cached.rendered[variant]
+
+    def _render(self, route: Route, head: Head | None, theme: str) -> Page:
+        """Render a page. Without a `head`, the page does not exist."""
+        texts = self.texts[route.language]
+        wording = Wording(language=route.language, texts=texts, today=self.clock().date())
+        shown = head or Head()
+        content = shown.content
+        summary = wording.preview(content) if isinstance(content, EventContent) else shown.summary
+        shown = msgspec.structs.replace(shown, summary=summary or texts["site.summary"])
+        body = render_content(route, content, wording) if content else APP
+        html = render_page(self.shell, self.origin, route, shown, theme, self.scripts, texts, body)
         return Page(html, exists=head is not None)
 
     async def sitemap(self) -> Sequence[str]:
@@ -142,42 +167,41 @@ class Pages:
         if cache.paths is None:
             raise UnavailableError("upcoming events are not loaded yet")
         paths = ["", "/explore", "/about", "/help", *cache.paths]
-        return [f"{self.origin}/{language}{path}" for path in paths for language in self.summaries]
+        return [f"{self.origin}/{language}{path}" for path in paths for language in self.texts]
 
-    async def _head(self, route: Route, site_head: Head) -> Head | None:
-        """Return a page's metadata, or ``None`` if its event or user does not exist.
+    def _cached(self, route: Route, load: Loader) -> _CachedPage:
+        """Return a page's cache entry, and start to load its data if the entry is new."""
+        now = time.monotonic()
+        # All entries have the same lifetime, so the first one expires first.
+        while self._cache and (
+            next(iter(self._cache.values())).expires_at <= now
+            or len(self._cache) > MAX_CACHED_PAGES
+        ):
+            self._cache.popitem(last=False)
+        key = (route.path, route.filters)
+        if key not in self._cache:
+            head = asyncio.create_task(_load_head(route, load))
+            self._cache[key] = _CachedPage(now + CACHE_SECONDS, head)
+        return self._cache[key]
 
-        Results are cached briefly. If loading fails or times out, the default `site_head` is used.
-        """
-        load = self._loader(route)
-        path = route.path
-        if load is None:
-            return site_head
-        if len(path) > MAX_PATH:
-            return None
-        expires_at, head = self._heads.get(path, (0.0, None))
-        if expires_at <= (now := time.monotonic()):
-            seconds = SEARCH_TIMEOUT_SECONDS if path in FIRST_SEARCHES else LOAD_TIMEOUT_SECONDS
-            try:
-                async with asyncio.timeout(seconds):
-                    head = await load()
-            except NotFoundError:
-                head = None
-            except (TimeoutError, UnavailableError) as error:
-                log.info("page data unavailable, using defaults", path=path, error=repr(error))
-                return site_head
-            self._heads[path] = (now + CACHE_SECONDS, head)
-            if len(self._heads) > MAX_CACHED_PAGES:
-                self._heads.popitem(last=False)
-        return head and msgspec.structs.replace(head, summary=head.summary or site_head.summary)
-
-    def _loader(self, route: Route) -> Callable[[], Awaitable[Head]] | None:
+    def _loader(self, route: Route) -> Loader | None:
         """Return the function that loads a page's data, or ``None`` if the page needs no data."""
-        if route.path in FIRST_SEARCHES:
-            searches = FIRST_SEARCHES[route.path]
-            return None if route.has_query else partial(self.page_data.search, searches)
-        kind, _, rest = route.path.partition("/")
-        loaders = {"events": self.page_data.event, "users": self.page_data.user}
-        if kind not in loaders or "/" in rest or rest == "new":
-            return None
-        return partial(loaders[kind], rest)
+        if route.searches:
+            return partial(self.page_data.search, route.searches)
+        loaders = {"events/:id": self.page_data.event, "users/:id": self.page_data.user}
+        load = loaders.get(route.page)
+        return load and partial(load, route.path.partition("/")[2])
+
+
+async def _load_head(route: Route, load: Loader) -> Head | None:
+    """Return a page's data, or ``None`` if its event or user does not exist.
+
+    If a service is unavailable, the page has no data, and the web app requests the data itself.
+    """
+    try:
+        return await load()
+    except NotFoundError:
+        return None
+    except UnavailableError as error:
+        log.info("page data unavailable, using defaults", path=route.path, error=repr(error))
+        return Head()

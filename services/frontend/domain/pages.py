@@ -2,14 +2,16 @@
 
 import gzip
 import json
+import re
 from collections.abc import Mapping, Sequence
 from html import escape
 from typing import Any, Final
-from urllib.parse import urlsplit
+from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import msgspec
 
 from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES
+from services.frontend.domain.content import Content
 
 SITE: Final = "EvenToNight"
 THEMES: Final = ("system", "dark", "light")
@@ -17,6 +19,8 @@ MAX_SUMMARY: Final = 200
 # Strings in the built index.html that mark where page-specific HTML is inserted.
 ROOT = '<html lang="en" data-theme="system">'
 TITLE = f"<title>{SITE}</title>"
+APP: Final = '<div id="app"></div>'
+MODULE_ATTRIBUTE: Final = re.compile('type="module"|rel="modulepreload"')
 END: Final = "</body>"
 
 # The app's routes without the language prefix. A test compares them with web/src/routes.ts.
@@ -49,12 +53,30 @@ POSTER_SIZES: Final = {
     "explore": "(width < 33rem) 35vw, 18rem",
     "events/:id": "(width < 40rem) 100vw, 30rem",
 }
-# The exact search queries that the app sends when a listing page opens. A later query runs only if
-# the previous one has no results. A browser test checks that the app does not repeat them.
-FIRST_SEARCHES: Final = {
-    "": ("limit=20&when=tonight", "limit=20&other=popular", "limit=20&other=upcoming"),
-    "explore": ("limit=20&facets=tags%2Ccities%2Cprice&currency=EUR",),
-}
+# The size of the media service's wide pictures, which link previews show.
+WIDE_PICTURE_SIZE: Final = {"og:image:width": "1200", "og:image:height": "630"}
+# The exact search queries that the app sends when a listing page opens. A browser test checks that
+# the app does not repeat them.
+HOME_SEARCHES: Final = (
+    "limit=20&when=tonight",
+    "limit=20&other=popular",
+    "limit=20&other=upcoming",
+)
+EXPLORE_SEARCH: Final = "limit=20&facets=tags%2Ccities%2Cprice&currency=EUR"
+# The parameters that change the Explore page. It ignores others, such as those of ad campaigns.
+EXPLORE_PARAMETERS: Final = frozenset(
+    {
+        *("query", "when", "price", "near", "other", "startDate", "endDate", "tags", "cities"),
+        *("of", "view"),
+    }
+)
+# The filters that the home page links to. Other searches stay under the API's lower rate limit.
+PUBLIC_LISTS: Final = frozenset(
+    {
+        *("when=now", "when=tonight", "when=weekend"),
+        *("other=popular", "other=upcoming", "other=recently_added"),
+    }
+)
 
 
 class File(msgspec.Struct, frozen=True):
@@ -75,16 +97,18 @@ class File(msgspec.Struct, frozen=True):
 
 
 class Head(msgspec.Struct, frozen=True, kw_only=True):
-    """A page's metadata and preloaded data.
+    """A page's metadata, content and preloaded data.
 
     Args:
         title: page title. Empty selects the site name.
         summary: description of one or two sentences.
         picture: URL of the link preview image, if any.
+        is_picture_wide: whether `picture` has the size of a large link preview.
         kind: Open Graph type.
         data: schema.org structured data.
         poster: URL of the poster to preload, if any.
         responses: JSON API responses to embed in the page, by request path.
+        content: the page's main content, if it has any for anonymous visitors.
         is_cancelled: whether link previews mark the event as cancelled.
         is_unlisted: whether search engines must not index the page.
         slug: the last path segment of the page's readable URL, if it has one.
@@ -93,10 +117,12 @@ class Head(msgspec.Struct, frozen=True, kw_only=True):
     title: str = ""
     summary: str = ""
     picture: str = ""
+    is_picture_wide: bool = False
     kind: str = "website"
     data: Mapping[str, Any] | None = None
     poster: str = ""
     responses: Mapping[str, str] = {}
+    content: Content | None = None
     is_cancelled: bool = False
     is_unlisted: bool = False
     slug: str = ""
@@ -129,13 +155,13 @@ class Route(msgspec.Struct, frozen=True):
     Args:
         language: the page's language.
         path: the path without the language prefix.
-        has_query: whether the URL has a query string.
+        filters: the Explore page's parameters, as a query string.
         is_short_link: whether the URL is ``/e/<slug>``. `path` is then that of the event's page.
     """
 
     language: str
     path: str
-    has_query: bool = False
+    filters: str = ""
     is_short_link: bool = False
 
     @property
@@ -152,6 +178,15 @@ class Route(msgspec.Struct, frozen=True):
         """Whether the app has such a page."""
         return self.page in PAGES
 
+    @property
+    def searches(self) -> Sequence[str]:
+        """The query strings of the event searches whose results the page's HTML contains."""
+        if self.path == "explore" and not self.filters:
+            return [EXPLORE_SEARCH]
+        if self.filters in PUBLIC_LISTS:
+            return [f"{EXPLORE_SEARCH}&{self.filters}"]
+        return HOME_SEARCHES if self.path == "" else ()
+
 
 class Scripts(msgspec.Struct, frozen=True):
     """URLs of the scripts that each page and each language needs."""
@@ -164,23 +199,43 @@ class Scripts(msgspec.Struct, frozen=True):
         return [*self.languages.get(route.language, []), *self.pages.get(route.page, [])]
 
 
-def parse_route(path: str, language: str, *, has_query: bool = False) -> Route:
-    """Parse a URL path. `language` is used if the path has no language prefix."""
+def parse_route(path: str, language: str, query: str = "") -> Route:
+    """Parse a URL's path and query. `language` is used if the path has no language prefix."""
     segments = path.strip("/").split("/")
     if segments[0] in LANGUAGES:
         language = segments.pop(0)
     match segments:
         # Phones capitalize typed text, and posters are often set in capitals.
         case ["e" | "E", slug]:
-            return Route(language, f"events/{slug.lower()}", has_query, is_short_link=True)
+            return Route(language, f"events/{slug.lower()}", is_short_link=True)
+        case ["explore"]:
+            filters = [pair for pair in parse_qsl(query) if pair[0] in EXPLORE_PARAMETERS]
+            return Route(language, "explore", urlencode(filters))
         case _:
-            return Route(language, "/".join(segments), has_query)
+            return Route(language, "/".join(segments))
 
 
 def shortened(text: str) -> str:
     """Collapse whitespace and truncate a text to `MAX_SUMMARY` characters."""
     line = " ".join(text.split())
     return line if len(line) <= MAX_SUMMARY else f"{line[: MAX_SUMMARY - 1].rstrip()}…"
+
+
+def media_path(url: str) -> str | None:
+    """Return a picture's path on the site's own origin, or ``None`` if media does not host it."""
+    parts = urlsplit(url)
+    return f"/api/media{parts.path}" if (parts.hostname or "").startswith("media.") else None
+
+
+def image_url(url: str, width: int) -> str:
+    """Return the URL of a picture at a width, exactly as the web app builds it."""
+    path = media_path(url)
+    return f"{path}?width={width}" if path else url
+
+
+def image_srcset(url: str) -> str:
+    """Return the ``srcset`` of a poster."""
+    return ", ".join(f"{image_url(url, width)} {width}w" for width in POSTER_WIDTHS)
 
 
 def with_map(shell: str, source: MapSource) -> str:
@@ -202,8 +257,9 @@ def render_page(
     theme: str,
     scripts: Scripts,
     texts: Mapping[str, str],
+    body: str = APP,
 ) -> str:
-    """Insert a page's metadata, preload hints and embedded API responses into the HTML shell.
+    """Insert a page's metadata, preload hints, content and API responses into the HTML shell.
 
     Args:
         shell: the built ``index.html``.
@@ -213,6 +269,7 @@ def render_page(
         theme: the visitor's theme. Unknown values fall back to ``system``.
         scripts: the scripts to preload for each page and language.
         texts: the translated texts in the route's language, by key.
+        body: the app's root element, followed by the page's content if it has any.
     """
     valid_theme = theme if theme in THEMES else THEMES[0]
     root = f'<html lang="{route.language}" data-theme="{valid_theme}">'
@@ -222,17 +279,18 @@ def render_page(
     lines = "".join([*_meta_tags(origin, route, head, texts), *preloads])
     responses = "".join(_embedded_response(path, text) for path, text in head.responses.items())
     html = shell.replace(ROOT, root, 1).replace(TITLE, lines, 1)
+    if body != APP:
+        # The content needs no script, so its styles, fonts and poster get the bandwidth first.
+        html = MODULE_ATTRIBUTE.sub(r'fetchpriority="low" \g<0>', html).replace(APP, body, 1)
     # The embedded responses go last, so that browsers discover scripts and styles first.
     return html.replace(END, f"{responses}{END}", 1)
 
 
 def _poster_preload(url: str, sizes: str) -> Sequence[str]:
     """Return a preload link for a poster, if the media service hosts the poster."""
-    parts = urlsplit(url)
-    if not (parts.hostname or "").startswith("media."):
+    if media_path(url) is None:
         return []
-    srcset = ", ".join(f"/api/media{parts.path}?width={width} {width}w" for width in POSTER_WIDTHS)
-    attributes = f'imagesrcset="{escape(srcset)}" imagesizes="{escape(sizes)}"'
+    attributes = f'imagesrcset="{escape(image_srcset(url))}" imagesizes="{escape(sizes)}"'
     return [f'<link rel="preload" as="image" fetchpriority="high" {attributes}>']
 
 
@@ -241,7 +299,7 @@ def _meta_tags(origin: str, route: Route, head: Head, texts: Mapping[str, str]) 
     canonical_url = _link(origin, route.language, route.path)
     preview_title = head.title or SITE
     if head.is_cancelled:
-        preview_title = texts["cancelled-title"].format(title=preview_title)
+        preview_title = f"{texts['event.cancelled']} · {preview_title}"
     properties = {
         "og:site_name": SITE,
         "og:type": head.kind,
@@ -249,7 +307,9 @@ def _meta_tags(origin: str, route: Route, head: Head, texts: Mapping[str, str]) 
         "og:description": head.summary,
         "og:url": canonical_url,
         "og:image": head.picture,
+        **(WIDE_PICTURE_SIZE if head.is_picture_wide else {}),
     }
+    card = "summary_large_image" if head.is_picture_wide else "summary"
     return [
         f"<title>{escape(title)}</title>",
         f'<meta name="description" content="{escape(head.summary)}">',
@@ -258,6 +318,7 @@ def _meta_tags(origin: str, route: Route, head: Head, texts: Mapping[str, str]) 
             for key, text in properties.items()
             if text
         ),
+        f'<meta name="twitter:card" content="{card}">',
         f'<link rel="canonical" href="{escape(canonical_url)}">',
         *(['<meta name="robots" content="noindex">'] if head.is_unlisted else []),
         *(_alternate(language, _link(origin, language, route.path)) for language in LANGUAGES),

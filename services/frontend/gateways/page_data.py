@@ -1,30 +1,44 @@
-"""Loads page metadata from the events and users services."""
+"""Loads the data of public pages from the other services, always as an anonymous visitor."""
 
+import asyncio
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from datetime import UTC, datetime
 from http import HTTPStatus
 from typing import Any, TypeVar
 from urllib.parse import quote
-from zoneinfo import ZoneInfo
 
 import httpx
 import msgspec
 from markdown_it import MarkdownIt
 
 from services.contracts.errors import NotFoundError, UnavailableError
-from services.frontend.domain.pages import Head, shortened
+from services.contracts.roles import ORGANIZATION
+from services.frontend.domain.content import (
+    Event,
+    EventContent,
+    ListContent,
+    Organizer,
+    ProfileContent,
+    TicketType,
+    User,
+)
+from services.frontend.domain.pages import Head, media_path, shortened
 
 T = TypeVar("T")
+# How long a page waits for its event or user, for a search, and for ticketing.
+SUBJECT_SECONDS = 1.0
+SEARCH_SECONDS = 0.5
+TICKETING_SECONDS = 0.25
+SITEMAP_SECONDS = 5.0
 MAX_SITEMAP_ORGANIZERS = 100
 # This cache does not delay moderation, because only organizers with a visible event are listed.
 ORGANIZER_PATH_SECONDS = 30.0
-# A summary needs only the start of a description, and parsing blocks the event loop.
+# Parsing blocks the event loop, so pages contain only the start of a long description.
 MAX_PARSED_DESCRIPTION = 1_000
 MARKDOWN = MarkdownIt("commonmark", {"html": False})
-# The path prefix under which the web app calls the events service.
-EVENTS_PATH = "/api/events"
+# The exact search that the web app sends for the events on an organization's page.
+PROFILE_SEARCH = "limit=8&organizationId={id}&status={status}&sortBy=date&sortOrder={order}"
 STATUS = {
     "CANCELLED": "https://schema.org/EventCancelled",
     "PUBLISHED": "https://schema.org/EventScheduled",
@@ -32,61 +46,10 @@ STATUS = {
 }
 
 
-class Place(msgspec.Struct, frozen=True, kw_only=True):
-    """The fields of an event's location that link previews use."""
+class SaleTerms(msgspec.Struct, frozen=True, rename="camel"):
+    """The ticketing service's view of an event."""
 
-    name: str = ""
-    road: str = ""
-    city: str = ""
-    postcode: str = ""
-    country: str = ""
-
-
-class Organizer(msgspec.Struct, frozen=True, rename="camel"):
-    """The organization that created an event."""
-
-    user_id: str
-    name: str
-
-
-class Act(msgspec.Struct, frozen=True):
-    """An artist in an event's line-up."""
-
-    name: str
-
-
-class Price(msgspec.Struct, frozen=True):
-    """A ticket price in major units. `upcoming` is true until the ticket goes on sale."""
-
-    amount: float
-    currency: str
-    upcoming: bool = False
-
-
-class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """The fields of an event that link previews use."""
-
-    event_id: str
-    status: str
-    is_free: bool
-    title: str = ""
-    description: str = ""
-    poster: str = ""
-    date: str = ""
-    end_date: str = ""
-    time_zone: str = "UTC"
-    location: Place = Place()
-    slug: str = ""
-    unlisted: bool = False
-    organizer: Organizer | None = None
-    lineup: Sequence[Act] = ()
-    price_from: Price | None = None
-    sold_out: bool = False
-
-    @property
-    def path(self) -> str:
-        """The path of the event's page, without the language prefix."""
-        return f"/events/{self.slug or self.event_id}"
+    sales_stopped: bool = False
 
 
 class EventPage(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -109,88 +72,92 @@ class Sitemap(msgspec.Struct, frozen=True):
     items: list[SitemapEvent]
 
 
-class Profile(msgspec.Struct, frozen=True):
-    """The fields of a user profile that link previews use."""
-
-    name: str
-    avatar: str
-    bio: str = ""
-
-
-class User(msgspec.Struct, frozen=True):
-    """The users service's response for one user."""
-
-    profile: Profile
-    handle: str = ""
-
-
 class HttpPageData:
-    """Loads page metadata over HTTP. Raises the errors documented on `PageData`.
+    """Loads page data over HTTP. Raises the errors documented on `PageData`.
 
     Args:
-        events_url: base URL of the events service.
-        users_url: base URL of the users service.
+        urls: base URLs of the events, users and ticketing services, by name.
         client: HTTP client.
         origin: the site's public origin.
     """
 
-    def __init__(
-        self, events_url: str, users_url: str, client: httpx.AsyncClient, origin: str
-    ) -> None:
-        self._events_url = events_url
-        self._users_url = users_url
+    def __init__(self, urls: Mapping[str, str], client: httpx.AsyncClient, origin: str) -> None:
+        self._urls = urls
         self._client = client
         self._origin = origin
         self._organizer_paths: dict[str, str] = {}
         self._organizer_paths_expire_at = 0.0
 
     async def event(self, event_id: str) -> Head:
-        """Return the metadata of an event's page."""
-        path = f"/{quote(event_id, safe='')}"
-        content = await self._read(f"{self._events_url}{path}")
-        event = _decode(content, Event)
-        place = ", ".join(filter(None, [event.location.name, event.location.city]))
-        starts_at = _local_time(event.date, event.time_zone)
-        description = _plain_text(event.description)
+        """Return the metadata and content of an event's page."""
+        path = f"/api/events/{_segment(event_id)}"
+        responses = {path: await self._read(path, SUBJECT_SECONDS)}
+        event = _decode(responses[path], Event)
+        ticket_types: Sequence[TicketType] = ()
+        if event.status == "PUBLISHED":
+            terms_path = f"/api/ticketing/events/{_segment(event.event_id)}"
+            types_path = f"{terms_path}/ticket-types"
+            responses |= await self._read_available([terms_path, types_path], TICKETING_SECONDS)
+            terms = _try_decode(responses.get(terms_path), SaleTerms)
+            if terms and not terms.sales_stopped:
+                ticket_types = _try_decode(responses.get(types_path), list[TicketType]) or ()
+        paragraphs = _paragraphs(event.description)
+        poster_path = media_path(event.poster)
         return Head(
             title=event.title,
-            summary=shortened(" · ".join(filter(None, [starts_at[:10], place, description]))),
-            picture=event.poster,
-            data=_structured_data(event, starts_at, description, self._origin),
+            picture=f"{self._origin}{poster_path}?wide=true" if poster_path else event.poster,
+            is_picture_wide=poster_path is not None,
+            data=_structured_data(event, " ".join(paragraphs), self._origin),
             poster=event.poster,
+            content=EventContent(event=event, paragraphs=paragraphs, ticket_types=ticket_types),
             is_cancelled=event.status == "CANCELLED",
             is_unlisted=event.unlisted,
             slug=event.slug,
-            responses={f"{EVENTS_PATH}{path}": content.decode()},
+            responses=responses,
         )
 
     async def user(self, user_id: str) -> Head:
-        """Return the metadata of a profile page."""
-        content = await self._read(f"{self._users_url}/{quote(user_id, safe='')}")
-        user = _decode(content, User)
-        profile = user.profile
+        """Return the metadata and content of a profile page."""
+        path = f"/api/users/{_segment(user_id)}"
+        responses = {path: await self._read(path, SUBJECT_SECONDS)}
+        user = _decode(responses[path], User)
+        events: list[Event] = []
+        if user.role == ORGANIZATION:
+            searches = [
+                PROFILE_SEARCH.format(id=_segment(user.id), status=status, order=order)
+                for status, order in (("PUBLISHED", "asc"), ("COMPLETED", "desc"))
+            ]
+            pages = await self._read_available(_search_paths(searches), SEARCH_SECONDS)
+            events = [event for page in pages.values() for event in _events(page)]
+            responses |= pages
+        upcoming = [event for event in events if event.ongoing or event.status == "PUBLISHED"]
+        upcoming.sort(key=lambda event: event.status == "PUBLISHED")
+        past = [event for event in events if event not in upcoming]
         return Head(
-            title=profile.name,
-            summary=shortened(profile.bio),
-            picture=profile.avatar,
+            title=user.profile.name,
+            summary=shortened(user.profile.bio),
+            picture=user.profile.avatar,
             kind="profile",
+            content=ProfileContent(user=user, upcoming=upcoming, past=past),
+            # A member's page shows where the member goes out, which is not for search engines.
+            is_unlisted=user.role != ORGANIZATION,
             slug=user.handle and f"@{user.handle}",
+            responses=responses,
         )
 
     async def search(self, searches: Sequence[str]) -> Head:
-        """Run event searches until one has results. Return the responses to embed in the HTML."""
-        responses: dict[str, str] = {}
-        for search in searches:
-            path = f"/search?{search}"
-            content = await self._read(f"{self._events_url}{path}")
-            responses[f"{EVENTS_PATH}{path}"] = content.decode()
-            if events := msgspec.json.decode(content, type=EventPage).items:
-                return Head(poster=events[0].poster, responses=responses)
-        return Head(responses=responses)
+        """Run event searches, and return their results as the content of a listing page."""
+        paths = _search_paths(searches)
+        responses = await self._read_available(paths, SEARCH_SECONDS)
+        if paths[0] not in responses:
+            raise UnavailableError("the event search did not respond")
+        results = [_events(responses.get(path)) for path in paths]
+        poster = next((events[0].poster for events in results if events), "")
+        return Head(poster=poster, content=ListContent(results), responses=responses)
 
     async def sitemap_paths(self) -> Sequence[str]:
         """Return the page paths of upcoming events and their organizers."""
-        events = _decode(await self._read(f"{self._events_url}/sitemap"), Sitemap).items
+        events = _decode(await self._read("/api/events/sitemap", SITEMAP_SECONDS), Sitemap).items
         paths = [f"/events/{event.slug or event.event_id}" for event in events]
         organizer_ids = dict.fromkeys(event.organizer_id for event in events if event.organizer_id)
         for user_id in list(organizer_ids)[:MAX_SITEMAP_ORGANIZERS]:
@@ -203,50 +170,81 @@ class HttpPageData:
             self._organizer_paths.clear()
             self._organizer_paths_expire_at = time.monotonic() + ORGANIZER_PATH_SECONDS
         if user_id not in self._organizer_paths:
-            profile = await self.user(user_id)
-            self._organizer_paths[user_id] = f"/users/{profile.slug or user_id}"
+            content = await self._read(f"/api/users/{_segment(user_id)}", SITEMAP_SECONDS)
+            handle = _decode(content, User).handle
+            self._organizer_paths[user_id] = f"/users/@{handle}" if handle else f"/users/{user_id}"
         return self._organizer_paths[user_id]
 
-    async def _read(self, url: str) -> bytes:
+    async def _read_available(self, paths: Sequence[str], seconds: float) -> dict[str, str]:
+        """Read responses concurrently, and return by path those that succeeded in time."""
+
+        async def try_read(path: str) -> str | None:
+            with suppress(NotFoundError, UnavailableError):
+                return await self._read(path, seconds)
+            return None
+
+        contents = await asyncio.gather(*map(try_read, paths))
+        return {path: content for path, content in zip(paths, contents, strict=True) if content}
+
+    async def _read(self, path: str, seconds: float) -> str:
+        """Return the response to a request of the web app, such as ``/api/events/search``."""
+        service, _, rest = path.removeprefix("/api/").partition("/")
+        url = f"{self._urls[service]}/{rest}"
         try:
-            response = await self._client.get(url)
-        except httpx.HTTPError as error:
+            async with asyncio.timeout(seconds):
+                response = await self._client.get(url)
+        except (httpx.HTTPError, TimeoutError) as error:
             raise UnavailableError(f"{url} is unreachable") from error
         if response.status_code in {HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST}:
             raise NotFoundError("nothing to show")
         if response.is_error:
             raise UnavailableError(f"{url} returned {response.status_code}")
-        return response.content
+        return response.content.decode(errors="replace")
 
 
-def _decode(content: bytes, kind: type[T]) -> T:
-    """Decode the JSON response for an event, a user or the sitemap.
+def _segment(text: str) -> str:
+    return quote(text, safe="@")
+
+
+def _search_paths(searches: Sequence[str]) -> Sequence[str]:
+    return [f"/api/events/search?{search}" for search in searches]
+
+
+def _decode(content: str, kind: type[T]) -> T:
+    """Decode a JSON response.
 
     Raises:
         NotFoundError: the response has another shape. This happens if the requested ID is the name
             of another API route, such as ``search``.
     """
+    value = _try_decode(content, kind)
+    if value is None:
+        raise NotFoundError("nothing to show")
+    return value
+
+
+def _try_decode(content: str | None, kind: type[T]) -> T | None:
+    """Decode a JSON response. Return ``None`` if it is missing or has another shape."""
     try:
-        return msgspec.json.decode(content, type=kind)
-    except msgspec.DecodeError as error:
-        raise NotFoundError("nothing to show") from error
+        return msgspec.json.decode(content or "", type=kind)
+    except msgspec.DecodeError:
+        return None
 
 
-def _local_time(date: str, zone: str) -> str:
-    """Convert a UTC timestamp to ISO 8601 local time in `zone`. An empty input stays empty."""
-    if not date:
-        return ""
-    return datetime.fromisoformat(date).replace(tzinfo=UTC).astimezone(ZoneInfo(zone)).isoformat()
+def _events(content: str | None) -> Sequence[Event]:
+    page = _try_decode(content, EventPage)
+    return page.items if page else []
 
 
-def _plain_text(description: str) -> str:
+def _paragraphs(description: str) -> Sequence[str]:
     """Return the start of a Markdown description without its formatting."""
-    blocks = MARKDOWN.parse(description[:MAX_PARSED_DESCRIPTION])
-    return " ".join(
+    start = description[:MAX_PARSED_DESCRIPTION]
+    blocks = MARKDOWN.parse(start if start == description else f"{start.rstrip()}…")
+    return [
         "".join(" " if token.type.endswith("break") else token.content for token in block.children)
         for block in blocks
         if block.children
-    )
+    ]
 
 
 def _offer(event: Event, url: str) -> Mapping[str, Any] | None:
@@ -269,19 +267,17 @@ def _organization(organizer: Organizer, origin: str) -> Mapping[str, str]:
     return {"@type": "Organization", "name": organizer.name, "url": url}
 
 
-def _structured_data(
-    event: Event, starts_at: str, description: str, origin: str
-) -> Mapping[str, Any] | None:
+def _structured_data(event: Event, description: str, origin: str) -> Mapping[str, Any] | None:
     """Return an event's schema.org data, or ``None`` if the event has no date."""
-    if not starts_at:
+    if event.start is None:
         return None
     place = event.location
     fields = {
         "@type": "Event",
         "name": event.title,
         "description": shortened(description),
-        "startDate": starts_at,
-        "endDate": _local_time(event.end_date, event.time_zone),
+        "startDate": event.local_time(event.start).isoformat(),
+        "endDate": event.end and event.local_time(event.end).isoformat(),
         "eventStatus": STATUS.get(event.status, ""),
         "eventAttendanceMode": "https://schema.org/OfflineEventAttendanceMode",
         "isAccessibleForFree": event.is_free,
@@ -294,7 +290,7 @@ def _structured_data(
             "name": place.name or place.city,
             "address": {
                 "@type": "PostalAddress",
-                "streetAddress": place.road,
+                "streetAddress": place.street,
                 "addressLocality": place.city,
                 "postalCode": place.postcode,
                 "addressCountry": place.country,

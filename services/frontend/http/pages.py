@@ -40,12 +40,28 @@ ASSETS: Final = "assets/"
 IMMUTABLE: Final = "public, max-age=31536000, immutable"
 THEME_COOKIE: Final = "theme"
 LANGUAGE_COOKIE: Final = "language"
+# Crawlers need the pictures and the API requests of public pages to render them. Some crawlers
+# apply the first matching rule and others the longest, so the more specific rules come first.
+CRAWLER_RULES: Final = (
+    "Disallow: /api/events/calendar/",
+    "Disallow: /api/users/search",
+    "Disallow: /api/interactions/events/*/views",
+    "Allow: /api/media/",
+    "Allow: /api/events/",
+    "Allow: /api/users/",
+    "Allow: /api/interactions/",
+    "Allow: /api/ticketing/events/",
+    "Allow: /api/ticketing/organizations/",
+    "Allow: /api/ticketing/payment-settings",
+    "Disallow: /api/",
+)
 
 
 @get("/robots.txt", media_type=MediaType.TEXT, sync_to_thread=False)
 def robots(pages: NamedDependency[Pages]) -> str:
     """Return robots.txt."""
-    return f"User-agent: *\nDisallow: /api/\nSitemap: {pages.origin}/sitemap.xml\n"
+    lines = ["User-agent: *", *CRAWLER_RULES, f"Sitemap: {pages.origin}/sitemap.xml"]
+    return "".join(f"{line}\n" for line in lines)
 
 
 @get("/sitemap.xml", media_type=MediaType.XML)
@@ -96,8 +112,8 @@ async def read(
     if path.startswith(ASSETS) or "." in path.rpartition("/")[2]:
         raise NotFoundError("no such file")
     languages = app.cookie(request, LANGUAGE_COOKIE) or request.headers.get("accept-language") or ""
-    has_query = bool(request.scope["query_string"])
-    route = parse_route(path, first_language(languages), has_query=has_query)
+    query = request.scope["query_string"].decode("latin-1")
+    route = parse_route(path, first_language(languages), query)
     page = await pages.page(route, app.cookie(request, THEME_COOKIE) or "")
     if isinstance(page, Moved):
         return _redirect(request, f"/{path.rpartition('/')[0]}/{page.slug}")

@@ -103,8 +103,19 @@ export async function resolvePath(page: Page, path: string, userId: string): Pro
     .replace("MINE", `events/${ownEvent?.eventId}`);
 }
 
-/** Waits until the page has a heading and no loading indicators. */
+/** Removes the API responses embedded in the HTML, so that the app sends requests to be mocked. */
+export async function stripEmbeddedResponses(page: Page): Promise<void> {
+  await page.route("**/en/**", async (route) => {
+    if (route.request().resourceType() !== "document") return route.fallback();
+    const response = await route.fetch();
+    const body = (await response.text()).replace(/<script [^>]*data-path.*?<\/script>/g, "");
+    return route.fulfill({ status: response.status(), contentType: "text/html", body });
+  });
+}
+
+/** Waits until the app has started and the page has a heading and no loading indicators. */
 export async function waitUntilLoaded(page: Page): Promise<void> {
+  await expect(page.locator("#prerendered")).toHaveCount(0);
   await expect(page.locator("h1")).toBeVisible();
   await expect(page.locator("[aria-busy=true]")).toHaveCount(0);
 }

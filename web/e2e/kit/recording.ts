@@ -7,7 +7,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "@playwright/test";
-import { resolvePath } from "./pages";
+import { resolvePath, stripEmbeddedResponses } from "./pages";
 import { signIn, type Role } from "./accounts";
 
 interface Recording {
@@ -57,18 +57,6 @@ async function replayResponses(page: Page, role: Role): Promise<string[]> {
     route.fulfill({ json: { claimedCount: 0 } }),
   );
   return unrecorded;
-}
-
-/**
- * Removes the API responses embedded in the HTML, which hold live data instead of recorded data.
- */
-async function stripEmbeddedResponses(page: Page): Promise<void> {
-  await page.route("**/en/**", async (route) => {
-    if (route.request().resourceType() !== "document") return route.fallback();
-    const response = await route.fetch();
-    const body = (await response.text()).replace(/<script [^>]*data-path.*?<\/script>/g, "");
-    return route.fulfill({ status: response.status(), contentType: "text/html", body });
-  });
 }
 
 /** Opens a page with recorded responses and a frozen clock. Returns the unrecorded requests. */

@@ -16,9 +16,18 @@ if (navigation?.type === "back_forward") responses.clear();
 
 /** Returns the embedded response for a GET request, at most once and only to anonymous visitors. */
 export function takeEmbeddedResponse<T>(path: string, query?: object): T | undefined {
+  return apiContext().mayBeSignedIn() ? undefined : takePlaceholder<T>(path, query);
+}
+
+/**
+ * Returns the embedded response at most once, also to signed-in users.
+ *
+ * Use it as `placeholderData`, so that the server's content stays on screen until their own loads.
+ */
+export function takePlaceholder<T>(path: string, query?: object): T | undefined {
   const url = query ? `${path}?${createQuerySerializer()(query)}` : path;
   const text = responses.get(url);
-  if (text === undefined || apiContext().mayBeSignedIn() || performance.now() > MAX_AGE_MS) return;
+  if (text === undefined || performance.now() > MAX_AGE_MS) return;
   responses.delete(url);
   return JSON.parse(text) as T;
 }

@@ -2,7 +2,7 @@
 import { defineQuery, useInfiniteQuery, useQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, events } from "@/api/client";
-import { takeEmbeddedResponse } from "@/api/embeddedResponses";
+import { takeEmbeddedResponse, takePlaceholder } from "@/api/embeddedResponses";
 import type { components, paths } from "@/api/types/events";
 import { useIsPainted } from "@/kit/frames";
 
@@ -17,6 +17,10 @@ const PAGE_SIZE = 20;
 /** Searches events with cursor pagination. The search reruns when the filters change. */
 export function useSearch(filters: () => Filters, enabled = () => true) {
   const withLimit = (params: Filters) => ({ limit: PAGE_SIZE, ...params });
+  const embedded = (take: typeof takePlaceholder) => {
+    const page = take<Page>("/api/events/search", withLimit(filters()));
+    return page && { pages: [page], pageParams: [""] };
+  };
   return useInfiniteQuery({
     key: () => ["events", "search", filters()],
     query: ({ pageParam, signal, entry }) => {
@@ -24,10 +28,8 @@ export function useSearch(filters: () => Filters, enabled = () => true) {
       const query = { ...withLimit(entry.key.at(-1) as Filters), cursor: pageParam || undefined };
       return body(events.GET("/search", { params: { query }, signal }));
     },
-    initialData: () => {
-      const page = takeEmbeddedResponse<Page>("/api/events/search", withLimit(filters()));
-      return page && { pages: [page], pageParams: [""] };
-    },
+    initialData: () => embedded(takeEmbeddedResponse),
+    placeholderData: () => embedded(takePlaceholder),
     initialPageParam: "",
     getNextPageParam: (page) => page.nextCursor ?? null,
     enabled,

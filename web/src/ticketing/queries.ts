@@ -1,16 +1,21 @@
 /** Queries for ticket types and for the signed-in user's tickets and orders. */
 import { useInfiniteQuery, useQuery } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
+import { takeEmbeddedResponse, takePlaceholder } from "@/api/embeddedResponses";
+import type { components } from "@/api/types/ticketing";
 import { soldCount } from "@/ticketing/soldCount";
 import { isPaid } from "@/ticketing/ticketStatus";
-import type { Order, Ticket } from "@/ticketing/types";
+import type { Order, Ticket, TicketType } from "@/ticketing/types";
 import { userId } from "@/users/session";
+
+type SaleTerms = components["schemas"]["EventView"];
 
 const MAX_LISTED = 1_000;
 const EVENTS_PER_PAGE = 10;
 
 /** Queries the ticket types of an event. */
 export function useTicketTypes(eventId: () => string) {
+  const path = () => `/api/ticketing/events/${eventId()}/ticket-types`;
   return useQuery({
     key: () => ["ticketing", "types", eventId()],
     query: () =>
@@ -19,6 +24,8 @@ export function useTicketTypes(eventId: () => string) {
           params: { path: { event_id: eventId() } },
         }),
       ),
+    initialData: () => takeEmbeddedResponse<TicketType[]>(path()),
+    placeholderData: () => takePlaceholder<TicketType[]>(path()),
     enabled: () => eventId() !== "",
   });
 }
@@ -29,6 +36,7 @@ export function useSaleTerms(eventId: () => string) {
     key: () => ["ticketing", "sale terms", eventId()],
     query: () =>
       body(ticketing.GET("/events/{event_id}", { params: { path: { event_id: eventId() } } })),
+    initialData: () => takeEmbeddedResponse<SaleTerms>(`/api/ticketing/events/${eventId()}`),
     enabled: () => eventId() !== "",
   });
 }

@@ -1,6 +1,7 @@
 /** Queries for user profiles. */
 import { useQuery } from "@pinia/colada";
 import { body, users } from "@/api/client";
+import { takeEmbeddedResponse } from "@/api/embeddedResponses";
 import type { components } from "@/api/types/users";
 
 export type User = components["schemas"]["UserView"];
@@ -14,6 +15,7 @@ export function useUser(id: () => string) {
   return useQuery({
     key: () => userKey(id()),
     query: () => body(users.GET("/{user_id}", { params: { path: { user_id: id() } } })),
+    initialData: () => takeEmbeddedResponse<User>(`/api/users/${id()}`),
     enabled: () => id() !== "",
   });
 }

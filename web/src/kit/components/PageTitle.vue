@@ -2,6 +2,7 @@
 /** A page's main heading. Sets the document title and receives focus after navigation. */
 import { onMounted, useTemplateRef, watchEffect } from "vue";
 import { pagePosition } from "@/kit/pagePosition";
+import { removePrerendered } from "@/kit/prerendered";
 
 const { title, unseen = false } = defineProps<{ title: string; unseen?: boolean }>();
 const heading = useTemplateRef("heading");
@@ -9,7 +10,10 @@ const heading = useTemplateRef("heading");
 watchEffect(() => {
   document.title = title ? `${title} · EvenToNight` : "EvenToNight";
 });
-onMounted(() => pagePosition.focus(heading.value));
+onMounted(() => {
+  removePrerendered();
+  pagePosition.focus(heading.value);
+});
 </script>
 
 <template>
