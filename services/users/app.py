@@ -3,7 +3,9 @@
 from services.kit.audit import ReadAudit
 from services.kit.caching.response_cache import BY_ID
 from services.kit.database_context import DatabaseContext, PictureContext, PictureSettings
+from services.kit.http import download_links
 from services.kit.http.client_address import ProxyCount, TrustedProxies
+from services.kit.http.cursors import Cursors
 from services.kit.restore_hooks import Report, Restore, RestoreHooks
 from services.kit.runtime.settings import Peers, parse_peers
 from services.kit.service import Service
@@ -108,6 +110,7 @@ def build(settings: Settings) -> Service:
         transaction=context.database.transaction,
     )
     moderation_key = SharedKey(context.database, MODERATION_KEY)
+    download_key = SharedKey(context.database, download_links.KEY_NAME)
     lifecycle = build_account_lifecycle(context, settings, keycloak, moderation_key)
     moderation_jobs = ModerationJobs(
         cases=lifecycle.cases,
@@ -152,6 +155,7 @@ def build(settings: Settings) -> Service:
             email_changes=email_changes,
             contacts=use_cases.contacts,
             exports=use_cases.exports,
+            download_links=download_links.DownloadLinks(Cursors(download_key)),
             receipts=use_cases.receipts,
             teams=teams,
             team_policy=TeamPolicy(
@@ -168,7 +172,7 @@ def build(settings: Settings) -> Service:
             trusted_proxies=TrustedProxies(settings.trusted_hops),
         ),
         checks={"keycloak": keycloak.ping},
-        prepare=[moderation_key.prepare],
+        prepare=[moderation_key.prepare, download_key.prepare],
         jobs={
             "reset mails": use_cases.passwords.send_resets,
             "credential changes": sign_in["credential_changes"].run,

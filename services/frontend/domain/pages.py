@@ -41,7 +41,7 @@ PAGES: Final = frozenset(
         *("admin", "admin/cases/:id", "admin/search", "admin/orders/:id", "admin/verifications"),
         *("admin/payouts", "admin/health", "admin/dead-letters/:id", "admin/audit-log"),
         *("admin/second-factor", "admin/users/:id"),
-        *("transfers", "events/:id/queue", "events/:id/share"),
+        *("download-failed", "transfers", "events/:id/queue", "events/:id/share"),
         *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
     }
 )

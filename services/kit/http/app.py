@@ -33,7 +33,7 @@ from services.contracts.errors import (
 from services.contracts.roles import ORGANIZATION
 from services.contracts.security import STEP_UP_HEADER
 from services.kit.caching import etags
-from services.kit.http import multipart, teams
+from services.kit.http import download_links, multipart, teams
 from services.kit.http.api_docs import openapi, swagger_ui
 from services.kit.http.api_docs.json_schema import StructSchemas, Variants
 from services.kit.http.error_responses import (
@@ -107,19 +107,50 @@ async def check_caller(connection: AnyConnection, handler: BaseRouteHandler) -> 
         handler.resolve_security()
         or (teams.OPTION in handler.opt and teams.requested_organization(connection))
     ):
-        if handler.opt.get("is_open_to_guests") and (guest := await _guest(connection, handler)):
+        if download_links.is_link(connection):
+            await _check_link(connection, handler)
+            return
+        if handler.opt.get("is_open_to_guests") and (guest := await _guest(connection)):
             remember_caller(connection.scope, guest)
             connection.scope["auth"] = guest
             return
         caller = await _identity(connection)
-        connection.scope["auth"] = await teams.authorize_member(connection, caller)
+        connection.scope["auth"] = await teams.authorize_member(
+            connection, caller, teams.requested_organization(connection)
+        )
         _check_suspension(connection, handler)
         if not handler.opt.get("defers_session_check"):
             await check_session(connection)
 
 
-async def _guest(connection: AnyConnection, handler: BaseRouteHandler) -> Identity | None:
-    guests: GuestAuthenticator = await handler.resolve_dependencies()["guest_authenticator"]()
+async def _check_link(connection: AnyConnection, handler: HTTPRouteHandler) -> None:
+    """Authenticate a download link. The membership, a suspension and the state are read again."""
+    links: download_links.DownloadLinks = await dependency(connection, "download_links")
+    grant = links.verify(connection)
+    remember_caller(connection.scope, grant.caller)
+    connection.scope["auth"] = await teams.authorize_member(
+        connection, grant.caller, grant.organization_id
+    )
+    _check_suspension(connection, handler)
+    if await handler.opt[download_links.OPTION].read_state(connection) != grant.state:
+        raise download_links.invalid_link_error()
+
+
+async def _issue_link(request: AnyRequest) -> Response[Any]:
+    links: download_links.DownloadLinks = await dependency(request, "download_links")
+    caller: Identity = request.scope["auth"]
+    if caller.actor_id is None:
+        return await links.issue(request, caller, None)
+    return await links.issue(request, await _identity(request), caller.user_id)
+
+
+async def dependency(connection: AnyConnection, name: str) -> Any:
+    """Return one of the service's dependencies in a guard or hook, where Litestar injects none."""
+    return await connection.route_handler.resolve_dependencies()[name]()
+
+
+async def _guest(connection: AnyConnection) -> Identity | None:
+    guests: GuestAuthenticator = await dependency(connection, "guest_authenticator")
     return await guests.authenticate(_bearer(connection))
 
 
@@ -175,6 +206,8 @@ async def reject_unknown_parameters(connection: AnyConnection, handler: BaseRout
     received = set(connection.query_params)
     if not received:
         return
+    if download_links.is_link(connection):
+        received.remove(download_links.PARAMETER)
     declared = {
         field.kwarg_definition.name or name
         for name, field in handler.parsed_fn_signature.parameters.items()
@@ -185,12 +218,16 @@ async def reject_unknown_parameters(connection: AnyConnection, handler: BaseRout
         raise InvalidError(f"{name}: unknown parameter, {expected}", field=name)
 
 
-async def _validate_request(request: AnyRequest) -> None:
-    """Validate the query and body. Runs after all guards, so that 401 and 403 precede 400."""
+async def _before_request(request: AnyRequest) -> Response[Any] | None:
+    """Validate the query and body, and return a download link if the caller prefers one.
+
+    Runs after all guards, so that 401 and 403 precede 400.
+    """
     # Only media downloads combine methods (GET and HEAD). They tolerate repeated parameters.
     if len(request.route_handler.http_methods) == 1:
         _reject_conflicting_parameters(request)
     await parse_body(request)
+    return await _issue_link(request) if download_links.wants_link(request) else None
 
 
 def _reject_conflicting_parameters(request: AnyRequest) -> None:
@@ -511,7 +548,7 @@ def build_app(
         route_handlers=[*COMMON_ROUTES, _health_route(service, api), *api.routes],
         dependencies={**CALLERS, **{name: provided(value) for name, value in dependencies.items()}},
         guards=[check_caller],
-        before_request=_validate_request,
+        before_request=_before_request,
         exception_handlers={Exception: api_exception_handler(api.legacy_error_format)},
         plugins=[StructSchemas(api.variants)],
         openapi_config=_openapi_config(service, api.summary),

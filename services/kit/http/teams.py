@@ -69,7 +69,7 @@ def requested_organization(connection: ASGIConnection[Any, Any, Any, Any]) -> st
 
 
 async def authorize_member(
-    connection: ASGIConnection[Any, Any, Any, Any], caller: Identity
+    connection: ASGIConnection[Any, Any, Any, Any], caller: Identity, organization_id: str | None
 ) -> Identity:
     """Return the identity for a request: the organization's if the caller acts for one.
 
@@ -77,7 +77,6 @@ async def authorize_member(
         ForbiddenError: The route is not open to teams, or the caller's membership is insufficient.
         UnavailableError: The membership cannot be looked up.
     """
-    organization_id = requested_organization(connection)
     if organization_id is None or organization_id == caller.user_id:
         return caller
     access: TeamAccess | None = connection.route_handler.opt.get(OPTION)

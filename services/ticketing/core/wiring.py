@@ -9,6 +9,7 @@ from services.contracts.errors import InvalidError
 from services.kit.audit import ReadAudit
 from services.kit.delegations import Delegations
 from services.kit.erasure import PersonalData
+from services.kit.http import download_links
 from services.kit.http.client_address import TrustedProxies
 from services.kit.http.cursors import Cursors
 from services.kit.identity.memberships import Memberships
@@ -197,6 +198,7 @@ def build_core(
     allotment_repository = MongoAllotments(database)
     link_key = SharedKey(database, "cancel-links")
     link_tokens = Cursors(link_key)
+    download_key = SharedKey(database, download_links.KEY_NAME)
     delegations = Delegations(memberships=memberships, restrictions=restrictions)
     bulk_guard = BulkGuard(
         counters=counters.MongoHourlyCounters(database), outbox=outbox, clock=clock
@@ -206,6 +208,7 @@ def build_core(
             orders=OrderUseCases(orders=order_repository, events=event_repository, users=users),
             bulk_guard=bulk_guard,
             cursors=link_tokens,
+            download_links=download_links.DownloadLinks(Cursors(download_key), clock),
             trusted_proxies=TrustedProxies(settings.trusted_hops),
             payment_settings=payment_settings,
         ),
@@ -219,7 +222,7 @@ def build_core(
             counters.INDEXES,
             revocations.INDEXES,
         ],
-        prepare=[link_key.prepare],
+        prepare=[link_key.prepare, download_key.prepare],
     )
     return Core(
         feature=feature,

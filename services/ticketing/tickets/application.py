@@ -1,5 +1,6 @@
 """Lists and prints the tickets that a user holds."""
 
+import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol
@@ -143,13 +144,25 @@ class TicketUseCases:
 
     async def get_codes(self, tickets: Sequence[tuple[Order, Ticket]]) -> Mapping[str, EntryCodes]:
         """Return the entry codes by ticket ID, for the tickets that can still be scanned."""
-        return {
-            ticket.id: EntryCodes(
-                qr_url=self.ticket_urls.qr_url(order.event_id, ticket),
-                short_code=self.keys.short_code(ticket.id, ticket.generation),
-            )
-            for order, ticket in await self._scannable(tickets)
-        }
+        scannable = await self._scannable(tickets)
+        return {ticket.id: self.entry_codes(order, ticket) for order, ticket in scannable}
+
+    def entry_codes(self, order: Order, ticket: Ticket) -> EntryCodes:
+        """Return a ticket's current codes, without checking that the ticket is valid."""
+        return EntryCodes(
+            qr_url=self.ticket_urls.qr_url(order.event_id, ticket),
+            short_code=self.keys.short_code(ticket.id, ticket.generation),
+        )
+
+    async def digest(self, tickets: Sequence[tuple[Order, Ticket]]) -> str:
+        """Return a digest that changes when a ticket is reissued, transferred or revoked."""
+        events = await self.events.get_many(list({order.event_id for order, _ in tickets}))
+        valid = sorted(
+            f"{ticket.id}:{ticket.generation}"
+            for order, ticket in tickets
+            if is_valid(order, ticket, events.get(order.event_id, Event()))
+        )
+        return hashlib.sha256(" ".join(valid).encode()).hexdigest()[:32]
 
     async def _scannable(
         self, tickets: Sequence[tuple[Order, Ticket]]
@@ -236,10 +249,18 @@ class TicketUseCases:
         order, ticket = await self.get(caller, ticket_id)
         if self.wallet is None:
             raise NotFoundError("Wallet passes are not enabled: download the PDF")
+        return await self.wallet.package(*await self.pass_data(order, ticket))
+
+    async def pass_data(self, order: Order, ticket: Ticket) -> tuple[PrintableTicket, str]:
+        """Return what a new wallet pass shows, and its holder's language.
+
+        Raises:
+            ConflictError: the ticket can no longer be scanned.
+        """
         if not await self._scannable([(order, ticket)]):
             raise ConflictError("ticketId: expected a valid ticket")
         (printable,), language = await self.print_data([(order, ticket)])
-        return await self.wallet.package(printable, language)
+        return printable, language
 
     async def order_pdf(self, caller: Identity, order_id: str) -> bytes:
         """Return the tickets of the caller's order as a PDF, without the transferred ones.

@@ -5,6 +5,7 @@ from typing import TypedDict
 from services.kit.http.api_docs.openapi import Parameters, described, integer_parameter
 from services.kit.http.app import Api
 from services.kit.http.client_address import TrustedProxies
+from services.kit.http.download_links import DownloadLinks
 from services.kit.http.error_responses import plain_text
 from services.kit.identity.signing_keys import SigningKeys
 from services.users.application.audit_log import AuditLog
@@ -163,6 +164,7 @@ class RouteDependencies(ModerationDependencies, SignInDependencies):
     email_changes: EmailChanges
     contacts: Contacts
     exports: Exports
+    download_links: DownloadLinks
     receipts: Receipts
     audit_log: AuditLog
     step_up: StepUp

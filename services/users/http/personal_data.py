@@ -10,6 +10,7 @@ from services.contracts import contact
 from services.contracts.contact import Contact
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, AnyRequest, Caller
+from services.kit.http.download_links import Download
 from services.kit.http.personal_data import check_service
 from services.users.application.exports import Exports
 from services.users.application.mail_recipients import Contacts
@@ -37,6 +38,7 @@ class PrivacyController(Controller):
     path = "/"
     tags = ("privacy",)
 
+    @Download(needs_step_up=True)
     @get(
         "/{user_id:str}/export",
         security=BEARER,

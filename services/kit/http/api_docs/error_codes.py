@@ -84,6 +84,7 @@ MEANINGS: Final = {
     "guests-arrived": "More guests of this entry have arrived than the change would leave.",
     "guests-closed": "The event is a draft, is cancelled, has ended, or was refunded.",
     "in-carts": "Other buyers hold the remaining tickets, which may become available again.",
+    "invalid-download-link": "The download link has expired, or its tickets have changed.",
     "invalid-guest-token": "The guest token has expired or was revoked. Request a new code.",
     "invalid-pairing-code": "The pairing code is unknown, used, revoked or expired.",
     "invalid-promo-code": "The promo code is unknown, disabled, used up or outside its period.",

@@ -11,7 +11,7 @@ from litestar.openapi.datastructures import ResponseSpec
 from litestar.routes import HTTPRoute
 
 from services.contracts import idempotency
-from services.kit.http import error_responses, teams
+from services.kit.http import download_links, error_responses, teams
 from services.kit.http.api_docs.error_codes import MEANINGS
 from services.kit.http.api_docs.json_schema import StructSchemas, reference, simplified
 from services.kit.http.error_responses import (
@@ -97,6 +97,13 @@ _CURSOR_PARAMETERS: Parameters = {
         "The `nextCursor` of the previous page. Filters must be unchanged.", "", format="opaque"
     ),
 }
+_DOWNLOAD_PARAMETERS = (
+    {"name": "Prefer", "in": "header"}
+    | described(
+        f"With `{download_links.PREFERENCE}`, the response is 202 with a short-lived link.",
+        download_links.PREFERENCE,
+    ),
+)
 
 
 def document(app: Litestar) -> dict[str, Any]:
@@ -135,6 +142,8 @@ def _describe_operation(
         operation["x-team-permissions"] = sorted(map(str, access.permissions))
     if handler.opt.get("is_open_to_guests"):
         operation["x-open-to-guests"] = True
+    if download_links.OPTION in handler.opt:
+        operation["parameters"] = [*operation.get("parameters", []), *_DOWNLOAD_PARAMETERS]
     if "visitor" in handler.parsed_fn_signature.parameters:
         # The token is optional. Generated clients send it only if the operation mentions it.
         operation["security"] = [{"bearer": []}, {}]
@@ -171,6 +180,8 @@ def _describe_responses(
                 codes.extend(_moderation_codes(handler))
             if status == HTTPStatus.UNAUTHORIZED and handler.opt.get("is_open_to_guests"):
                 codes.extend(("invalid-guest-token", "order-claimed"))
+            if status == HTTPStatus.UNAUTHORIZED and download_links.OPTION in handler.opt:
+                codes.append("invalid-download-link")
             declared = (handler.responses or {}).get(status)
             if isinstance(declared, _StatusSpec):
                 codes.extend(code for code in declared.codes if code not in codes)

@@ -10,6 +10,7 @@ from litestar.response import Stream
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.download_links import Download
 from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
@@ -205,6 +206,7 @@ class SettlementController(Controller):
         holds = await money_reports.payout_holds()
         return payout_schemas.settlement_view(settlement, holds)
 
+    @Download()
     @get(
         "/pdf",
         media_type=PDF,
@@ -221,6 +223,7 @@ class SettlementController(Controller):
             await money_reports.statement_pdf(caller, event_id), f"statement-{event_id}.pdf"
         )
 
+    @Download()
     @get(
         "/csv",
         media_type=CSV,

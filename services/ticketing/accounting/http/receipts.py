@@ -7,6 +7,7 @@ from litestar.params import FromPath
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, OPEN_TO_GUESTS, Caller, reject_unknown_parameters
+from services.kit.http.download_links import Download
 from services.kit.http.teams import team_permission
 from services.ticketing.accounting.application.reports import MoneyReports
 from services.ticketing.core.http.documents import PDF, document
@@ -18,6 +19,7 @@ class ReceiptController(Controller):
     tags = ("orders",)
     guards = (reject_unknown_parameters,)
 
+    @Download()
     @get(
         "/receipts/{receipt_id:str}/pdf",
         media_type=PDF,

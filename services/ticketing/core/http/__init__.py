@@ -10,6 +10,7 @@ from services.kit.http.api_docs.openapi import (
 )
 from services.kit.http.client_address import TrustedProxies
 from services.kit.http.cursors import Cursors
+from services.kit.http.download_links import DownloadLinks
 from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.application.orders import OrderUseCases
 from services.ticketing.core.domain.fees import PaymentSettings
@@ -48,5 +49,6 @@ class Dependencies(TypedDict):
     orders: OrderUseCases
     bulk_guard: BulkGuard
     cursors: Cursors
+    download_links: DownloadLinks
     trusted_proxies: TrustedProxies
     payment_settings: PaymentSettings

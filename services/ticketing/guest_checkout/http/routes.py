@@ -17,6 +17,7 @@ from services.kit.http.app import (
     reject_unknown_parameters,
 )
 from services.kit.http.client_address import ClientAddress, provide_client_address
+from services.kit.http.download_links import Download
 from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.personal_data import check_service
 from services.kit.identity.verifier import bearer_token
@@ -211,6 +212,7 @@ class GuestDataController(Controller):
     security = BEARER
     opt = OPEN_TO_GUESTS
 
+    @Download(file_name="eventonight-export.json")
     @get(
         "/",
         responses=documented(401, 403, 503),

@@ -13,6 +13,7 @@ from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, DENIES_SUSPENDED, Caller, reject_unknown_parameters
 from services.kit.http.cursors import Cursors
+from services.kit.http.download_links import Download
 from services.kit.http.paging import page_size
 from services.kit.http.schemas import CursorPage, Date, NaiveTimestamp, View, about
 from services.kit.http.teams import team_permission
@@ -155,6 +156,7 @@ class OrganizerOrderController(Controller):
             next_cursor=cursors.encode(scope, msgspec.json.encode(position)) if position else None,
         )
 
+    @Download(needs_step_up=True)
     @get(
         "/organizations/{user_id:str}/orders/csv",
         media_type=CSV,

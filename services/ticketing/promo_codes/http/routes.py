@@ -12,6 +12,7 @@ from services.contracts.teams import Permission
 from services.kit.caching.response_cache import invalidating
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown_parameters
+from services.kit.http.download_links import Download
 from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import utc_now
@@ -80,6 +81,7 @@ class PromoCodeController(Controller):
             total_items=total,
         )
 
+    @Download()
     @get(
         "/csv",
         media_type=CSV,

@@ -10,6 +10,7 @@ from litestar.response import Stream
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, DENIES_SUSPENDED, Caller, reject_unknown_parameters
+from services.kit.http.download_links import Download
 from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
@@ -81,6 +82,7 @@ class SalesController(Controller):
             total_items=total,
         )
 
+    @Download(needs_step_up=True)
     @get(
         "/attendees/csv",
         media_type=CSV,

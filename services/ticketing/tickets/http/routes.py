@@ -11,12 +11,16 @@ from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import (
     BEARER,
     OPEN_TO_GUESTS,
+    AnyConnection,
     AnyRequest,
     Caller,
+    dependency,
     reject_unknown_parameters,
 )
+from services.kit.http.download_links import Download
 from services.kit.http.paging import page_from_total
 from services.kit.http.personal_data import check_service
+from services.kit.identity.verifier import Identity
 from services.ticketing.core.http.documents import PDF, document
 from services.ticketing.core.http.parameters import (
     STATUSES,
@@ -27,11 +31,28 @@ from services.ticketing.core.http.parameters import (
     window,
 )
 from services.ticketing.core.http.schemas import IdPage, TicketView
-from services.ticketing.tickets.application import TicketUseCases
+from services.ticketing.tickets.application import EVENT_PDF_WINDOW, TicketUseCases
 from services.ticketing.tickets.http.schemas import KeyList, KeyView, TicketPage, held_ticket_view
 
 PKPASS = "application/vnd.apple.pkpass"
 Tickets = NamedDependency[TicketUseCases]
+
+
+async def _read_state(connection: AnyConnection, caller: Identity) -> str:
+    tickets: TicketUseCases = await dependency(connection, "tickets")
+    path = connection.path_params
+    if "ticket_id" in path:
+        return await tickets.digest([await tickets.get(caller, path["ticket_id"])])
+    if "order_id" in path:
+        order = await tickets.order(caller, path["order_id"])
+        return await tickets.digest([(order, ticket) for ticket in order.tickets])
+    held, _ = await tickets.list_by_user(
+        caller, path["user_id"], path["event_id"], EVENT_PDF_WINDOW
+    )
+    return await tickets.digest(held)
+
+
+TICKETS_PDF = Download(state=_read_state, file_name="EvenToNight-tickets.pdf")
 
 
 class OrderTicketsController(Controller):
@@ -42,6 +63,7 @@ class OrderTicketsController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @TICKETS_PDF
     @get(
         "/pdf",
         media_type=PDF,
@@ -82,6 +104,7 @@ class TicketController(Controller):
         codes = await tickets.get_codes([order_and_ticket])
         return held_ticket_view(order_and_ticket, codes)
 
+    @TICKETS_PDF
     @get(
         "/pdf",
         media_type=PDF,
@@ -98,6 +121,7 @@ class TicketController(Controller):
         name = f"ticket-{ticket_id}.pdf"
         return document(await tickets.ticket_pdf(caller, ticket_id), name)
 
+    @Download(state=_read_state, is_attachment=False)
     @get(
         "/pkpass",
         media_type=PKPASS,
@@ -186,6 +210,7 @@ class UserController(Controller):
         )
         return IdPage.of(page_from_total(event_ids, page_window, total), str, total_items=total)
 
+    @TICKETS_PDF
     @get(
         "/events/{event_id:str}/pdf",
         media_type=PDF,
