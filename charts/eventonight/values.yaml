@@ -107,7 +107,8 @@ secrets:
   s3: "" # accessKey, secretKey
   redis: "" # username, password; optional for an external Redis
   payments: "" # secretKey, webhookSecret; required if payments.provider is stripe
-  wallet: "" # tls.crt, tls.key of an Apple pass type; without it tickets are PDF only
+  wallet: "" # tls.crt, tls.key of an Apple pass type; enables Apple Wallet
+  googleWallet: "" # key.json of a Google service account; required with googleWallet.issuerId
   mail: "" # username, password; if unset, SMTP is used without authentication
 
 # The Job that generates the Secrets that are not named above.
@@ -297,6 +298,10 @@ restore:
 geocoder:
   url: ""
   api: nominatim # or photon
+
+# Google Wallet passes. Also set secrets.googleWallet.
+googleWallet:
+  issuerId: "" # in quotes, because YAML would round the number
 
 # Object storage for uploaded images.
 s3:

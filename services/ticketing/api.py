@@ -10,6 +10,7 @@ from services.ticketing.core import http as core
 from services.ticketing.core.wiring import merge_unique
 from services.ticketing.disputes import http as disputes
 from services.ticketing.door import http as door
+from services.ticketing.google_wallet import http as google_wallet
 from services.ticketing.guest_checkout import http as guest_checkout
 from services.ticketing.guest_list import http as guest_list
 from services.ticketing.leftovers import http as leftovers
@@ -37,6 +38,7 @@ HTTP_LAYERS = (
     guest_checkout,
     guest_list,
     promoters,
+    google_wallet,
     transfers,
     waiting_list,
     order_management,

@@ -18,6 +18,7 @@ from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.wiring import Core, Feature, build_core, build_order_writer, merge
 from services.ticketing.disputes import wiring as disputes_wiring
 from services.ticketing.door import wiring as door_wiring
+from services.ticketing.google_wallet import wiring as google_wallet_wiring
 from services.ticketing.guest_checkout import wiring as guest_checkout_wiring
 from services.ticketing.guest_list import wiring as guest_list_wiring
 from services.ticketing.guest_list.gateways import HttpSenders
@@ -229,6 +230,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         checkout.feature,
         reports.feature,
         tickets.feature,
+        google_wallet_wiring.build(core, tickets=tickets.use_cases),
         order_management.feature,
         waiting_list.feature,
         transfers.feature,

@@ -44,6 +44,8 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     trusted_hops: ProxyCount = 0
     wallet_certificate: str = ""
     wallet_key: str = ""
+    google_wallet_issuer_id: Annotated[str, msgspec.Meta(pattern="^[0-9]*$")] = ""
+    google_wallet_key: str = ""
 
     @property
     def app_url(self) -> str:

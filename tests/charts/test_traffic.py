@@ -259,6 +259,15 @@ def test_only_events_can_reach_geocoder() -> None:
     assert {(source, port) for source, _, port in flows - before} == {("events", 443)}
 
 
+def test_google_wallet_is_passed_to_resource_and_lets_only_ticketing_out() -> None:
+    before = allowed_flows(helm.render("dev"))
+    objects = helm.render("dev", googleWallet__issuerId="3388", secrets__googleWallet="google")
+    flows = allowed_flows(objects)
+    assert {(source, port) for source, _, port in flows - before} == {("ticketing", 443)}
+    (resource,) = helm.find_all(objects, "EvenToNight")
+    assert resource["spec"]["googleWallet"] == {"issuerId": "3388", "secretRef": {"name": "google"}}
+
+
 def test_only_frontend_can_reach_external_prometheus() -> None:
     objects = helm.render("dev", monitoring__prometheus="http://prometheus.monitoring:8888")
     assert {a for a, b, p in allowed_flows(objects) if (b, p) == ("monitoring", 8888)} == {

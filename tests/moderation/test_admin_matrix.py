@@ -59,6 +59,7 @@ OPEN_TO_SUSPENDED_ACCOUNTS = {
     "ticketing POST /orders/{order_id}/return",
     "ticketing POST /organizations/{organization_id}/leftovers/decisions",
     "ticketing POST /tickets/{ticket_id}/admission",
+    "ticketing POST /tickets/{ticket_id}/google-pass",
     "ticketing POST /tickets/{ticket_id}/return",
     "ticketing PUT /events/{event_id}/door/rules",
     "ticketing PUT /tickets/{ticket_id}/verify",

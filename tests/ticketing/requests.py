@@ -142,6 +142,7 @@ async def _refund(scene: Scene, route_case: RouteCase) -> Call:
 @request("ticketing GET /tickets/{ticket_id}/gate")
 @request("ticketing GET /tickets/{ticket_id}/pdf")
 @request("ticketing GET /tickets/{ticket_id}/pkpass")
+@request("ticketing POST /tickets/{ticket_id}/google-pass")
 @request("ticketing PUT /tickets/{ticket_id}/verify")
 @request("ticketing POST /tickets/{ticket_id}/admission")
 @request("ticketing DELETE /tickets/{ticket_id}/admission")

@@ -32,6 +32,9 @@
 {{- if and $v.payments.url (or (ne $v.payments.provider "simulated") (not $v.secrets.payments)) -}}
 {{- fail "payments.url is set: set payments.provider to simulated, and secrets.payments to the simulator's keys" -}}
 {{- end -}}
+{{- if ne (empty $v.googleWallet.issuerId) (empty $v.secrets.googleWallet) -}}
+{{- fail "Google Wallet needs both googleWallet.issuerId and secrets.googleWallet, a Secret with key.json" -}}
+{{- end -}}
 {{- include "etn.settlementChecks" . -}}
 {{- if and (not $v.map.style) (or $v.map.darkStyle $v.map.extraOrigins) -}}
 {{- fail "map.darkStyle and map.extraOrigins require map.style" -}}

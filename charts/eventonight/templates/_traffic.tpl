@@ -120,6 +120,9 @@ flows:
 {{- else if and $v.restore.enabled (ne $v.payments.provider "none") }}
 - {from: recover, to: outside, port: {{ include "etn.portOf" ($v.payments.url | default "https://api.stripe.com") }}}
 {{- end }}
+{{- if $v.secrets.googleWallet }}
+- {from: ticketing, to: outside, port: 443}
+{{- end }}
 {{- with $v.geocoder.url }}
 - {from: events, to: outside, port: {{ include "etn.portOf" . }}}
 {{- end }}

@@ -171,6 +171,11 @@ spec:
   wallet:
     secretRef: {name: {{ . }}}
   {{- end }}
+  {{- with $v.secrets.googleWallet }}
+  googleWallet:
+    issuerId: {{ $v.googleWallet.issuerId | quote }}
+    secretRef: {name: {{ . }}}
+  {{- end }}
   {{- if $v.map.style }}
   map:
     style: {{ $v.map.style | quote }}

@@ -98,6 +98,7 @@ def variables_for(
         *(_guest_checkout(spec) if "payments" in service.needs else ()),
         *(_contact(spec) if name == "users" or "host" in service.needs else ()),
         *(_wallet(spec.wallet) if spec.wallet and "wallet" in service.needs else ()),
+        *(_google_wallet(spec) if "wallet" in service.needs else ()),
         *(_map(spec.map) if spec.map and "host" in service.needs else ()),
         *(_geocoder(spec.geocoder) if spec.geocoder and "geocoder" in service.needs else ()),
         *(_monitoring(spec.monitoring, namespace) if "host" in service.needs else ()),
@@ -345,6 +346,15 @@ def _wallet(wallet: Wallet) -> list[Variable]:
     return [
         Variable("WALLET_CERTIFICATE", secret=secret, key="tls.crt"),
         Variable("WALLET_KEY", secret=secret, key="tls.key"),
+    ]
+
+
+def _google_wallet(spec: Spec) -> list[Variable]:
+    if (wallet := spec.google_wallet) is None:
+        return []
+    return [
+        Variable("GOOGLE_WALLET_ISSUER_ID", wallet.issuer_id),
+        Variable("GOOGLE_WALLET_KEY", secret=wallet.secret_ref.name, key="key.json"),
     ]
 
 

@@ -267,7 +267,7 @@ async def account_password(store: SecretStore, secret: str, name: str) -> str:
 def validation_error(data: Mapping[str, str], key: str) -> str:
     """Return an error message if the value of a Secret key is invalid, else an empty string.
 
-    Only PEM values may contain line breaks. In a password, a line break is almost always a mistake.
+    Only PEM and JSON values may contain line breaks. In a password, one is almost always a mistake.
     """
     value = data.get(key)
     if not value:
@@ -275,7 +275,7 @@ def validation_error(data: Mapping[str, str], key: str) -> str:
     if key == CA_KEY:
         message = ca_bundles.validation_error(value)
         return f"{key}: {message}" if message else ""
-    if key in PEM_KEYS:
+    if key in PEM_KEYS or key.endswith(".json"):
         return ""
     return f"{key} has stray whitespace" if value != value.strip() or "\n" in value else ""
 

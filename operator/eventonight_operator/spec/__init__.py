@@ -219,6 +219,23 @@ class Wallet(Camel, frozen=True, kw_only=True, rename="camel"):
     ]
 
 
+class GoogleWallet(Camel, frozen=True, kw_only=True, rename="camel"):
+    """Settings for issuing tickets as Google Wallet passes."""
+
+    issuer_id: Annotated[
+        str,
+        Meta(
+            pattern="^[0-9]+$",
+            max_length=32,
+            description="Issuer ID from the Google Pay & Wallet Console.",
+        ),
+    ]
+    secret_ref: Annotated[
+        SecretRef,
+        Meta(description="Secret whose key.json holds the JSON key of a service account."),
+    ]
+
+
 class MapSource(Camel, frozen=True, kw_only=True, rename="camel"):
     """Tile server for the web app's map."""
 
@@ -356,6 +373,12 @@ class Spec(Camel, frozen=True, kw_only=True, rename="camel"):
     legal: Annotated[Legal, Meta(description="Legal texts and contact address.")] | None = None
     wallet: (
         Annotated[Wallet, Meta(description="Apple Wallet settings. If unset, passes are disabled.")]
+        | None
+    ) = None
+    google_wallet: (
+        Annotated[
+            GoogleWallet, Meta(description="Google Wallet settings. If unset, it is not offered.")
+        ]
         | None
     ) = None
     map: (

@@ -22,8 +22,15 @@ OPTIONAL_SECRETS = (
     "self.cache.caSecretRef",
     "self.payments.secretRef",
     "self.wallet.secretRef",
+    "self.googleWallet.secretRef",
 )
-OPTIONAL_SECTIONS = ("self.identity.realm.mail", "self.cache", "self.payments", "self.wallet")
+OPTIONAL_SECTIONS = (
+    "self.identity.realm.mail",
+    "self.cache",
+    "self.payments",
+    "self.wallet",
+    "self.googleWallet",
+)
 Accounts = Callable[[Node], Iterable[Node]]
 SET_REFERENCES = ("adminSecretRef", "keyfileSecretRef", "caSecretRef")
 
@@ -109,7 +116,7 @@ def _provided_secrets(spec: Node) -> set[str]:
     for section in (
         spec["objectStore"],
         spec["identity"].get("realm", {}).get("mail", {}),
-        *(spec.get(key, {}) for key in ("cache", "payments", "wallet")),
+        *(spec.get(key, {}) for key in ("cache", "payments", "wallet", "googleWallet")),
     ):
         refs += [section[key] for key in ("secretRef", "caSecretRef") if key in section]
     for replica_set in spec["mongodb"]["replicaSets"]:

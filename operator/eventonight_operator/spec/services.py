@@ -166,7 +166,7 @@ class ServiceSpec(Camel, frozen=True, kw_only=True, rename="camel"):
             "public host. mail: gets the SMTP settings. objectStore: gets the S3 credentials. "
             "payments: gets the payment provider's credentials. sockets: uses long-lived, sticky "
             "connections. uploads: gets higher gateway limits for images. wallet: gets the Apple "
-            "Wallet signing key.",
+            "Wallet and Google Wallet keys.",
         ),
     ] = field(default_factory=list)
     image: (

@@ -297,6 +297,8 @@ def provided_secrets(spec: Spec) -> dict[str, tuple[str, ...]]:
         required.append((spec.payments.secret_ref, ("secretKey", "webhookSecret")))
     if spec.wallet is not None:
         required.append((spec.wallet.secret_ref, PEM_KEYS))
+    if spec.google_wallet is not None:
+        required.append((spec.google_wallet.secret_ref, ("key.json",)))
     if cache is not None:
         required += [(cache.secret_ref, login), (cache.ca_secret_ref, (CA_KEY,))]
     keys_by_secret: dict[str, tuple[str, ...]] = {}

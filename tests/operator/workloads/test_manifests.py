@@ -185,6 +185,19 @@ def test_only_ticketing_receives_wallet_certificate() -> None:
     assert keys == {("ticketing", "tls.crt"), ("ticketing", "tls.key")}
 
 
+def test_only_ticketing_receives_google_wallet_settings() -> None:
+    generated = objects(googleWallet={"issuerId": "3388", "secretRef": {"name": "google"}})
+    variables = {
+        (name, variable["name"])
+        for name, deployment in generated.items()
+        if name.startswith("Deployment/")
+        for variable in deployment["spec"]["template"]["spec"]["containers"][0]["env"]
+        if variable["name"].startswith("GOOGLE_WALLET")
+    }
+    names = ("GOOGLE_WALLET_ISSUER_ID", "GOOGLE_WALLET_KEY")
+    assert variables == {("Deployment/ticketing", name) for name in names}
+
+
 def test_only_notifications_receives_smtp_settings() -> None:
     identity = copy.deepcopy(DOCUMENT["spec"]["identity"])
     identity["realm"]["mail"] = {**MAIL, "secretRef": {"name": "smtp"}}

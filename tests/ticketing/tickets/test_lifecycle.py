@@ -77,10 +77,9 @@ async def test_used_ticket_has_code_and_pass_only_while_it_can_enter(
     ],
 )
 def test_ticket_states_the_entry_rule(rules: EntryRules, age: int, expected: str) -> None:
-    (printable,) = tickets(["Ada"])
-    event = replace(printable.event, minimum_age=age)
+    event = replace(tickets(["Ada"])[0].event, minimum_age=age)
 
-    assert entry_rule(replace(printable, event=event, entry_rules=rules), "en") == expected
+    assert entry_rule(event, rules, "en") == expected
 
 
 @pytest.mark.parametrize("day", [3, 17])

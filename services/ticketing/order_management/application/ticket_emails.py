@@ -70,7 +70,7 @@ class TicketEmails:
             title=text.title(first),
             start=text.format_start(event, language),
             venue=text.format_location(event),
-            entry_rule=text.entry_rule(first, language),
+            entry_rule=text.entry_rule(first.event, first.entry_rules, language),
             items=await asyncio.to_thread(_emailed_tickets, printables, language),
             total=_total(first, language) if is_paid else "",
             payment_notice=text.LABELS[language]["simulated"] if is_simulated and is_paid else "",
@@ -100,7 +100,7 @@ def _emailed_tickets(printables: Sequence[PrintableTicket], language: str) -> li
         tickets.append(
             EmailedTicket(
                 attendee_name=printable.ticket.attendee_name,
-                type_name=text.type_name(printable, language),
+                type_name=text.type_name(printable.ticket, language),
                 gate_name=printable.gate_name,
                 short_code="" if void_notice else printable.short_code,
                 qr_code=qr_codes.png(printable.qr_url) if has_qr_code else None,

@@ -140,7 +140,9 @@ def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) ->
     start = start_time(printable.event)
     facts = order_facts(printable, language)
     back_fields = [(key, labels[key], value) for key, value in facts.items()]
-    back_fields.append(("entry", labels["code"], entry_rule(printable, language)))
+    back_fields.append(
+        ("entry", labels["code"], entry_rule(printable.event, printable.entry_rules, language))
+    )
     if simulated or was_simulated(printable):
         back_fields.append(("simulated", "", labels["simulated"]))
     return {
@@ -167,7 +169,7 @@ def _pass_data(printable: PrintableTicket, language: str, *, simulated: bool) ->
             ),
             "auxiliaryFields": _fields(
                 ("where", labels["venue"], format_location(printable.event)),
-                ("attendee", type_name(printable, language), ticket.attendee_name),
+                ("attendee", type_name(printable.ticket, language), ticket.attendee_name),
             ),
             # Wallet would otherwise turn a URL or phone number in the seller's name into a link.
             "backFields": [{**field, "dataDetectorTypes": []} for field in _fields(*back_fields)],

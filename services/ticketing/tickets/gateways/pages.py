@@ -93,9 +93,9 @@ def _page(printable: PrintableTicket, language: str) -> dict[str, Any]:
         "title": without_links(title(printable)),
         "position": labels["position"].format(number=number, count=len(order.tickets)),
         "attendee": without_links(ticket.attendee_name),
-        "type": without_links(type_name(printable, language)),
+        "type": without_links(type_name(printable.ticket, language)),
         "eventFacts": _labelled(event_facts, labels),
-        "entryRule": entry_rule(printable, language),
+        "entryRule": entry_rule(printable.event, printable.entry_rules, language),
         "orderFacts": _labelled(order_facts(printable, language), labels),
         **(
             {"void": void}

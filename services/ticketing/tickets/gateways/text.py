@@ -13,7 +13,8 @@ from services.contracts.languages import date_locale
 from services.contracts.translations import Catalog
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.money import major
-from services.ticketing.tickets.domain import PrintableTicket, is_valid
+from services.ticketing.core.domain.orders import Ticket
+from services.ticketing.tickets.domain import EntryRules, PrintableTicket, is_valid
 
 LABELS: Final = Catalog(Path(__file__).with_name("languages"))
 REENTRY_LABELS: Final = {"never": "once", "after-check-out": "afterCheckOut", "free": "reentry"}
@@ -26,14 +27,13 @@ def void_notice(printable: PrintableTicket, labels: Mapping[str, str]) -> str:
     return "" if is_valid(printable.order, printable.ticket, printable.event) else labels["void"]
 
 
-def entry_rule(printable: PrintableTicket, language: str) -> str:
+def entry_rule(event: Event, rules: EntryRules, language: str) -> str:
     """Return the sentences that state the re-entry rule, the last entry and the minimum age."""
-    rules = printable.entry_rules
     sentences = [LABELS[language][REENTRY_LABELS[rules.reentry]]]
     if rules.last_entry:
-        time = _format_time(rules.last_entry, printable.event, language)
+        time = _format_time(rules.last_entry, event, language)
         sentences.append(LABELS.translate(language, "lastEntry", time=time))
-    if age := printable.event.minimum_age:
+    if age := event.minimum_age:
         sentences.append(LABELS.translate(language, "minimumAge", age=age))
     return " ".join(sentences)
 
@@ -51,9 +51,9 @@ def price(printable: PrintableTicket, language: str) -> str:
     return format_currency(major(printable.ticket.price, currency), currency, locale=language)
 
 
-def type_name(printable: PrintableTicket, language: str) -> str:
+def type_name(ticket: Ticket, language: str) -> str:
     """Return the ticket type's name. Only the built-in STANDARD type is translated."""
-    name = printable.ticket.type_name
+    name = ticket.type_name
     return LABELS[language]["standard"] if name == "STANDARD" else name
 
 
