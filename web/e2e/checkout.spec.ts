@@ -51,7 +51,7 @@ test("the selection survives a reload, registration, a cancelled payment and sig
   expect(await violations(page)).toEqual([]);
   const download = page.waitForEvent("download");
   await page.getByRole("button", { name: "Download PDF" }).click();
-  expect((await download).suggestedFilename()).toMatch(/-\w{4}-\w{4}\.pdf$/);
+  expect((await download).suggestedFilename()).toBe("EvenToNight-tickets.pdf");
 });
 
 test("the checkout continues by itself once the email address is verified", async ({ page }) => {

@@ -51,19 +51,18 @@ test("an order confirmation that cannot load opens the offline tickets", async (
   await expect(page.getByRole("button", { name: "Show ticket" }).first()).toBeVisible();
 });
 
-test("a ticket PDF that was downloaded once is available offline", async ({ page, context }) => {
+test("a ticket PDF downloads from a signed link, and a broken link leads back", async ({
+  page,
+}) => {
   await prepareForOffline(page);
   await page.goto("/en/tickets");
   const button = page.getByRole("button", { name: "Download PDF" }).first();
-  const save = async () => {
-    const [download] = await Promise.all([page.waitForEvent("download"), button.click()]);
-    return readFile(await download.path());
-  };
-  const before = await save();
-  await expect.poll(() => storageKeys(page)).toContain("own:printed");
-  await context.setOffline(true);
-  await page.reload();
-  expect(await save()).toEqual(before);
+  const [download] = await Promise.all([page.waitForEvent("download"), button.click()]);
+  expect(download.url()).toMatch(/^https?:.*\?signature=/);
+  expect(await readFile(await download.path(), "latin1")).toMatch(/^%PDF/);
+  await page.evaluate((url) => location.assign(url), `${download.url()}x`);
+  await page.getByRole("button", { name: "Go back" }).click();
+  await expect(button).toBeVisible();
 });
 
 test("signing out removes personal data from storage and caches", async ({ page, context }) => {

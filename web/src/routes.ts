@@ -365,6 +365,11 @@ export const pages: RouteRecordRaw[] = [
     meta: forAdministrator,
   },
   { path: "style", name: "style", component: () => import("@/site/StylePage.vue") },
+  {
+    path: "download-failed",
+    name: "downloadFailed",
+    component: () => import("@/site/DownloadFailedPage.vue"),
+  },
   { path: "forbidden", name: "forbidden", component: () => import("@/site/ForbiddenPage.vue") },
   { path: ":rest(.+)", name: "missing", component: () => import("@/site/NotFoundPage.vue") },
 ];

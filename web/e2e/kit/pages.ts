@@ -53,6 +53,7 @@ export const PAGES: Record<Role, string[]> = {
     "moderation",
     "welcome",
     "forbidden",
+    "download-failed",
   ],
   organization: [
     ...PUBLIC_PAGES,

@@ -5,7 +5,7 @@ import { ref } from "vue";
 import { body } from "@/api/request";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
-import { downloadDocument } from "@/ticketing/files";
+import { openLink, PREFER_LINK } from "@/site/downloads";
 import { bearer, guestApi, isRevoked, type OrderAccess } from "@/ticketing/guest-checkout/api";
 
 const PATH = "/guest-checkout/personal-data";
@@ -28,9 +28,9 @@ const {
   onSuccess: () => emit("erased"),
 });
 
-function download(): Promise<void> {
-  const request = guestApi.GET(PATH, { headers: bearer(access.token), parseAs: "blob" });
-  return downloadDocument(body(request), `EvenToNight-${orderNumber}.json`);
+function download(): Promise<boolean> {
+  const request = guestApi.GET(PATH, { headers: { ...bearer(access.token), ...PREFER_LINK } });
+  return openLink(request);
 }
 </script>
 

@@ -9,7 +9,7 @@ import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { announce } from "@/kit/toasts";
 import { finishGuestPurchase } from "@/ticketing/buying/purchase";
-import { downloadDocument } from "@/ticketing/files";
+import { downloadOrderPdf } from "@/ticketing/tickets/downloads";
 import AccountInvitation from "@/ticketing/guest-checkout/AccountInvitation.vue";
 import {
   bearer,
@@ -68,12 +68,6 @@ watch(
 
 const { mutate: release } = useReleaseHold();
 const { mutate: retryRefund } = useRetryRefund();
-
-function downloadPdf(): Promise<void> {
-  const options = { params: { path: { order_id: access.orderId } }, headers: bearer(access.token) };
-  const request = guestApi.GET("/orders/{order_id}/pdf", { ...options, parseAs: "blob" });
-  return downloadDocument(body(request), `EvenToNight-${order.value.orderNumber}.pdf`);
-}
 </script>
 
 <template>
@@ -109,7 +103,9 @@ function downloadPdf(): Promise<void> {
         >
           <AppIcon name="calendar" />{{ t("event.calendar") }}
         </a>
-        <button type="button" class="button" @click="downloadPdf">{{ t("ticketing.pdf") }}</button>
+        <button type="button" class="button" @click="downloadOrderPdf(access.orderId, access)">
+          {{ t("ticketing.pdf") }}
+        </button>
       </p>
       <TicketCards v-slot="{ ticket }" :tickets="validTickets" @open="openTicket = $event">
         <ReturnTicket

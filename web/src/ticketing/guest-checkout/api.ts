@@ -69,13 +69,3 @@ export async function cancelGuestOrder({ orderId, token }: OrderAccess): Promise
   const order = await body(guestApi.POST("/orders/{order_id}/cancellation", options));
   return order.status.value === "CANCELLED";
 }
-
-export function fetchGuestReceipt(access: OrderAccess, receiptId: string): Promise<Blob> {
-  const options = { params: { path: { receipt_id: receiptId } }, headers: bearer(access.token) };
-  return body(guestApi.GET("/receipts/{receipt_id}/pdf", { ...options, parseAs: "blob" }));
-}
-
-export function fetchGuestPass(access: OrderAccess, ticketId: string): Promise<Blob> {
-  const options = { params: { path: { ticket_id: ticketId } }, headers: bearer(access.token) };
-  return body(guestApi.GET("/tickets/{ticket_id}/pkpass", { ...options, parseAs: "blob" }));
-}

@@ -4,7 +4,8 @@ import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
 import type { OrderAccess } from "@/ticketing/guest-checkout/api";
-import { downloadReceipt, hasPendingRefund } from "@/ticketing/orders/documents";
+import { hasPendingRefund } from "@/ticketing/orders/documents";
+import { downloadReceipt } from "@/ticketing/tickets/downloads";
 import type { Order } from "@/ticketing/types";
 
 const {
@@ -48,7 +49,7 @@ const {
     <h2>{{ t("receipts.title") }}</h2>
     <ul class="row small">
       <li v-for="receipt in order.receipts" :key="receipt.id">
-        <button type="button" class="button" @click="downloadReceipt(receipt, guestAccess)">
+        <button type="button" class="button" @click="downloadReceipt(receipt.id, guestAccess)">
           {{ t(`receipts.${receipt.kind}`, { number: receipt.number }) }}
         </button>
       </li>

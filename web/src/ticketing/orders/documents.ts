@@ -1,9 +1,6 @@
 /** An order's receipts and refunds, which a background job creates shortly after each change. */
 import { watch } from "vue";
-import { body, ticketing } from "@/api/client";
 import { t } from "@/kit/language";
-import { downloadDocument } from "@/ticketing/files";
-import { fetchGuestReceipt, type OrderAccess } from "@/ticketing/guest-checkout/api";
 import { orderStatus } from "@/ticketing/orders/orders";
 import type { Order } from "@/ticketing/types";
 
@@ -45,16 +42,4 @@ export function usePollForDocuments(order: () => Order | undefined, refetch: () 
     },
     { immediate: true },
   );
-}
-
-/** Downloads a receipt or credit note, or shows an error. */
-export function downloadReceipt(
-  { id, number }: { id: string; number: string },
-  guestAccess?: OrderAccess,
-): Promise<void> {
-  const params = { path: { receipt_id: id } };
-  const document = guestAccess
-    ? fetchGuestReceipt(guestAccess, id)
-    : body(ticketing.GET("/receipts/{receipt_id}/pdf", { params, parseAs: "blob" }));
-  return downloadDocument(document, `EvenToNight-${number}.pdf`);
 }

@@ -5,9 +5,8 @@ import type { Event } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { downloadDocument } from "@/ticketing/files";
 import { useTickets } from "@/ticketing/queries";
-import { fetchOrderPdf } from "@/ticketing/tickets/pdf";
+import { downloadOrderPdf } from "@/ticketing/tickets/downloads";
 import TicketCards from "@/ticketing/tickets/TicketCards.vue";
 import TicketDialog from "@/ticketing/tickets/TicketDialog.vue";
 import type { Order, Ticket } from "@/ticketing/types";
@@ -20,10 +19,6 @@ const heldTickets = computed(
 );
 const tickets = computed(() => heldTickets.value.filter(({ code }) => code));
 const openTicket = ref<Ticket>();
-
-function downloadPdf(): Promise<void> {
-  return downloadDocument(fetchOrderPdf(order.id), `EvenToNight-${order.orderNumber}.pdf`);
-}
 </script>
 
 <template>
@@ -37,7 +32,9 @@ function downloadPdf(): Promise<void> {
         >
           <AppIcon name="calendar" />{{ t("event.calendar") }}
         </a>
-        <button type="button" class="button" @click="downloadPdf">{{ t("ticketing.pdf") }}</button>
+        <button type="button" class="button" @click="downloadOrderPdf(order.id)">
+          {{ t("ticketing.pdf") }}
+        </button>
       </p>
       <TicketCards :tickets="tickets" @open="openTicket = $event" />
     </template>

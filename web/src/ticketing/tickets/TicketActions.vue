@@ -6,8 +6,7 @@ import { computed } from "vue";
 import type { Event } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
-import { downloadDocument } from "@/ticketing/files";
-import { fetchTicketPdf, fetchTicketsPdf, fetchOrderPdf } from "@/ticketing/tickets/pdf";
+import { downloadEventPdf, downloadOrderPdf, downloadTicket } from "@/ticketing/tickets/downloads";
 import RefundRequest from "@/ticketing/tickets/RefundRequest.vue";
 import type { Ticket } from "@/ticketing/types";
 
@@ -26,24 +25,34 @@ const paidOrders = computed(
     ),
 );
 
-async function downloadPdf(): Promise<void> {
-  const name = `${event.title ?? "EvenToNight"}.pdf`;
+/** The PDFs with all valid tickets: one for the event, or else one for each order. */
+const pdfs = computed(() => {
   const validTickets = tickets.filter(({ code }) => code);
   if (validTickets.length <= MAX_PAGES)
-    return downloadDocument(fetchTicketsPdf(event.eventId, tickets), name);
-  const boughtTickets = validTickets.filter(({ isReceived }) => !isReceived);
-  for (const id of new Set(boughtTickets.map(({ orderId }) => orderId)))
-    await downloadDocument(fetchOrderPdf(id), name);
-  // The holder of a received ticket cannot read its order.
-  for (const { id } of validTickets.filter(({ isReceived }) => isReceived))
-    await downloadDocument(fetchTicketPdf(id), name);
-}
+    return new Map([["", { name: "", download: () => downloadEventPdf(event.eventId) }]]);
+  return new Map(
+    validTickets.map(({ id, orderId, orderNumber, attendeeName, isReceived }) =>
+      // The holder of a received ticket cannot read its order.
+      isReceived
+        ? [id, { name: attendeeName, download: () => downloadTicket(id, "pdf") }]
+        : [orderId, { name: orderNumber, download: () => downloadOrderPdf(orderId) }],
+    ),
+  );
+});
 </script>
 
 <template>
   <div class="row small">
     <template v-if="tickets.some((ticket) => ticket.code)">
-      <button type="button" class="button" @click="downloadPdf">{{ t("ticketing.pdf") }}</button>
+      <button
+        v-for="[id, pdf] in pdfs"
+        :key="id"
+        type="button"
+        class="button"
+        @click="pdf.download"
+      >
+        {{ t("ticketing.pdf") }} {{ pdf.name }}
+      </button>
       <a v-if="!event.isHidden" :href="`/api/events/${event.eventId}/calendar`" class="button">
         <AppIcon name="calendar" />{{ t("event.calendar") }}
       </a>

@@ -1,30 +1,38 @@
 <script setup lang="ts">
-/** A link to the ticket's Apple Wallet pass, shown on Apple devices if passes are configured. */
-import { useQuery } from "@pinia/colada";
-import { computed, onScopeDispose } from "vue";
+/** The button that adds a ticket to the device's wallet, if the installation offers that wallet. */
+import { useMutation, useQuery } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
 import { t } from "@/kit/language";
-import { fetchGuestPass, type OrderAccess } from "@/ticketing/guest-checkout/api";
+import type { OrderAccess } from "@/ticketing/guest-checkout/api";
+import { downloadTicket, saveToGoogleWallet } from "@/ticketing/tickets/downloads";
 
 const { ticketId, guestAccess = undefined } = defineProps<{
   ticketId: string;
   guestAccess?: OrderAccess;
 }>();
 
-const { data } = useQuery({
-  key: () => ["ticketing", "pass", ticketId],
-  query: (): Promise<Blob> => {
-    if (guestAccess) return fetchGuestPass(guestAccess, ticketId);
-    const params = { path: { ticket_id: ticketId } };
-    return body(ticketing.GET("/tickets/{ticket_id}/pkpass", { params, parseAs: "blob" }));
-  },
-  enabled: /iPhone|iPad|Macintosh/.test(navigator.userAgent),
+const wallet = /iPhone|iPad|Macintosh/.test(navigator.userAgent) ? "apple" : "google";
+const { data: wallets } = useQuery({
+  key: ["wallets"],
+  query: () => body(ticketing.GET("/wallets")),
   staleTime: Infinity,
 });
-const url = computed(() => (data.value ? URL.createObjectURL(data.value) : ""));
-onScopeDispose(() => URL.revokeObjectURL(url.value));
+const { mutate: add, isLoading } = useMutation({
+  mutation: () =>
+    wallet === "apple"
+      ? downloadTicket(ticketId, "pkpass", guestAccess)
+      : saveToGoogleWallet(ticketId, guestAccess),
+});
 </script>
 
 <template>
-  <a v-if="url" :href="url" class="button">{{ t("ticketing.wallet") }}</a>
+  <button
+    v-if="wallets?.[wallet]"
+    type="button"
+    class="button"
+    :aria-disabled="isLoading"
+    @click="isLoading || add()"
+  >
+    {{ t(wallet === "apple" ? "ticketing.wallet" : "ticketing.googleWallet") }}
+  </button>
 </template>

@@ -1,20 +1,19 @@
 <script setup lang="ts">
 /** Downloads all of the user's personal data as a ZIP archive. */
 import { useMutation } from "@pinia/colada";
-import { body, users } from "@/api/client";
-import { saveFile } from "@/kit/files";
+import { users } from "@/api/client";
 import { t } from "@/kit/language";
-import { rateLimitMessage } from "@/kit/rateLimit";
 import { showToast } from "@/kit/toasts";
+import { openLink, PREFER_LINK } from "@/site/downloads";
 import { userId } from "@/users/session";
 
 const { mutate, isLoading } = useMutation({
   mutation: async () => {
     const params = { path: { user_id: userId.value } };
-    return body<Blob>(users.GET("/{user_id}/export", { params, parseAs: "blob" }));
+    return openLink(users.GET("/{user_id}/export", { params, headers: PREFER_LINK }));
   },
-  onSuccess: (archive) => saveFile(archive, "eventonight-export.zip"),
-  onError: (error) => showToast(rateLimitMessage(error) || t("users.exportFailed"), "bad"),
+  // The browser waits while the archive is built.
+  onSuccess: (isOpen) => isOpen && showToast(t("users.exporting")),
 });
 </script>
 

@@ -10,7 +10,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { useFocusFallback } from "@/kit/focus";
 import { searchKey, t } from "@/kit/language";
 import { useIsOrganizerSuspended } from "@/moderation/status";
-import { downloadDocument } from "@/ticketing/files";
+import { openLink, PREFER_LINK } from "@/site/downloads";
 import { useAttendees, useSalesUpdates, type Attendee } from "@/ticketing/sales/sales";
 import AttendeeRefund from "@/workspace/attendees/AttendeeRefund.vue";
 import AttendeeRow from "@/workspace/attendees/AttendeeRow.vue";
@@ -41,12 +41,12 @@ const matches = computed(() => {
   );
 });
 
-function download(): Promise<void> {
+function download(): Promise<boolean> {
   const request = ticketing.GET("/events/{event_id}/attendees/csv", {
     params: { path: { event_id: eventId } },
-    parseAs: "blob",
+    headers: PREFER_LINK,
   });
-  return downloadDocument(body(request), "attendees.csv");
+  return openLink(request);
 }
 </script>
 

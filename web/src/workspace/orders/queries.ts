@@ -6,7 +6,7 @@ import { t, type Key } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { showSaveError } from "@/moderation/errors";
 import { organizerId } from "@/teams/acting";
-import { downloadDocument } from "@/ticketing/files";
+import { openLink, PREFER_LINK } from "@/site/downloads";
 import type { Ticket } from "@/ticketing/types";
 
 export const ORDER_STATES = ["confirmed", "pending", "refunded", "cancelled"] as const;
@@ -45,10 +45,13 @@ async function fetchOrders(filters: OrderFilters, cursor: string, signal: AbortS
   }
 }
 
-export function exportOrders(query: OrderFilters): Promise<void> {
+export function exportOrders(query: OrderFilters): Promise<boolean> {
   const params = { path: { user_id: organizerId.value }, query };
-  const request = ticketing.GET("/organizations/{user_id}/orders/csv", { params, parseAs: "blob" });
-  return downloadDocument(body(request), "orders.csv");
+  const request = ticketing.GET("/organizations/{user_id}/orders/csv", {
+    params,
+    headers: PREFER_LINK,
+  });
+  return openLink(request);
 }
 
 export function useReissueCode() {

@@ -4,7 +4,7 @@ import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/ticketing";
 import { can, organizerId } from "@/teams/acting";
-import { downloadDocument } from "@/ticketing/files";
+import { openLink, PREFER_LINK } from "@/site/downloads";
 
 export type Seller = components["schemas"]["SellerView"];
 export type SellerDetails = NonNullable<Seller["details"]>;
@@ -100,9 +100,9 @@ export function useSettlement(eventId: string) {
   });
 }
 
-export function downloadStatement(eventId: string, format: "pdf" | "csv"): Promise<void> {
+export function downloadStatement(eventId: string, format: "pdf" | "csv"): Promise<boolean> {
   const params = { path: { event_id: eventId } };
   const path = `/events/{event_id}/settlement/${format}` as const;
-  const request = ticketing.GET(path, { params, parseAs: "blob" });
-  return downloadDocument(body(request), `statement-${eventId}.${format}`);
+  const request = ticketing.GET(path, { params, headers: PREFER_LINK });
+  return openLink(request);
 }

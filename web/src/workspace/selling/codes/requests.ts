@@ -1,7 +1,7 @@
 /** API calls that change and export promo codes. */
 import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
-import { downloadDocument } from "@/ticketing/files";
+import { openLink, PREFER_LINK } from "@/site/downloads";
 import { eventParams } from "@/workspace/door/queries";
 
 type Schemas = components["schemas"];
@@ -27,8 +27,11 @@ export function deleteCode(eventId: string, codeId: string) {
 }
 
 /** Downloads all codes of an event, or those of one batch, as a CSV file. */
-export function downloadCodes(eventId: string, batchId?: string): Promise<void> {
+export function downloadCodes(eventId: string, batchId?: string): Promise<boolean> {
   const params = { ...eventParams(eventId), query: { batchId } };
-  const request = ticketing.GET("/events/{event_id}/promo-codes/csv", { params, parseAs: "blob" });
-  return downloadDocument(body(request), "promo-codes.csv");
+  const request = ticketing.GET("/events/{event_id}/promo-codes/csv", {
+    params,
+    headers: PREFER_LINK,
+  });
+  return openLink(request);
 }
