@@ -4,8 +4,9 @@ import asyncio
 import csv
 import io
 from dataclasses import dataclass, replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
+from zoneinfo import ZoneInfo
 
 import httpx
 import msgspec
@@ -143,6 +144,20 @@ async def test_order_export_escapes_formulas(backend: Backend) -> None:
     (row,) = csv.DictReader(io.StringIO(response.content.decode("utf-8-sig")))
     assert row["order"] == order["orderNumber"]
     assert (row["event"], row["attendees"]) == ("'@SUM(A1)", "'=1+1")
+
+
+async def test_order_export_has_readable_status_amounts_and_local_time(sale: Sale) -> None:
+    backend = sale.backend
+    type_id = await backend.sell(sale.club, sale.event_id, type="Late", price=6.4)
+    order = await backend.buy(await backend.register(), type_id)
+    await sale.post(f"/orders/{order['id']}/refund")
+
+    response = await sale.get("/organizations/{club}/orders/csv")
+
+    (row,) = csv.DictReader(io.StringIO(response.content.decode("utf-8-sig")))
+    assert (row["status"], row["total"], row["refunded"]) == ("Refunded", "6.40", "6.40")
+    created = datetime.fromisoformat(order["createdAt"]).astimezone(ZoneInfo("Europe/Rome"))
+    assert (row["created"], row["time zone"]) == (f"{created:%F %T}", "Europe/Rome")
 
 
 async def test_resend_ignores_double_clicks_and_is_limited(backend: Backend, sale: Sale) -> None:

@@ -69,7 +69,7 @@ async def test_discount_agrees_in_quote_order_list_and_exports(sale: Promotion) 
     assert (order["promoCode"], order["discount"]["amount"]) == ("FRIENDS", 6)
     (listed,) = (await sale.call("GET")).json()["items"]
     assert (listed["uses"], listed["discountGiven"]["amount"]) == (1, 6)
-    assert "FRIENDS,6.0" in (await sale.get("/organizations/{club}/orders/csv")).text
+    assert "FRIENDS,6.00," in (await sale.get("/organizations/{club}/orders/csv")).text
 
 
 async def test_total_below_minimum_charge_confirms_without_payment(sale: Promotion) -> None:

@@ -77,8 +77,9 @@ async def test_sales_report_and_attendee_list_reflect_purchases_check_ins_and_re
     assert response.headers["content-type"] == "text/csv; charset=utf-8"
     assert response.text.startswith("\ufeff")  # The byte order mark.
     rows = list(csv.DictReader(io.StringIO(response.text.removeprefix("\ufeff"))))
-    assert [row["type"] for row in rows] == ["STANDARD", "STANDARD", "'=1+1"]
-    assert [row["status"] for row in rows] == ["USED", "ACTIVE", "ACTIVE"]
+    assert [row["type"] for row in rows] == ["Standard", "Standard", "'=1+1"]
+    assert [row["status"] for row in rows] == ["Checked in", "Valid", "Valid"]
+    assert rows[0]["price"] == "15.00"
     assert {row["attendee"] for row in rows} == {buyer.username}
     assert [row["ticket"] for row in rows[1:]] == [
         item["ticketId"] for item in page.json()["items"]

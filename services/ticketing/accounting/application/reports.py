@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import dataclass
+from zoneinfo import ZoneInfo
 
 import msgspec
 
@@ -18,7 +19,7 @@ from services.ticketing.accounting.storage.receipts import MongoReceipts
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.accounting.storage.settlements import MongoSettlements
 from services.ticketing.core.application.ports import Events, Orders
-from services.ticketing.core.domain.events import User
+from services.ticketing.core.domain.events import User, venue_zone
 from services.ticketing.core.domain.orders import Order
 
 
@@ -111,11 +112,12 @@ class MoneyReports:
 
     async def statement_orders(
         self, caller: Identity, event_id: str
-    ) -> tuple[Settlement, AsyncIterator[Order]]:
-        """Return an event's settlement and its orders. See `get_settlement` for errors."""
+    ) -> tuple[Settlement, AsyncIterator[Order], ZoneInfo]:
+        """Return an event's settlement, orders and time zone. See `get_settlement` for errors."""
         settlement, _ = await self._get_own(caller, event_id)
         await self.read_audit.record_export(caller, "event.export-statement", event_id)
-        return settlement, self.orders.iter_by_event(event_id)
+        zone = venue_zone(await self.events.get(event_id))
+        return settlement, self.orders.iter_by_event(event_id), zone
 
     async def _get_own(self, caller: Identity, event_id: str) -> tuple[Settlement, Seller]:
         settlement = await self.settlements.get(event_id)

@@ -1,6 +1,7 @@
 """Routes for payment settings, sellers, balances and settlements."""
 
 from collections.abc import AsyncIterator
+from zoneinfo import ZoneInfo
 
 from litestar import Controller, Response, get, post, put
 from litestar.di import NamedDependency
@@ -13,7 +14,6 @@ from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.download_links import Download
 from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.teams import team_permission
-from services.kit.runtime.clock import instant_text
 from services.ticketing.accounting.application.reports import MoneyReports
 from services.ticketing.accounting.application.sellers import SellerUseCases
 from services.ticketing.accounting.domain.sellers import SellerDetails
@@ -31,14 +31,29 @@ from services.ticketing.accounting.http.payout_schemas import (
     SettlementView,
 )
 from services.ticketing.core.domain.fees import PaymentSettings
-from services.ticketing.core.domain.money import major
 from services.ticketing.core.domain.orders import Order
-from services.ticketing.core.http.csv import BYTE_ORDER_MARK, CSV, csv_line, escape_formulas
+from services.ticketing.core.http.csv import (
+    BYTE_ORDER_MARK,
+    CSV,
+    amount_cell,
+    csv_line,
+    escape_formulas,
+    time_cell,
+)
 from services.ticketing.core.http.documents import PDF, document
 from services.ticketing.core.http.parameters import Number
 
 AMOUNT_COLUMNS = ("received", "refunded", "lost", "net", "vat", "fee", "held")
-COLUMNS = ("kind", "reference", "date", "documents", *AMOUNT_COLUMNS, "owed", "currency")
+COLUMNS = (
+    "kind",
+    "reference",
+    "date",
+    "documents",
+    *AMOUNT_COLUMNS,
+    "owed",
+    "currency",
+    "time zone",
+)
 STRONG_AUTHENTICATION = ("second-factor-required", "step-up-required")
 Reports = NamedDependency[MoneyReports]
 Sellers = NamedDependency[SellerUseCases]
@@ -236,23 +251,26 @@ class SettlementController(Controller):
         self, event_id: FromPath[str], caller: Caller, money_reports: Reports
     ) -> Stream:
         """Return a row for each order, debt and payout. The column `owed` sums to what is owed."""
-        settlement, orders = await money_reports.statement_orders(caller, event_id)
+        settlement, orders, zone = await money_reports.statement_orders(caller, event_id)
         headers = {"Content-Disposition": f'attachment; filename="statement-{event_id}.csv"'}
-        lines = _lines(settlement, orders)
+        lines = _lines(settlement, orders, zone)
         return Stream(lines, headers=headers, media_type=f"{CSV}; charset=utf-8")
 
 
-async def _lines(settlement: Settlement, orders: AsyncIterator[Order]) -> AsyncIterator[str]:
+async def _lines(
+    settlement: Settlement, orders: AsyncIterator[Order], zone: ZoneInfo
+) -> AsyncIterator[str]:
     currency = settlement.currency
 
     def other_line(kind: str, amount: int, reference: str = "", date: str = "") -> str:
         blanks = [""] * len(AMOUNT_COLUMNS)
-        return csv_line((kind, reference, date, "", *blanks, major(amount, currency), currency))
+        owed = amount_cell(amount, currency)
+        return csv_line((kind, reference, date, "", *blanks, owed, currency, zone.key))
 
     yield BYTE_ORDER_MARK + csv_line(COLUMNS)
     async for order in orders:
         if order.booking.totals.received:
-            yield _order_line(order)
+            yield _order_line(order, zone)
     if settlement.debt:
         yield other_line("moved to debt", settlement.debt)
     if settlement.netted:
@@ -260,10 +278,12 @@ async def _lines(settlement: Settlement, orders: AsyncIterator[Order]) -> AsyncI
     for payout in settlement.payouts:
         if payout.state == "sent":
             reference = escape_formulas(payout.reference)
-            yield other_line("payout", -payout.amount, reference, instant_text(payout.created_at))
+            yield other_line(
+                "payout", -payout.amount, reference, time_cell(payout.created_at, zone)
+            )
 
 
-def _order_line(order: Order) -> str:
+def _order_line(order: Order, zone: ZoneInfo) -> str:
     totals = order.booking.totals
     amounts = (
         *(totals.received, totals.refunded, totals.lost),
@@ -274,9 +294,10 @@ def _order_line(order: Order) -> str:
         (
             "order",
             order.number,
-            instant_text(order.created_at),
+            time_cell(order.created_at, zone),
             " ".join(link.number for link in order.booking.receipts),
-            *(major(amount, order.currency) for amount in amounts),
+            *(amount_cell(amount, order.currency) for amount in amounts),
             order.currency,
+            zone.key,
         )
     )

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 from datetime import UTC, datetime, timedelta
+from zoneinfo import ZoneInfo
 
 import msgspec
 
@@ -264,3 +265,8 @@ def end_time(event: Event) -> datetime | None:
         return None
     end = datetime.fromisoformat(event.end_date) if event.end_date else None
     return nights.end_of(start, end, event.time_zone).replace(tzinfo=UTC)
+
+
+def venue_zone(event: Event | None) -> ZoneInfo:
+    """Return the time zone of an event's venue, or UTC if it is unknown."""
+    return ZoneInfo(event.time_zone if event and event.time_zone else "UTC")

@@ -1,8 +1,13 @@
-"""Formats CSV exports so that spreadsheet programs open them safely."""
+"""Formats CSV exports for people who open them in a spreadsheet program."""
 
 import csv
 import io
 import re
+from datetime import datetime
+from decimal import Decimal
+from zoneinfo import ZoneInfo
+
+from services.ticketing.core.domain.money import DIGITS
 
 CSV = "text/csv"
 # Matches the start of a spreadsheet formula (CSV injection). A formula can also start after a
@@ -22,3 +27,13 @@ def csv_line(values: tuple[object, ...]) -> str:
 def escape_formulas(text: str) -> str:
     """Prefix formulas with an apostrophe, so that spreadsheets treat them as text."""
     return FORMULA.sub(r"\1'", text)
+
+
+def amount_cell(amount: int, currency: str) -> str:
+    """Format an amount in minor units with all decimals of its currency, such as ``6.40``."""
+    return f"{Decimal(amount).scaleb(-DIGITS[currency]):f}"
+
+
+def time_cell(moment: datetime | None, zone: ZoneInfo) -> str:
+    """Format a time on the venue's clock. Spreadsheet programs do not parse an offset."""
+    return f"{moment.astimezone(zone):%Y-%m-%d %H:%M:%S}" if moment else ""

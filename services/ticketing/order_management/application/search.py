@@ -2,13 +2,14 @@
 
 from collections.abc import AsyncIterator, Collection, Mapping
 from dataclasses import dataclass
+from zoneinfo import ZoneInfo
 
 from services.kit.audit import ReadAudit
 from services.kit.identity.verifier import Identity
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.orders import as_seen_by
 from services.ticketing.core.application.ports import Events
-from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.events import Event, venue_zone
 from services.ticketing.core.domain.orders import OrderDetails
 from services.ticketing.order_management.domain.search import OrderCriteria, OrderResults, Position
 from services.ticketing.order_management.storage.search import MongoOrganizerOrders
@@ -53,8 +54,11 @@ class OrganizerOrderUseCases:
 
     async def export(
         self, caller: Identity, criteria: OrderCriteria
-    ) -> AsyncIterator[OrderDetails]:
-        """Return an iterator over all matching orders. Needs step-up. See `search` for errors."""
+    ) -> AsyncIterator[tuple[OrderDetails, ZoneInfo]]:
+        """Return all matching orders, each with its event's time zone.
+
+        Needs step-up. See `search` for errors.
+        """
         event_ids = await self._event_ids(caller, criteria)
         caller.check_step_up()
         await self.read_audit.record_export(caller, *_audited("export-orders", criteria))
@@ -62,12 +66,13 @@ class OrganizerOrderUseCases:
 
     async def _iter_orders(
         self, event_ids: Collection[str], criteria: OrderCriteria
-    ) -> AsyncIterator[OrderDetails]:
+    ) -> AsyncIterator[tuple[OrderDetails, ZoneInfo]]:
+        events = await self.events.get_many(list(event_ids))
         after = None
         while True:
             items, after = await self.queries.search(event_ids, criteria, after, EXPORT_PAGE_SIZE)
             for details in items:
-                yield details
+                yield details, venue_zone(events.get(details.order.event_id))
             if after is None:
                 return
 

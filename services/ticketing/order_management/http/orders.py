@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator
 from typing import Annotated, get_args
+from zoneinfo import ZoneInfo
 
 import msgspec
 from litestar import Controller, get, post
@@ -17,12 +18,17 @@ from services.kit.http.download_links import Download
 from services.kit.http.paging import page_size
 from services.kit.http.schemas import CursorPage, Date, NaiveTimestamp, View, about
 from services.kit.http.teams import team_permission
-from services.kit.runtime.clock import instant_text
 from services.ticketing.core.application.bulk_guard import BulkGuard
-from services.ticketing.core.domain.money import major
-from services.ticketing.core.domain.orders import OrderDetails
+from services.ticketing.core.domain.orders import Order, OrderDetails
 from services.ticketing.core.domain.ticket_codes import ticket_id_in
-from services.ticketing.core.http.csv import BYTE_ORDER_MARK, CSV, csv_line, escape_formulas
+from services.ticketing.core.http.csv import (
+    BYTE_ORDER_MARK,
+    CSV,
+    amount_cell,
+    csv_line,
+    escape_formulas,
+    time_cell,
+)
 from services.ticketing.core.http.parameters import EventId, Number, SearchText, choice
 from services.ticketing.core.http.schemas import OrderView, order_view
 from services.ticketing.order_management.application.resends import ResendUseCases
@@ -43,6 +49,7 @@ COLUMNS = (
     "currency",
     "promo code",
     "discount",
+    "time zone",
 )
 GUEST_BUYER = "(guest buyer)"
 OrganizerOrders = NamedDependency[OrganizerOrderUseCases]
@@ -200,22 +207,38 @@ class OrganizerOrderController(Controller):
         await resends.resend(caller, order_id)
 
 
-async def _lines(orders: AsyncIterator[OrderDetails]) -> AsyncIterator[str]:
+async def _lines(orders: AsyncIterator[tuple[OrderDetails, ZoneInfo]]) -> AsyncIterator[str]:
     yield BYTE_ORDER_MARK + csv_line(COLUMNS)
-    async for order, buyer in orders:
+    async for (order, buyer), zone in orders:
         attendees = filter(None, (ticket.attendee_name for ticket in order.tickets))
         values = (
             order.number,
-            instant_text(order.created_at),
+            time_cell(order.created_at, zone),
             escape_formulas(order.checkout.title or ""),
             GUEST_BUYER if order.guest_buyer else escape_formulas(buyer.name),
             escape_formulas(" / ".join(attendees)),
             len(order.tickets),
-            order.status,
-            major(order.total, order.currency),
-            major(order.returned_amount, order.currency),
+            _status(order),
+            amount_cell(order.total, order.currency),
+            amount_cell(order.returned_amount, order.currency),
             order.currency,
             order.code.text if order.code else "",
-            major(order.discount, order.currency),
+            amount_cell(order.discount, order.currency),
+            zone.key,
         )
         yield csv_line(values)
+
+
+def _status(order: Order) -> str:
+    """Return an order's status in the words of the organizer's order list."""
+    if order.has_failed_refund:
+        return "Refund failed"
+    if order.payment.disputed:
+        return "Payment disputed"
+    if order.payment.lost:
+        return "Charged back"
+    if order.status == "PENDING":
+        return "Awaiting payment"
+    if order.status == "CANCELLED":
+        return "Refunded" if order.returned_amount else "Cancelled"
+    return "Partially refunded" if order.returned_amount else "Confirmed"

@@ -6,6 +6,7 @@ from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import NamedTuple
+from zoneinfo import ZoneInfo
 
 import msgspec
 from msgspec.structs import replace
@@ -22,6 +23,7 @@ from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Allotments, Events, TicketTypes
 from services.ticketing.core.domain import money
+from services.ticketing.core.domain.events import venue_zone
 from services.ticketing.core.domain.ticket_types import currency_of
 from services.ticketing.promo_codes import domain
 from services.ticketing.promo_codes.application.reserved_tickets import ReservedTickets
@@ -214,11 +216,12 @@ class PromoCodeManagement:
 
     async def export(
         self, caller: Identity, event_id: str, batch_id: str | None
-    ) -> tuple[AsyncIterator[PromoCode], str]:
-        """Return an iterator over an event's codes or one batch, and the event's currency."""
+    ) -> tuple[AsyncIterator[PromoCode], str, ZoneInfo]:
+        """Return an event's codes or one batch, and the event's currency and time zone."""
         await self._check_seller(caller, event_id)
         await self.read_audit.record_export(caller, "event.export-codes", event_id)
-        return self.codes.iter_by_event(event_id, batch_id), await self._currency(event_id)
+        zone = venue_zone(await self.events.get(event_id))
+        return self.codes.iter_by_event(event_id, batch_id), await self._currency(event_id), zone
 
     async def reapply_revocations(self, _: Restore, __: Report) -> None:
         """Disable the codes that were disabled or deleted after a restore's target."""

@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator
 from typing import Annotated
+from zoneinfo import ZoneInfo
 
 from litestar import Controller, delete, get, post, put
 from litestar.di import NamedDependency
@@ -16,9 +17,9 @@ from services.kit.http.download_links import Download
 from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import utc_now
-from services.ticketing.core.http.csv import BYTE_ORDER_MARK, CSV, csv_line
+from services.ticketing.core.http.csv import BYTE_ORDER_MARK, CSV, amount_cell, csv_line, time_cell
 from services.ticketing.core.http.parameters import Number
-from services.ticketing.promo_codes.application.management import CodeReport, PromoCodeManagement
+from services.ticketing.promo_codes.application.management import PromoCodeManagement
 from services.ticketing.promo_codes.domain import MAX_INPUT, PromoCode
 from services.ticketing.promo_codes.http.schemas import (
     PromoCodeBatchInput,
@@ -41,6 +42,7 @@ COLUMNS = (
     "currency",
     "starts",
     "ends",
+    "time zone",
 )
 Codes = NamedDependency[PromoCodeManagement]
 CodeText = Annotated[str, QueryParameter(max_length=MAX_INPUT)]
@@ -94,9 +96,11 @@ class PromoCodeController(Controller):
         self, event_id: FromPath[str], caller: Caller, promo_codes: Codes, batch_id: BatchId = None
     ) -> Stream:
         """Return all codes, or those of one batch, as a CSV file with amounts in major units."""
-        codes, currency = await promo_codes.export(caller, event_id, batch_id)
+        codes, currency, zone = await promo_codes.export(caller, event_id, batch_id)
         headers = {"Content-Disposition": 'attachment; filename="promo-codes.csv"'}
-        return Stream(_lines(codes, currency), headers=headers, media_type=f"{CSV}; charset=utf-8")
+        return Stream(
+            _lines(codes, currency, zone), headers=headers, media_type=f"{CSV}; charset=utf-8"
+        )
 
     @post(
         responses=documented(
@@ -178,22 +182,24 @@ class PromoCodeController(Controller):
         await promo_codes.delete(caller, event_id, code_id)
 
 
-async def _lines(codes: AsyncIterator[PromoCode], currency: str) -> AsyncIterator[str]:
+async def _lines(
+    codes: AsyncIterator[PromoCode], currency: str, zone: ZoneInfo
+) -> AsyncIterator[str]:
     yield BYTE_ORDER_MARK + csv_line(COLUMNS)
-    report = CodeReport([], currency, {})
     now = utc_now()
     async for code in codes:
-        view = promo_code_view(code, report, now)
+        rules = code.rules
         values = (
-            view.code,  # A code starts with a letter or digit, so it cannot be a formula.
-            view.status,
-            view.percent_off,
-            view.amount_off.amount if view.amount_off else None,
-            view.uses,
-            view.max_uses,
-            view.discount_given.amount,
+            code.text,  # A code starts with a letter or digit, so it cannot be a formula.
+            code.status_at(now).replace("-", " ").capitalize(),
+            f"{rules.rate / 100:g}" if rules.rate else "",
+            amount_cell(rules.amount, rules.currency) if rules.currency else "",
+            code.uses,
+            rules.max_uses,
+            amount_cell(code.discount_given, currency),
             currency,
-            view.starts_at,
-            view.ends_at,
+            time_cell(rules.starts_at, zone),
+            time_cell(rules.ends_at, zone),
+            zone.key,
         )
         yield csv_line(values)

@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import dataclass
+from zoneinfo import ZoneInfo
 
 from msgspec.structs import replace
 
@@ -13,6 +14,7 @@ from services.ticketing.core.application.door_access import DoorAccess
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
 from services.ticketing.core.domain import buyer_limits, holders
+from services.ticketing.core.domain.events import venue_zone
 from services.ticketing.core.domain.ticket_types import currency_of
 from services.ticketing.reports.domain import Attendee, Sales
 from services.ticketing.reports.storage.sales import MongoSales
@@ -75,8 +77,10 @@ class SalesUseCases:
             attendees = [_without_name(attendee) for attendee in attendees]
         return attendees, total
 
-    async def iter_attendees(self, caller: Identity, event_id: str) -> AsyncIterator[Attendee]:
-        """Return an iterator over all attendees of an event, in purchase order.
+    async def iter_attendees(
+        self, caller: Identity, event_id: str
+    ) -> tuple[AsyncIterator[Attendee], ZoneInfo]:
+        """Return an event's attendees in purchase order, and its time zone.
 
         Raises:
             ForbiddenError: the caller did not create the event.
@@ -86,7 +90,7 @@ class SalesUseCases:
         event.check_seller(caller.user_id)
         caller.check_step_up()
         await self.read_audit.record_export(caller, "event.export-attendees", event_id)
-        return self.sales_queries.iter_attendees(event_id)
+        return self.sales_queries.iter_attendees(event_id), venue_zone(event)
 
 
 def _may_find(attendee: Attendee, query: str) -> bool:

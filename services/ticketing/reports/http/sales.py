@@ -1,6 +1,7 @@
 """Routes for an event's sales report and attendee list."""
 
 from collections.abc import AsyncIterator
+from zoneinfo import ZoneInfo
 
 from litestar import Controller, get
 from litestar.di import NamedDependency
@@ -15,7 +16,15 @@ from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
 from services.ticketing.core.application.bulk_guard import BulkGuard
-from services.ticketing.core.http.csv import BYTE_ORDER_MARK, CSV, csv_line, escape_formulas
+from services.ticketing.core.domain.orders import Order, Ticket
+from services.ticketing.core.http.csv import (
+    BYTE_ORDER_MARK,
+    CSV,
+    amount_cell,
+    csv_line,
+    escape_formulas,
+    time_cell,
+)
 from services.ticketing.core.http.parameters import Name, Number
 from services.ticketing.reports.application.sales import SalesUseCases
 from services.ticketing.reports.domain import Attendee
@@ -32,6 +41,7 @@ COLUMNS = (
     "purchased",
     "checked in",
     "order",
+    "time zone",
 )
 Reports = NamedDependency[SalesUseCases]
 
@@ -95,26 +105,44 @@ class SalesController(Controller):
         self, event_id: FromPath[str], caller: Caller, sales: Reports
     ) -> Stream:
         """Return the full attendee list as a CSV file. Only the event's creator can export it."""
-        attendees = await sales.iter_attendees(caller, event_id)
+        attendees, zone = await sales.iter_attendees(caller, event_id)
         headers = {"Content-Disposition": f'attachment; filename="attendees-{event_id}.csv"'}
         return Stream(
-            _lines(attendees, caller), headers=headers, media_type=f"{CSV}; charset=utf-8"
+            _lines(attendees, zone, caller), headers=headers, media_type=f"{CSV}; charset=utf-8"
         )
 
 
-async def _lines(attendees: AsyncIterator[Attendee], caller: Identity) -> AsyncIterator[str]:
+async def _lines(
+    attendees: AsyncIterator[Attendee], zone: ZoneInfo, caller: Identity
+) -> AsyncIterator[str]:
     yield BYTE_ORDER_MARK + csv_line(COLUMNS)
     async for attendee in attendees:
-        view = sales_schemas.attendee(attendee, caller)
+        order, ticket = attendee
+        shows_price = sales_schemas.attendee(attendee, caller).price is not None
         values = (
-            view.ticket_id,
-            escape_formulas(view.attendee_name),
-            escape_formulas(view.type),
-            view.price.amount if view.price else "",
-            view.price.currency if view.price else "",
-            view.status.value,
-            view.purchase_date,
-            view.used_at or "",
-            view.order_number,
+            ticket.id,
+            escape_formulas(ticket.attendee_name),
+            "Standard" if ticket.type_name == "STANDARD" else escape_formulas(ticket.type_name),
+            amount_cell(ticket.price, order.currency) if shows_price else "",
+            order.currency if shows_price else "",
+            _status(order, ticket),
+            time_cell(order.created_at, zone),
+            time_cell(ticket.used_at, zone),
+            order.number,
+            zone.key,
         )
         yield csv_line(values)
+
+
+def _status(order: Order, ticket: Ticket) -> str:
+    if ticket.is_listed:
+        return "Listed for resale"
+    if ticket.status == "DISPUTED" or order.payment.disputed:
+        return "Payment disputed"
+    if ticket.status == "ACTIVE":
+        return "Valid"
+    if ticket.status == "USED" and order.status != "CANCELLED":
+        return "Checked in"
+    if ticket.is_charged_back or order.payment.lost:
+        return "Charged back"
+    return "Refunded" if ticket.price else "Cancelled"
