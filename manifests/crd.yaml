@@ -2828,7 +2828,7 @@ spec:
                         URL. host: serves the web app on the public host. mail: gets the SMTP settings.
                         objectStore: gets the S3 credentials. payments: gets the payment provider''s credentials.
                         sockets: uses long-lived, sticky connections. uploads: gets higher gateway limits
-                        for images. wallet: gets the Apple Wallet signing key.'
+                        for images. wallet: gets the Apple Wallet and Google Wallet keys.'
                       type: array
                       items:
                         enum:
@@ -5306,6 +5306,30 @@ spec:
                     - name
                 required:
                 - secretRef
+              googleWallet:
+                description: Settings for issuing tickets as Google Wallet passes.
+                type: object
+                properties:
+                  issuerId:
+                    description: Issuer ID from the Google Pay & Wallet Console.
+                    type: string
+                    maxLength: 32
+                    pattern: ^[0-9]+$
+                  secretRef:
+                    description: Secret whose key.json holds the JSON key of a service account.
+                    type: object
+                    properties:
+                      name:
+                        description: Name of the Secret.
+                        type: string
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                    required:
+                    - name
+                required:
+                - issuerId
+                - secretRef
               map:
                 description: Tile server for the web app's map.
                 type: object
@@ -5445,9 +5469,11 @@ spec:
                 == x.secretRef.name) || (has(self.cache) && has(self.cache.caSecretRef) && self.cache.caSecretRef.name
                 == x.secretRef.name) || (has(self.payments) && has(self.payments.secretRef) && self.payments.secretRef.name
                 == x.secretRef.name) || (has(self.wallet) && has(self.wallet.secretRef) && self.wallet.secretRef.name
-                == x.secretRef.name) || self.mongodb.replicaSets.exists(r, (has(r.adminSecretRef) && r.adminSecretRef.name
-                == x.secretRef.name) || (has(r.keyfileSecretRef) && r.keyfileSecretRef.name == x.secretRef.name)
-                || (has(r.caSecretRef) && r.caSecretRef.name == x.secretRef.name)))'
+                == x.secretRef.name) || (has(self.googleWallet) && has(self.googleWallet.secretRef) &&
+                self.googleWallet.secretRef.name == x.secretRef.name) || self.mongodb.replicaSets.exists(r,
+                (has(r.adminSecretRef) && r.adminSecretRef.name == x.secretRef.name) || (has(r.keyfileSecretRef)
+                && r.keyfileSecretRef.name == x.secretRef.name) || (has(r.caSecretRef) && r.caSecretRef.name
+                == x.secretRef.name)))'
               message: 'messaging.users: an account must not reuse an admin, CA or integration Secret'
             - rule: '!self.identity.clients.exists(x, x.secretRef.name in [self.messaging.connection.adminSecretRef.name,
                 self.identity.keycloak.adminSecretRef.name, self.objectStore.secretRef.name] || (has(self.messaging.connection.caSecretRef)
@@ -5459,9 +5485,11 @@ spec:
                 == x.secretRef.name) || (has(self.cache) && has(self.cache.caSecretRef) && self.cache.caSecretRef.name
                 == x.secretRef.name) || (has(self.payments) && has(self.payments.secretRef) && self.payments.secretRef.name
                 == x.secretRef.name) || (has(self.wallet) && has(self.wallet.secretRef) && self.wallet.secretRef.name
-                == x.secretRef.name) || self.mongodb.replicaSets.exists(r, (has(r.adminSecretRef) && r.adminSecretRef.name
-                == x.secretRef.name) || (has(r.keyfileSecretRef) && r.keyfileSecretRef.name == x.secretRef.name)
-                || (has(r.caSecretRef) && r.caSecretRef.name == x.secretRef.name)))'
+                == x.secretRef.name) || (has(self.googleWallet) && has(self.googleWallet.secretRef) &&
+                self.googleWallet.secretRef.name == x.secretRef.name) || self.mongodb.replicaSets.exists(r,
+                (has(r.adminSecretRef) && r.adminSecretRef.name == x.secretRef.name) || (has(r.keyfileSecretRef)
+                && r.keyfileSecretRef.name == x.secretRef.name) || (has(r.caSecretRef) && r.caSecretRef.name
+                == x.secretRef.name)))'
               message: 'identity.clients: an account must not reuse an admin, CA or integration Secret'
             - rule: '!self.mongodb.replicaSets.exists(s, s.databases.exists(x, x.secretRef.name in [self.messaging.connection.adminSecretRef.name,
                 self.identity.keycloak.adminSecretRef.name, self.objectStore.secretRef.name] || (has(self.messaging.connection.caSecretRef)
@@ -5473,9 +5501,11 @@ spec:
                 == x.secretRef.name) || (has(self.cache) && has(self.cache.caSecretRef) && self.cache.caSecretRef.name
                 == x.secretRef.name) || (has(self.payments) && has(self.payments.secretRef) && self.payments.secretRef.name
                 == x.secretRef.name) || (has(self.wallet) && has(self.wallet.secretRef) && self.wallet.secretRef.name
-                == x.secretRef.name) || self.mongodb.replicaSets.exists(r, (has(r.adminSecretRef) && r.adminSecretRef.name
-                == x.secretRef.name) || (has(r.keyfileSecretRef) && r.keyfileSecretRef.name == x.secretRef.name)
-                || (has(r.caSecretRef) && r.caSecretRef.name == x.secretRef.name))))'
+                == x.secretRef.name) || (has(self.googleWallet) && has(self.googleWallet.secretRef) &&
+                self.googleWallet.secretRef.name == x.secretRef.name) || self.mongodb.replicaSets.exists(r,
+                (has(r.adminSecretRef) && r.adminSecretRef.name == x.secretRef.name) || (has(r.keyfileSecretRef)
+                && r.keyfileSecretRef.name == x.secretRef.name) || (has(r.caSecretRef) && r.caSecretRef.name
+                == x.secretRef.name))))'
               message: 'databases: an account must not reuse an admin, CA or integration Secret'
             - rule: self.services.all(s, !has(s.resources) || ((!has(s.resources.requests.cpu) || !has(s.resources.limits.cpu)
                 || quantity(s.resources.requests.cpu).compareTo(quantity(s.resources.limits.cpu)) <= 0)
