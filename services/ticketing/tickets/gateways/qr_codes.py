@@ -16,11 +16,9 @@ def svg(url: str) -> str:
 
 def png(url: str) -> bytes:
     """Return a QR code as an opaque PNG. Its white margin keeps it scannable on a dark page."""
-    pixels = memoryview(_barcode(url).to_image(scale=PIXELS_PER_MODULE, add_quiet_zones=True))
-    height, width = pixels.shape or ()
-    image = Image.frombytes("L", (width, height), pixels.tobytes())
+    pixels = _barcode(url).to_image(scale=PIXELS_PER_MODULE, add_quiet_zones=True)
     output = io.BytesIO()
-    image.convert("1").save(output, "PNG")
+    Image.fromarray(pixels).convert("1").save(output, "PNG")
     return output.getvalue()
 
 
