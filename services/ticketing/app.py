@@ -156,7 +156,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         ticket_type_use_cases=catalog.ticket_types,
         seller_approvals=accounting.verifications,
         entry_rules=door_wiring.build_entry_rules(core),
-        mailbox_id=guest_key.secrets.mailbox_id,
+        secrets=guest_key.secrets,
     )
     door = door_wiring.build(core, order_writer=order_writer, keys=tickets.keys)
     reports = reports_wiring.build(core)
@@ -184,7 +184,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         core,
         guest_key,
         order_writer=order_writer,
-        checkouts=checkout.use_cases,
+        revoked_codes=tickets.revoked_codes,
         payments=payments.use_cases,
         holdings=[transfers.holdings, waiting_list.holdings],
     )

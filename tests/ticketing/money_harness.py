@@ -45,9 +45,10 @@ from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.fees import PaymentSettings
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.door import wiring as door_wiring
+from services.ticketing.guest_checkout.application.addresses import GuestAddresses
+from services.ticketing.guest_checkout.application.authenticator import guest_identity
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
-from services.ticketing.guest_checkout.domain import ConfirmedAddress
 from services.ticketing.guest_checkout.storage import MongoGuestBuyerOrders
 from services.ticketing.guest_list import wiring as guest_list_wiring
 from services.ticketing.payments.gateways import stripe as stripe_gateway
@@ -204,15 +205,29 @@ class Pod(UseCases):
         )
         guest_list = guest_list_wiring.build(core, order_writer=self.order_writer, senders=Mock())
         self.guests = guest_list.use_cases
+        revoked_links = revocations.Revocations(database, "guest order link")
+        guest_secrets = GuestSecrets(lambda: "guest key")
+        addresses = GuestAddresses(
+            events=core.events,
+            ticket_types=core.ticket_types,
+            orders=core.orders,
+            order_writer=self.order_writer,
+            revoke_code=self.revoked_codes.add,
+            revoked_links=revoked_links,
+            revoked_addresses=revocations.Revocations(database, "guest buyer address"),
+            secrets=guest_secrets,
+            transaction=core.transaction,
+            clock=clock,
+        )
         self.guest_buyers = GuestBuyerUseCases(
-            checkouts=self.checkouts,
+            addresses=addresses,
             events=core.events,
             users=core.users,
             orders=core.orders,
             guest_buyer_orders=MongoGuestBuyerOrders(database),
             order_writer=self.order_writer,
-            revoked_links=revocations.Revocations(database, "guest order link"),
-            secrets=GuestSecrets(lambda: "guest key"),
+            revoked_links=revoked_links,
+            secrets=guest_secrets,
             transaction=core.transaction,
             clock=clock,
         )
@@ -343,13 +358,9 @@ class Platform:
         items = [Item(type_id, "Ada") for type_id in type_ids]
         purchase = Purchase(user_id=buyer, items=items, code=code, success_url=URL, cancel_url=URL)
         purchase = replace(purchase, **fields)
-        if "@" in buyer:
-            address = ConfirmedAddress(buyer, "en", self.clock())
-            purchase = replace(purchase, user_id=self.pod.guest_buyers.buyer_id(address))
-            return await self.pod.guest_buyers.place(address, purchase, "key", "192.0.2.1")
-        return await self.pod.checkouts.place(
-            as_user(buyer), purchase, "key", check_login=fakes.signed_in
-        )
+        caller = guest_identity("guest_address", buyer) if "@" in buyer else as_user(buyer)
+        purchase = replace(purchase, user_id=caller.as_user())
+        return await self.pod.checkouts.place(caller, purchase, "key", check_login=fakes.signed_in)
 
     async def buy(self, *type_ids: str) -> Order:
         """Place and pay an order, and run the jobs."""

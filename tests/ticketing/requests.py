@@ -59,8 +59,11 @@ async def _paid_order(scene: Scene, route_case: RouteCase) -> tuple[str, str]:
 
 
 @request("ticketing POST /checkout-sessions")
-async def _buy(scene: Scene, _: RouteCase) -> Call:
+async def _buy(scene: Scene, route_case: RouteCase) -> Call:
     _event_id, type_id = await _type(scene)
+    if route_case.case == "with guest token":
+        buyer = Buyer(scene.client)
+        return Call(route_case.path, {"json": buyer.purchase(type_id)}, headers=await buyer.auth())
     return Call("/checkout-sessions", {"json": _purchase(scene, type_id)})
 
 
@@ -630,17 +633,37 @@ async def _enter_guest_code(scene: Scene, route_case: RouteCase) -> Call:
     return Call(route_case.path, {"json": await Buyer(scene.client).receive_code()})
 
 
-@request("ticketing POST /guest-checkout/sessions")
 @request("ticketing GET /guest-checkout/orders")
-async def _guest_checkout_request(scene: Scene, route_case: RouteCase) -> Call:
+async def _guest_orders_request(scene: Scene, route_case: RouteCase) -> Call:
     """Build a request whose guest token replaces the caller's token."""
+    headers = {} if route_case.case == "without token" else await Buyer(scene.client).auth()
+    return Call(route_case.path, headers=headers)
+
+
+@request("ticketing POST /carts")
+async def _cart_request(scene: Scene, route_case: RouteCase) -> Call:
+    _event_id, type_id = await _type(scene, fresh=True)
+    return Call(route_case.path, {"json": {"ticketTypeIds": [type_id]}})
+
+
+@request("ticketing POST /guest-checkout/returns")
+async def _return_token_request(_: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path, {"json": {"returnToken": "order_x.forged"}})
+
+
+@request("ticketing PUT /guest-checkout/address")
+async def _guest_address_request(scene: Scene, route_case: RouteCase) -> Call:
+    """Build a request that repeats the order's address, and so needs no payment."""
     buyer = Buyer(scene.client)
+    options = {"json": {"email": buyer.email}}
+    if route_case.case == "without token":
+        return Call(route_case.path, options)
     _event_id, type_id = await _type(scene)
-    options = {"json": buyer.purchase(type_id)} if route_case.path.endswith("sessions") else {}
-    headers = {} if route_case.case == "without token" else await buyer.auth()
-    return Call(route_case.path, options, headers=headers)
+    return Call(route_case.path, options, headers=bearer((await buyer.buy(type_id)).token))
 
 
+@request("ticketing GET /guest-checkout/address")
+@request("ticketing POST /guest-checkout/address/approval")
 @request("ticketing GET /guest-checkout/personal-data")
 @request("ticketing DELETE /guest-checkout/personal-data")
 async def _guest_data_request(scene: Scene, route_case: RouteCase) -> Call:

@@ -31,6 +31,7 @@ from services.ticketing.door import wiring as door_wiring
 from services.ticketing.door.application.account_check_in import AccountCheckIn
 from services.ticketing.door.application.ports import ScanLog, SettingsStore
 from services.ticketing.door.application.recorder import ScanRecorder
+from services.ticketing.guest_checkout.application.secrets import GuestSecrets
 from services.ticketing.payments import wiring as payments_wiring
 from services.ticketing.payments.application.ports import PaymentProvider, RefundGate
 from services.ticketing.payments.gateways.stripe import StripePayments
@@ -147,7 +148,7 @@ class UseCases:
             ticket_type_use_cases=self.selling,
             seller_approvals=self.seller_approvals,
             entry_rules=door_wiring.build_entry_rules(self.core),
-            mailbox_id=None,
+            secrets=GuestSecrets(lambda: "guest key"),
         )
         self.checkouts = checkout.use_cases
         self.quotes = cast("QuoteUseCases", checkout.feature.dependencies["quotes"])

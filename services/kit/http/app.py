@@ -82,11 +82,12 @@ IdempotencyKey = Annotated[str | None, HeaderParameter(name=idempotency.HEADER)]
 class GuestAuthenticator(Protocol):
     """The dependency `guest_authenticator`, which routes with `OPEN_TO_GUESTS` need (ADR 101)."""
 
-    async def authenticate(self, token: str) -> Identity | None:
+    async def authenticate(self, token: str, *, is_read: bool) -> Identity | None:
         """Return the guest buyer's identity, or None if the token is not a guest buyer's.
 
         Raises:
             UnauthenticatedError: The token has expired or was revoked.
+            ForbiddenError: The token can only read, and the request does not.
         """
         ...
 
@@ -151,7 +152,8 @@ async def dependency(connection: AnyConnection, name: str) -> Any:
 
 async def _guest(connection: AnyConnection) -> Identity | None:
     guests: GuestAuthenticator = await dependency(connection, "guest_authenticator")
-    return await guests.authenticate(_bearer(connection))
+    is_read = connection.scope.get("method") in SAFE_METHODS
+    return await guests.authenticate(_bearer(connection), is_read=is_read)
 
 
 def _check_suspension(connection: AnyConnection, handler: HTTPRouteHandler) -> None:

@@ -12,10 +12,12 @@ from msgspec.structs import replace
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.ticketing.core.domain import money, order_numbers
-from services.ticketing.core.domain.emails import valid_language
+from services.ticketing.core.domain.emails import email_address, valid_language
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.orders import (
+    CART_DURATION,
     HOLD_DURATION,
+    LINK_LOCK_DURATION,
     MAX_ATTENDEE_NAME,
     MAX_TICKETS,
     SESSION_DURATION,
@@ -33,6 +35,8 @@ from services.ticketing.promo_codes.domain import PromoCode, normalized
 
 # In a success URL, this placeholder is replaced with the ID of the new order.
 ORDER_ID_PLACEHOLDER = "{ORDER_ID}"
+# This one is replaced with a token that opens a guest buyer's order in another browser.
+RETURN_TOKEN_PLACEHOLDER = "{RETURN_TOKEN}"  # noqa: S105 - not a secret
 
 
 class Item(msgspec.Struct, frozen=True):
@@ -50,6 +54,10 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         language: the language of the page on which the buyer orders.
         ip_address: a guest buyer's IP address, which invalid promo codes are counted by.
         mailbox_id: see `Order`.
+        is_cart: whether the tickets are only held. There are no names and no URLs then.
+        email: the address that a guest buyer has typed, but not confirmed.
+        cart_token: the token of the cart that holds the requested tickets.
+        return_token: the value for `RETURN_TOKEN_PLACEHOLDER`.
     """
 
     user_id: str
@@ -65,6 +73,10 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     language: str | None = None
     ip_address: str | None = None
     mailbox_id: str | None = None
+    is_cart: bool = False
+    email: str | None = None
+    cart_token: str | None = None
+    return_token: str = ""
 
     @property
     def quantities(self) -> Counter[str]:
@@ -79,6 +91,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             self, expected_total=None, expected_currency=None, expected_refund_policy=None, ref=None
         )
         purchase = replace(purchase, language=None, ip_address=None, mailbox_id=None)
+        purchase = replace(purchase, return_token="")
         return hashlib.sha256(msgspec.json.encode(purchase)).hexdigest()
 
     def validated(self) -> "Purchase":
@@ -89,15 +102,18 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         """
         if not 1 <= len(self.items) <= MAX_TICKETS:
             raise InvalidError(f"items: expected 1 to {MAX_TICKETS}", field="items")
+        purchase = replace(self, code=normalized(self.code or "") or None)
+        if self.is_cart:
+            return purchase
         items = [
             Item(item.type_id, texts.line("attendeeName", item.attendee_name, MAX_ATTENDEE_NAME))
             for item in self.items
         ]
         return replace(
-            self,
+            purchase,
             items=items,
+            email=None if self.email is None else email_address(self.email),
             language=None if self.language is None else valid_language(self.language),
-            code=normalized(self.code or "") or None,
             success_url=texts.web_url("successUrl", self.success_url),
             cancel_url=texts.web_url("cancelUrl", self.cancel_url),
         )
@@ -178,15 +194,9 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             code=applied_code(code, tickets, ticket_types),
             status="PENDING",
             created_at=now,
-            held_until=now + HOLD_DURATION,
-            checkout=Checkout(
-                success_url=self.success_url.replace(ORDER_ID_PLACEHOLDER, order_id),
-                cancel_url=self.cancel_url,
-                title=event.title,
-                language=self.language or language,
-                ends_at=now + SESSION_DURATION,
-                excludes_delayed_methods=not event.allows_delayed_payment(now),
-            ),
+            held_until=now + (CART_DURATION if self.is_cart else HOLD_DURATION),
+            is_cart=self.is_cart,
+            checkout=self._checkout(order_id, event, language, now),
             purchase_digest=self.digest,
             guest_buyer=self.guest_buyer,
             mailbox_id=self.mailbox_id,
@@ -195,6 +205,61 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             refund_policy=event.refund_policy,
             event_start=start.replace(tzinfo=UTC) if start else None,
         )
+
+    def from_cart(self, cart: Order, *, event: Event, language: str, now: datetime) -> Order:
+        """Turn a cart into this purchase's pending order. The tickets and their prices remain.
+
+        Raises:
+            InvalidError: the purchase has other tickets or another promo code than the cart.
+        """
+        if [item.type_id for item in self.items] != [item.type_id for item in cart.tickets]:
+            raise InvalidError("items: expected the cart's tickets, in order", field="items")
+        if cart.code is not None and cart.code.text != self.code:
+            raise InvalidError("code: expected the cart's promo code", field="code")
+        tickets = tuple(
+            replace(ticket, attendee_name=item.attendee_name)
+            for ticket, item in zip(cart.tickets, self.items, strict=True)
+        )
+        buyer = self.guest_buyer
+        if buyer is not None and buyer.is_unconfirmed:
+            buyer = replace(buyer, locked_until=now + LINK_LOCK_DURATION)
+        checkout = self._checkout(cart.id, event, language, now)
+        return replace(
+            cart,
+            is_cart=False,
+            user_id=self.user_id,
+            tickets=tickets,
+            held_until=now + HOLD_DURATION,
+            checkout=replace(checkout, requires_card=cart.checkout.requires_card),
+            purchase_digest=self.digest,
+            guest_buyer=buyer,
+            mailbox_id=self.mailbox_id,
+            ref=parse_ref(self.ref),
+            language=self.language,
+            version=cart.version + 1,
+        )
+
+    def _checkout(self, order_id: str, event: Event, language: str, now: datetime) -> Checkout:
+        success_url = self.success_url.replace(ORDER_ID_PLACEHOLDER, order_id)
+        return Checkout(
+            success_url=success_url.replace(RETURN_TOKEN_PLACEHOLDER, self.return_token),
+            cancel_url=self.cancel_url,
+            title=event.title,
+            language=self.language or language,
+            ends_at=now + SESSION_DURATION,
+            excludes_delayed_methods=not event.allows_delayed_payment(now),
+        )
+
+
+def is_open_cart(order: Order, now: datetime) -> bool:
+    """Return whether an order is a cart whose release is not due and has not started."""
+    is_ending = order.is_called_off or order.payment.has_ended or order.held_until <= now
+    return order.is_cart and order.status == "PENDING" and not is_ending
+
+
+def leaves_enough(ticket_type: TicketType, quantity: int) -> bool:
+    """Return whether at most half of a type's unsold tickets are held after adding a cart."""
+    return ticket_type.held + quantity <= ticket_type.available - quantity
 
 
 def priced_tickets(

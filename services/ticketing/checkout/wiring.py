@@ -1,10 +1,10 @@
 """Wires quotes and purchases."""
 
-from collections.abc import Callable
 from dataclasses import dataclass
 
 from services.ticketing.catalog.application.ticket_types import TicketTypeUseCases
 from services.ticketing.checkout.application.checkout import CheckoutUseCases
+from services.ticketing.checkout.application.ports import BuyerSecrets
 from services.ticketing.checkout.application.quotes import QuoteUseCases
 from services.ticketing.checkout.application.reservations import Reservations
 from services.ticketing.checkout.http import Dependencies
@@ -40,7 +40,7 @@ def build(  # noqa: PLR0913 - one named argument per dependency
     ticket_type_use_cases: TicketTypeUseCases,
     seller_approvals: SellerApprovals,
     entry_rules: EntryRulesSource,
-    mailbox_id: Callable[[str], str] | None,
+    secrets: BuyerSecrets,
 ) -> Checkout:
     """Build the use cases that price tickets and place orders."""
     min_charge = provider.min_charge if provider else lambda _: 0
@@ -71,7 +71,8 @@ def build(  # noqa: PLR0913 - one named argument per dependency
         payment_sessions=payment_sessions,
         return_urls=return_urls,
         require_verified_email=core.settings.require_verified_email,
-        mailbox_id=mailbox_id,
+        allows_guests=core.settings.sends_email,
+        secrets=secrets,
         clock=core.clock,
     )
     quotes = QuoteUseCases(

@@ -1,4 +1,4 @@
-"""Rules for guest buyers, who confirm an email address instead of signing in (ADR 81)."""
+"""Rules for guest buyers, who give an email address instead of signing in (ADRs 81 and 100)."""
 
 import ipaddress
 import math
@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from services.contracts.errors import TooManyRequestsError
 from services.contracts.messages import DELETED_USER_ID
 from services.ticketing.core.domain.events import Event
-from services.ticketing.core.domain.orders import GuestBuyer, Order
+from services.ticketing.core.domain.orders import LINK_LOCK_DURATION, GuestBuyer, Order
 
 HOUR: Final = timedelta(hours=1)
 DAY: Final = timedelta(days=1)
@@ -25,6 +25,12 @@ SUSPICIOUS_CODE_COUNT: Final = 20
 RETRY_WINDOW = timedelta(minutes=1)
 # Long enough to cancel on the payment page and start a second checkout.
 TOKEN_LIFETIME = timedelta(hours=1)
+# Covers the longest wait in the queue and on the payment page.
+RETURN_TOKEN_LIFETIME = timedelta(minutes=90)
+CORRECTION_PERIOD = DAY
+MAX_CORRECTIONS: Final = 3
+# Replaces an address that a restore has brought back although the buyer had corrected it.
+LOST_ADDRESS: Final = "unknown@address.invalid"
 # How long the address and the names are retained once the order no longer needs them.
 RETENTION = timedelta(days=30)
 
@@ -103,6 +109,46 @@ def hour_of(moment: datetime) -> datetime:
 def allowed_attempts(sent_to_mailbox: Sequence[datetime]) -> int:
     """Return how often a new code may be entered, given the mailbox's codes of the last day."""
     return MAX_ATTEMPTS if len(sent_to_mailbox) < SUSPICIOUS_CODE_COUNT else 1
+
+
+def is_correctable(order: Order, now: datetime) -> bool:
+    """Return whether the buyer may replace the address of an order that they have paid for."""
+    buyer = order.guest_buyer
+    if buyer is None or not buyer.is_unconfirmed:
+        return False
+    if buyer.email == LOST_ADDRESS:
+        return True
+    is_paid = order.was_confirmed or (order.status == "PENDING" and order.payment.is_processing)
+    is_recent = now < order.created_at + CORRECTION_PERIOD
+    return is_paid and is_recent and buyer.corrections < MAX_CORRECTIONS
+
+
+def is_link_locked(buyer: GuestBuyer, now: datetime) -> bool:
+    """Return whether the emailed link can only read the order, and confirms no address yet."""
+    return buyer.locked_until is not None and now < buyer.locked_until
+
+
+def has_recipient(order: Order) -> bool:
+    """Return whether a guest buyer's order may send email. Typing an address is not enough."""
+    buyer = order.guest_buyer or GuestBuyer()
+    is_paid = order.payment.received > 0
+    return not buyer.is_unconfirmed or (is_paid and buyer.email not in {"", LOST_ADDRESS})
+
+
+def corrected(order: Order, buyer: GuestBuyer, email: str, now: datetime) -> Order:
+    """Return a copy with another address, a new link, and new codes for the buyer's tickets."""
+    changed_buyer = replace(
+        buyer,
+        email=email,
+        link_generation=buyer.link_generation + 1,
+        corrections=buyer.corrections + 1,
+        locked_until=now + LINK_LOCK_DURATION,
+    )
+    tickets = tuple(
+        ticket if ticket.holder_id else replace(ticket, generation=ticket.generation + 1)
+        for ticket in order.tickets
+    )
+    return replace(order, guest_buyer=changed_buyer, tickets=tickets, version=order.version + 1)
 
 
 def claimed(order: Order, user_id: str) -> Order:

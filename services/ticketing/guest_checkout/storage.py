@@ -22,6 +22,10 @@ SEND_TIMES = "guest_code_limits"
 HAS_EMAIL: Document = {"guestBuyer.email": {"$exists": True}}
 HAS_MAILBOX: Document = {"mailboxId": {"$exists": True}}
 UNSCHEDULED: Document = {**HAS_EMAIL, "guestBuyer.eraseAt": None}
+# Anyone can type an address, so its owner sees such an order only if it was paid.
+PAID_OR_CONFIRMED: Document = {
+    "$or": [{"guestBuyer.isUnconfirmed": None}, {"payment.received": {"$gt": 0}}]
+}
 INDEXES: mongo.Indexes = {
     USERS_COLLECTION: [IndexModel("mailboxId", sparse=True)],
     CONFIRMATIONS: [IndexModel("expiresAt", expireAfterSeconds=0)],
@@ -100,13 +104,14 @@ class MongoGuestBuyerOrders:
 
     async def list_by_email(self, email: str, window: Window) -> Sequence[Order]:
         """Return up to one more than a page of the orders of an exact address, newest first."""
-        rows = self._rows.find({"guestBuyer.email": email}).sort(orders.NEWEST)
+        rows = self._rows.find({"guestBuyer.email": email, **PAID_OR_CONFIRMED}).sort(orders.NEWEST)
         page = rows.skip(window.offset).limit(window.limit + 1)
         return [from_document(row, Order) async for row in page]
 
     async def claimable_ids(self, email: str, limit: int) -> Sequence[str]:
-        """Return the IDs of an exact address's orders that are not waiting for a payment."""
-        return await self._ids({"guestBuyer.email": email, "status": {"$ne": "PENDING"}}, limit)
+        """Return the IDs of a confirmed or approved address's orders that await no payment."""
+        query = {"guestBuyer.email": email, "guestBuyer.lockedUntil": None, **PAID_OR_CONFIRMED}
+        return await self._ids({**query, "status": {"$ne": "PENDING"}}, limit)
 
     async def event_ids_with_personal_data(self) -> Collection[str]:
         """Return the events whose orders have a mailbox ID, or an address without an erase time."""

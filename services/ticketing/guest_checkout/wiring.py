@@ -5,10 +5,10 @@ from dataclasses import dataclass
 
 from services.kit.storage.revocations import Revocations
 from services.kit.storage.shared_key import SharedKey
-from services.ticketing.checkout.application.checkout import CheckoutUseCases
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import GuestHoldings
 from services.ticketing.core.wiring import Core, Feature
+from services.ticketing.guest_checkout.application.addresses import GuestAddresses
 from services.ticketing.guest_checkout.application.authenticator import GuestAuthenticator
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
@@ -22,6 +22,7 @@ from services.ticketing.guest_checkout.storage import (
     MongoGuestBuyerOrders,
 )
 from services.ticketing.payments.application.payments import PaymentUseCases
+from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -51,11 +52,11 @@ def build(
     guest_key: GuestKey,
     *,
     order_writer: OrderWriter,
-    checkouts: CheckoutUseCases,
+    revoked_codes: RevokedTicketCodes,
     payments: PaymentUseCases,
     holdings: Sequence[GuestHoldings],
 ) -> GuestCheckout:
-    """Build the use cases that confirm addresses, and place, claim and erase guest orders."""
+    """Build the use cases that confirm addresses, and open, claim and erase guest orders."""
     guest_buyer_orders = MongoGuestBuyerOrders(core.database)
     revoked_links = Revocations(core.database, "guest order link")
     confirmations = GuestConfirmations(
@@ -68,8 +69,20 @@ def build(
         is_available=core.settings.sends_email,
         clock=core.clock,
     )
+    addresses = GuestAddresses(
+        events=core.events,
+        ticket_types=core.ticket_types,
+        orders=core.orders,
+        order_writer=order_writer,
+        revoke_code=revoked_codes.add,
+        revoked_links=revoked_links,
+        revoked_addresses=Revocations(core.database, "guest buyer address"),
+        secrets=guest_key.secrets,
+        transaction=core.transaction,
+        clock=core.clock,
+    )
     buyers = GuestBuyerUseCases(
-        checkouts=checkouts,
+        addresses=addresses,
         events=core.events,
         users=core.users,
         orders=core.orders,
@@ -110,9 +123,11 @@ def build(
                 guest_authenticator=GuestAuthenticator(
                     orders=core.orders,
                     guest_links=core.guest_links,
+                    addresses=addresses,
                     secrets=guest_key.secrets,
                     clock=core.clock,
                 ),
+                guest_addresses=addresses,
                 guest_confirmations=confirmations,
                 guest_buyers=buyers,
                 guest_links=links,
@@ -123,6 +138,7 @@ def build(
             jobs={"guest buyer retention": buyer_data.run, "guest link retention": links.run},
             reapply_revocations=[
                 buyers.reapply_revocations,
+                addresses.reapply_corrections,
                 buyer_data.reapply_erasures,
                 links.reapply_revocations,
             ],

@@ -150,7 +150,7 @@ async def test_queued_guest_buyer_gets_a_link_that_leads_to_the_payment_page(
 ) -> None:
     guest = Buyer(backend)
     options = {"json": guest.purchase(type_id), "headers": await guest.auth() | ASYNC}
-    response = await backend.ticketing("POST", "/guest-checkout/sessions", **options)
+    response = await backend.ticketing("POST", "/checkout-sessions", **options)
     assert "value=pay" in await payment_page_of(backend, response.json())
     headers = bearer(response.json()["orderToken"])
     assert (await backend.ticketing("GET", QUEUE_ENTRY, headers=headers)).status_code == 404

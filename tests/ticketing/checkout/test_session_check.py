@@ -1,12 +1,14 @@
 """Checkout verifies the login session only when it is about to reserve or return an order."""
 
 from collections.abc import AsyncIterator
+from unittest.mock import AsyncMock, Mock
 
 import httpx
 import pytest
 
 from kit.test_session_check import CALLER, FakeClock, Realm, StubVerifier
 from services.kit.http.app import Api, build_app
+from services.kit.http.client_address import TrustedProxies
 from services.kit.http.error_responses import status_object
 from services.kit.identity.session_check import SessionCheck
 from services.kit.runtime.health import Health
@@ -34,6 +36,8 @@ class Shop(Context):
             health=Health("ticketing", {}),
             dependencies={
                 "checkouts": self.checkouts,
+                "trusted_proxies": TrustedProxies(0),
+                "guest_authenticator": Mock(authenticate=AsyncMock(return_value=None)),
                 "payments": self.payments,
                 "payment_sessions": self.payment_parts.sessions,
                 "return_urls": SameSiteReturnUrls("http://localhost"),

@@ -23,7 +23,7 @@ class Link:
 
     async def call(self, method: str, path: str = "", **options: Any) -> httpx.Response:
         """Call a route of the order, or one that starts with `/tickets`, `/receipts` or so on."""
-        if path == "/personal-data":
+        if path.startswith(("/personal-data", "/address")):
             path = f"/guest-checkout{path}"
         elif not path.startswith(("/tickets/", "/receipts/", "/users/", "/transfers/")):
             path = f"/orders/{self.order_id}{path}"
@@ -58,6 +58,7 @@ class Buyer:
     client: Client
     email: str = field(default_factory=lambda: f"a.{uuid.uuid4().hex}@example.com")
     token: str = ""
+    ip: dict[str, str] = field(default_factory=random_ip_header)
 
     async def request_code(self, ip: dict[str, str] | None = None, **fields: Any) -> httpx.Response:
         options = {"json": {"email": self.email, **fields}, "headers": ip or random_ip_header()}
@@ -85,7 +86,7 @@ class Buyer:
         base_url = f"http://{self.client.servers.setup.paths.host}"
         return {
             "items": [{"ticketTypeId": type_id, "attendeeName": "Grace Hopper"}] * count,
-            "successUrl": base_url + "/guest/orders/{ORDER_ID}",
+            "successUrl": base_url + "/guest/orders/{ORDER_ID}#return={RETURN_TOKEN}",
             "cancelUrl": f"{base_url}/event/purchase",
         }
 
@@ -94,7 +95,31 @@ class Buyer:
     ) -> httpx.Response:
         headers = {**await self.auth(), **({"Idempotency-Key": key} if key else {})}
         options = {"json": self.purchase(type_id, count) | fields, "headers": headers}
-        return await self.client.ticketing("POST", "/guest-checkout/sessions", **options)
+        return await self.client.ticketing("POST", "/checkout-sessions", **options)
+
+    async def cart(self, type_id: str, count: int = 1, **fields: Any) -> httpx.Response:
+        body = {"ticketTypeIds": [type_id] * count, **fields}
+        return await self.client.ticketing("POST", "/carts", json=body, headers=self.ip)
+
+    async def check_out(
+        self, cart: httpx.Response, type_id: str, count: int = 1, **fields: Any
+    ) -> httpx.Response:
+        """Order a cart's tickets without confirming the address."""
+        assert cart.status_code == 201, cart.text
+        token = cart.json()["cartToken"]
+        body = self.purchase(type_id, count) | {"cartToken": token, "email": self.email} | fields
+        headers = bearer(token) | self.ip
+        return await self.client.ticketing("POST", "/checkout-sessions", json=body, headers=headers)
+
+    async def buy_unconfirmed(self, type_id: str, count: int = 1, *, pays: bool = True) -> Link:
+        """Place an order through a cart, and return it with the token of the checkout."""
+        response = await self.check_out(await self.cart(type_id, count), type_id, count)
+        assert response.status_code == 201, response.text
+        link = Link(self.client, response.json()["orderId"], response.json()["orderToken"])
+        if pays:
+            await self.client.submit_payment(response.json()["redirectUrl"], "pay")
+            await link.wait_for("receipts")
+        return link
 
     async def buy(self, type_id: str, count: int = 1, *, pays: bool = False) -> Link:
         """Place an order. With `pays`, pay it and wait for its receipt."""

@@ -178,6 +178,8 @@ def _describe_responses(
             ]
             if status == HTTPStatus.FORBIDDEN:
                 codes.extend(_moderation_codes(handler))
+                if handler.opt.get("is_open_to_guests") and "GET" not in handler.http_methods:
+                    codes.append("link-locked")
             if status == HTTPStatus.UNAUTHORIZED and handler.opt.get("is_open_to_guests"):
                 codes.extend(("invalid-guest-token", "order-claimed"))
             if status == HTTPStatus.UNAUTHORIZED and download_links.OPTION in handler.opt:

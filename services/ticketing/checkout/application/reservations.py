@@ -16,7 +16,7 @@ from services.contracts.errors import (
 )
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica, Restrictions, Transaction
-from services.ticketing.checkout.domain import Purchase
+from services.ticketing.checkout.domain import Purchase, is_open_cart, leaves_enough
 from services.ticketing.core.application import outgoing_messages
 from services.ticketing.core.application.buyer_orders import list_counted_orders
 from services.ticketing.core.application.order_writer import OrderWriter
@@ -30,7 +30,10 @@ from services.ticketing.core.application.ports import (
 )
 from services.ticketing.core.application.stock import Stock
 from services.ticketing.core.domain import buyer_limits
-from services.ticketing.core.domain.buyer_limits import too_many_unpaid_error
+from services.ticketing.core.domain.buyer_limits import (
+    confirmation_required_error,
+    too_many_unpaid_error,
+)
 from services.ticketing.core.domain.events import Event, User, check_sales_allowed, is_visible
 from services.ticketing.core.domain.orders import (
     MAX_TICKETS,
@@ -38,6 +41,7 @@ from services.ticketing.core.domain.orders import (
     Step,
     apply_step,
     count_held_and_sold,
+    purchase_ended_error,
     type_ids_of,
 )
 from services.ticketing.core.domain.stock import StockChange, offer_owner
@@ -179,14 +183,15 @@ class Reservations:
             NotFoundError: the event is hidden, or the buyer's account has been deleted.
             ConflictError: sales are stopped, the price has changed, or a limit of the buyer or of
                 the promo code is exceeded.
+            ForbiddenError: a cart is not allowed (code ``confirmation-required``).
             TooManyRequestsError: the database is overloaded, or the buyer is in a cool-down.
             UnauthenticatedError: the buyer has been signed out.
         """
         event = await self._get_event_on_sale(ticket_types, purchase.user_id)
-        buyer = await self.users.get(purchase.user_id)
-        if buyer is None and await self.users.is_deleted(purchase.user_id):
-            raise NotFoundError("userId: no such user")
-        build = partial(self._build_order, order_id, purchase, event, buyer or User(), code)
+        if purchase.is_cart and code and (code.rules.max_uses or code.rules.max_uses_per_buyer):
+            raise confirmation_required_error("the promo code has a limited number of uses")
+        buyer = await self._get_buyer(purchase.user_id)
+        build = partial(self._build_order, order_id, purchase, event, buyer, code)
         has_listings = any(item.awaiting_resale for item in ticket_types.values())
         build = partial(build, has_listings=has_listings)
         order = await build(ticket_types)
@@ -205,6 +210,59 @@ class Reservations:
         work = partial(self._store, order, ticket_types, event)
         if is_priced_by_stock:
             work = partial(self._reprice_and_store, build, ticket_types, event, payment_error)
+        stored = await self._commit(order, work)
+        if stored is not None:
+            HELD_ORDERS.inc()
+        return stored
+
+    async def check_out(
+        self, cart: Order, purchase: Purchase, check_login: LoginCheck
+    ) -> Order | None:
+        """Turn a cart into the order for a purchase. The errors are those of `reserve`.
+
+        Returns:
+            The order, or None if the cart has been checked out or released since it was read.
+        """
+        ticket_types = await self.ticket_types.get_many_batched(type_ids_of(cart))
+        if ticket_types.keys() != type_ids_of(cart):
+            raise purchase_ended_error()
+        event = await self._get_event_on_sale(ticket_types, purchase.user_id)
+        buyer = await self._get_buyer(purchase.user_id)
+        order = purchase.from_cart(cart, event=event, language=buyer.language, now=self.clock())
+        purchase.check_total(order)
+        if purchase.guest_buyer and purchase.guest_buyer.is_unconfirmed:
+            if not (self.collects_payment and all(ticket.price for ticket in order.tickets)):
+                raise confirmation_required_error("the order has free tickets")
+            if buyer_limits.has_strict_limit(event, ticket_types.values()):
+                raise confirmation_required_error("the organizer limits the tickets per buyer")
+        if not (self.collects_payment and order.total):
+            order = apply_step(order, Step.CONFIRM)
+        elif payment_error := await self._find_payment_error(order, event):
+            raise payment_error
+        await check_login()
+        return await self._commit(order, partial(self._replace_cart, order, ticket_types, event))
+
+    async def _replace_cart(
+        self, order: Order, ticket_types: Mapping[str, TicketType], event: Event
+    ) -> Order | RefusedError | None:
+        cart = await self.orders.get(order.id)
+        if cart is None or not is_open_cart(cart, self.clock()):
+            return None
+        if error := await self._find_limit_error(order, ticket_types, event):
+            return error
+        messages = outgoing_messages.order_changed(None, order, creator_id=event.creator_id)
+        return await self.order_writer.try_write(cart, order, *messages)
+
+    async def _get_buyer(self, user_id: str) -> User:
+        buyer = await self.users.get(user_id)
+        if buyer is None and await self.users.is_deleted(user_id):
+            raise NotFoundError("userId: no such user")
+        return buyer or User()
+
+    async def _commit(
+        self, order: Order, work: Callable[[], Awaitable[Order | RefusedError | None]]
+    ) -> Order | None:
+        """Run the work that stores an order in a group commit, and raise the error it returns."""
         with (
             self.orders.prefetching(order.user_id, order.event_id),
             self.orders.prefetching(order.mailbox_id or order.user_id, order.event_id),
@@ -214,8 +272,6 @@ class Reservations:
             if result.code in {"buyer-limit", "cool-down"}:
                 LIMITED_CHECKOUTS.inc()
             raise result
-        if result is not None:
-            HELD_ORDERS.inc()
         return result
 
     async def _build_order(
@@ -246,7 +302,8 @@ class Reservations:
             face_values=face_values,
         )
         purchase.check_total(order)
-        return order if self.collects_payment and order.total else apply_step(order, Step.CONFIRM)
+        is_pending = order.is_cart or (self.collects_payment and order.total)
+        return order if is_pending else apply_step(order, Step.CONFIRM)
 
     async def _face_values(
         self, purchase: Purchase, ticket_types: Mapping[str, TicketType], code: PromoCode | None
@@ -358,21 +415,46 @@ class Reservations:
 
         A limit error is returned. Raising it would roll back the other orders of the group commit.
         """
-        other_orders = await list_counted_orders(self.orders, order)
-        type_ids = type_ids_of(order, *other_orders)
-        buyer_types = ticket_types
-        if not type_ids <= ticket_types.keys():
-            buyer_types = await self.ticket_types.get_many(type_ids)
-        if excess := buyer_limits.find_excess(order, other_orders, event, buyer_types.values()):
-            return excess
-        cool_down = buyer_limits.find_cool_down(other_orders, self.clock())
-        if cool_down and order.status == "PENDING" and not await self._is_within_offers(order):
-            return cool_down
+        if error := await self._find_limit_error(order, ticket_types, event):
+            return error
+        if order.is_cart and not await self._leaves_enough(order):
+            return confirmation_required_error("few tickets are left")
         messages = outgoing_messages.order_changed(None, order, creator_id=event.creator_id)
         stored = await self.order_writer.try_write(
             None, order, *messages, expected_types=ticket_types.values()
         )
         return stored or await self._find_code_error(order)
+
+    async def _find_limit_error(
+        self, order: Order, ticket_types: Mapping[str, TicketType], event: Event
+    ) -> RefusedError | None:
+        """Return the error for an order above its buyer's limits, or during the cool-down.
+
+        Without a confirmed address, the limits are those of a network that many people may share.
+        """
+        other_orders = await list_counted_orders(self.orders, order)
+        type_ids = type_ids_of(order, *other_orders)
+        buyer_types = ticket_types
+        if not type_ids <= ticket_types.keys():
+            buyer_types = await self.ticket_types.get_many(type_ids)
+        excess = buyer_limits.find_excess(order, other_orders, event, buyer_types.values())
+        cool_down = buyer_limits.find_cool_down(other_orders, self.clock())
+        if (excess or cool_down) and order.guest_buyer and order.guest_buyer.is_unconfirmed:
+            own_excess = buyer_limits.find_excess(order, (), event, ticket_types.values())
+            return own_excess or confirmation_required_error("many orders come from your network")
+        if excess:
+            return excess
+        if cool_down and order.status == "PENDING" and not await self._is_within_offers(order):
+            return cool_down
+        return None
+
+    async def _leaves_enough(self, cart: Order) -> bool:
+        wanted, _ = count_held_and_sold(cart.tickets)
+        for type_id, quantity in wanted.items():
+            ticket_type = await self.ticket_types.current(type_id)
+            if ticket_type is None or not leaves_enough(ticket_type, quantity):
+                return False
+        return True
 
     async def _find_code_error(self, order: Order) -> ConflictError | None:
         """Return the error for a new order that was not stored, if its code is the reason."""

@@ -5,13 +5,13 @@ from typing import TypedDict
 from services.kit.http.api_docs.openapi import Parameters, described
 from services.ticketing.checkout.application.checkout import CheckoutUseCases
 from services.ticketing.checkout.application.quotes import QuoteUseCases
-from services.ticketing.checkout.http.purchases import CheckoutController
+from services.ticketing.checkout.http.purchases import CheckoutController, create_cart
 from services.ticketing.checkout.http.quotes import QuoteController, check_promo_code
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID
 from services.ticketing.core.http.parameters import MAX_LIST_LENGTH
 from services.ticketing.core.http.schemas import EXAMPLE_TYPE
 
-ROUTES = (CheckoutController, QuoteController, check_promo_code)
+ROUTES = (create_cart, CheckoutController, QuoteController, check_promo_code)
 PARAMETERS: Parameters = {
     "tickets": described(
         "Comma-separated pairs of a ticket type ID, a colon and a quantity.",

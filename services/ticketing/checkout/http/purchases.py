@@ -4,7 +4,7 @@ from functools import partial
 from typing import Annotated
 
 from litestar import Controller, Response, get, head, post
-from litestar.di import NamedDependency
+from litestar.di import NamedDependency, Provide
 from litestar.params import FromPath, HeaderParameter, JSONBody
 from litestar.response import Redirect
 
@@ -14,17 +14,25 @@ from services.kit.http.app import (
     BEARER,
     DEFERS_SESSION_CHECK,
     LOW_RISK,
+    OPEN_TO_GUESTS,
     AnyRequest,
     Caller,
     IdempotencyKey,
     check_session,
     reject_unknown_parameters,
 )
+from services.kit.http.client_address import ClientAddress, provide_client_address
 from services.kit.identity.verifier import bearer_token
 from services.kit.runtime import logs
 from services.ticketing.checkout.application.checkout import CheckoutUseCases
-from services.ticketing.checkout.http.schemas import CheckoutView, PurchaseInput, checkout_view
-from services.ticketing.core.domain.orders import Order
+from services.ticketing.checkout.http.quotes import quote_view
+from services.ticketing.checkout.http.schemas import (
+    CartInput,
+    CartView,
+    CheckoutView,
+    PurchaseInput,
+    checkout_view,
+)
 from services.ticketing.core.http.parameters import RedirectTo, Token
 from services.ticketing.payments.application.sessions import PaymentSessions
 from services.ticketing.payments.http.routes import Payments
@@ -53,16 +61,34 @@ CHECKOUT_ERRORS = {
 Checkouts = NamedDependency[CheckoutUseCases]
 Sessions = NamedDependency[PaymentSessions]
 Prefer = Annotated[str | None, HeaderParameter(name="Prefer")]
+CLIENT_ADDRESS = {"client_address": Provide(provide_client_address, sync_to_thread=False)}
 log = logs.get(__name__)
 
 
-async def checkout_response(
-    order: Order, payment_sessions: PaymentSessions, prefer: str | None
-) -> CheckoutView:
-    """Build the response to a purchase. Wait for a queued order unless the client opts out."""
-    if "respond-async" not in (prefer or "").lower():
-        order = await payment_sessions.wait(order)
-    return checkout_view(order, await payment_sessions.find_place(order))
+@post(
+    "/carts",
+    tags=["checkout"],
+    guards=[reject_unknown_parameters],
+    dependencies=CLIENT_ADDRESS,
+    responses=documented(400, 404, 503, codes={403: ["confirmation-required"], **CHECKOUT_ERRORS}),
+    summary="Create a cart",
+    operation_id="createCart",
+)
+async def create_cart(
+    data: JSONBody[CartInput], client_address: ClientAddress, checkouts: Checkouts
+) -> CartView:
+    """Hold tickets at their current prices for 10 minutes, before the buyer is known.
+
+    Pass `cartToken` to `createCheckoutSession`, or release the tickets by cancelling the order.
+    After a 403, an account or a guest buyer with a guest token can still order without a cart.
+    """
+    cart = await checkouts.create_cart(data.ticket_type_ids, data.code, client_address)
+    return CartView(
+        order_id=cart.id,
+        cart_token=checkouts.order_token(cart) or "",
+        expires_in=int((cart.held_until - cart.created_at).total_seconds()),
+        prices=quote_view(cart),
+    )
 
 
 class CheckoutController(Controller):
@@ -74,7 +100,8 @@ class CheckoutController(Controller):
     @post(
         "/",
         guards=[reject_unknown_parameters],
-        opt={**DEFERS_SESSION_CHECK, **LOW_RISK},
+        opt={**DEFERS_SESSION_CHECK, **LOW_RISK, **OPEN_TO_GUESTS},
+        dependencies=CLIENT_ADDRESS,
         security=BEARER,
         responses=documented(
             400,
@@ -83,8 +110,9 @@ class CheckoutController(Controller):
             422,
             503,
             codes={
-                403: ["email-not-verified"],
-                **CHECKOUT_ERRORS,
+                403: ["email-not-verified", "confirmation-required"],
+                409: [*CHECKOUT_ERRORS[409], "guest-checkout-unavailable"],
+                429: CHECKOUT_ERRORS[429],
             },
         ),
         summary="Create a Checkout Session",
@@ -96,6 +124,7 @@ class CheckoutController(Controller):
         request: AnyRequest,
         data: JSONBody[PurchaseInput],
         caller: Caller,
+        client_address: ClientAddress,
         checkouts: Checkouts,
         payment_sessions: Sessions,
         key: IdempotencyKey = None,
@@ -103,15 +132,24 @@ class CheckoutController(Controller):
     ) -> CheckoutView:
         """Hold tickets for about 30 minutes and return the URL of the payment page.
 
-        Requests with the same `Idempotency-Key` create only one order.
+        Requests with the same `Idempotency-Key` create only one order. So do requests with the
+        same `cartToken`.
+
+        A guest buyer authenticates with a guest token. Alternatively, they authenticate with the
+        `cartToken`, and send an `email` that is confirmed after the purchase.
 
         In a rush, orders wait in a queue for their payment page. If that takes more than 15
         seconds, the response has a `queuePosition`, and `redirectUrl` opens a page that shows the
         progress and then forwards the buyer.
         """
         check_login = partial(check_session, request)
-        order = await checkouts.place(caller, data.purchase(), key, check_login=check_login)
-        return await checkout_response(order, payment_sessions, prefer)
+        purchase = data.purchase(caller, client_address)
+        order = await checkouts.place(caller, purchase, key, check_login=check_login)
+        if "respond-async" not in (prefer or "").lower():
+            order = await payment_sessions.wait(order)
+        # A repeated request must not turn a cart's revoked token into the current one.
+        token = order.guest_buyer and (data.cart_token or checkouts.order_token(order))
+        return checkout_view(order, await payment_sessions.find_place(order), token)
 
     @get(
         "/queue-entry",

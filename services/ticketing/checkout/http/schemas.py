@@ -4,10 +4,13 @@ from typing import Annotated
 
 from msgspec import Meta
 
+from services.contracts.errors import InvalidError
+from services.contracts.guest_buyers import is_guest_buyer
 from services.kit.http.schemas import Input, View, about
+from services.kit.identity.verifier import Identity
 from services.ticketing.checkout.domain import Item, Purchase
 from services.ticketing.checkout.http.quotes import QuoteView, quote_view
-from services.ticketing.core.domain.orders import Order
+from services.ticketing.core.domain.orders import MAX_TICKETS, Order
 from services.ticketing.core.domain.refund_policies import MAX_TIERS
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID, RefundTierInput
 from services.ticketing.core.http.schemas import EXAMPLE_TYPE
@@ -18,6 +21,10 @@ ReservedPrices = Annotated[
     QuoteView | None,
     about("What the order costs, while it is unpaid. A repeated request keeps the first prices."),
 ]
+PromoCodeInput = Annotated[
+    Annotated[str, Meta(max_length=MAX_INPUT)] | None,
+    about("Promo code. Case is ignored, and an empty text means no code.", ""),
+]
 
 
 class ItemInput(Input, frozen=True, forbid_unknown_fields=True):
@@ -27,9 +34,32 @@ class ItemInput(Input, frozen=True, forbid_unknown_fields=True):
     attendee_name: Annotated[str, about("Attendee name to print on the ticket.", "Ada Lovelace")]
 
 
-class GuestPurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """A guest buyer's checkout request, with one item per ticket of the same event."""
+class CartInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """Tickets to hold while the buyer fills in the checkout. All must be for the same event."""
 
+    ticket_type_ids: Annotated[
+        list[str],
+        Meta(min_length=1, max_length=MAX_TICKETS),
+        about("The ID of the ticket type for each ticket, from 1 to 100.", [EXAMPLE_TYPE]),
+    ]
+    code: PromoCodeInput = None
+
+
+class CartView(View, frozen=True, kw_only=True):
+    """Tickets that are held for a buyer who is not known yet."""
+
+    order_id: Annotated[str, about("ID of the order that the cart becomes.")]
+    cart_token: Annotated[str, about("Order token with which to check out or cancel the cart.")]
+    expires_in: Annotated[int, about("Seconds until the tickets are released.", 600)]
+    prices: Annotated[QuoteView, about("What the order will cost.")]
+
+
+class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """A checkout request with one item per ticket. All tickets must be for the same event."""
+
+    user_id: Annotated[
+        str | None, about("User ID of the buyer. Required unless the buyer is a guest.", EXAMPLE_ID)
+    ] = None
     items: Annotated[
         list[ItemInput],
         about(
@@ -40,7 +70,8 @@ class GuestPurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields
     success_url: Annotated[
         str,
         about(
-            "URL the buyer is redirected to after paying. `{ORDER_ID}` becomes the order's ID.",
+            "URL the buyer is redirected to after paying. `{ORDER_ID}` becomes the order's ID. For "
+            "a guest buyer, `{RETURN_TOKEN}` becomes a token for `exchangeReturnToken`.",
             "http://localhost/x",
         ),
     ]
@@ -66,10 +97,7 @@ class GuestPurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields
         Annotated[list[RefundTierInput], Meta(max_length=MAX_TIERS)] | None,
         about("The refund policy shown to the buyer. Another one causes a 409.", []),
     ] = None
-    code: Annotated[
-        Annotated[str, Meta(max_length=MAX_INPUT)] | None,
-        about("Promo code. Case is ignored, and an empty text means no code.", ""),
-    ] = None
+    code: PromoCodeInput = None
     ref: Annotated[
         str | None,
         about("The `ref` of the link that the buyer followed. Ignored if malformed.", "night-owl"),
@@ -78,9 +106,20 @@ class GuestPurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields
         str | None,
         about("Language of the payment page, emails and tickets. Defaults to the buyer's.", "en"),
     ] = None
+    cart_token: Annotated[
+        str | None, about("Token of the cart that holds `items`. Empty means no cart.", "")
+    ] = None
+    email: Annotated[
+        str | None, about("A guest buyer's address. Empty with an account or a guest token.", "")
+    ] = None
 
-    def purchase_for(self, user_id: str) -> Purchase:
-        """Convert the request body to a buyer's `Purchase`."""
+    def purchase(self, caller: Identity, ip_address: str) -> Purchase:
+        """Convert the request body to a `Purchase`, or raise `InvalidError`."""
+        user_id = self.user_id
+        if user_id is None and is_guest_buyer(caller.user_id or ""):
+            user_id = caller.user_id
+        if user_id is None:
+            raise InvalidError("userId: required", field="userId")
         tiers = self.expected_refund_policy
         return Purchase(
             user_id=user_id,
@@ -92,18 +131,11 @@ class GuestPurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields
             code=self.code,
             ref=self.ref,
             language=self.language,
+            cart_token=self.cart_token or None,
+            email=self.email or None,
+            ip_address=ip_address,
             expected_refund_policy=None if tiers is None else tuple(item.tier() for item in tiers),
         )
-
-
-class PurchaseInput(GuestPurchaseInput, frozen=True, forbid_unknown_fields=True):
-    """A checkout request with one item per ticket. All tickets must be for the same event."""
-
-    user_id: Annotated[str, about("User ID of the buyer.", EXAMPLE_ID)]
-
-    def purchase(self) -> Purchase:
-        """Convert the request body to a `Purchase`."""
-        return self.purchase_for(self.user_id)
 
 
 class CheckoutView(View, frozen=True, kw_only=True):
@@ -124,9 +156,14 @@ class CheckoutView(View, frozen=True, kw_only=True):
         about("Position in the queue for a payment page, from 1. The tickets are reserved.", 12),
     ] = None
     prices: ReservedPrices = None
+    order_token: Annotated[
+        str | None, about("Secret that opens a guest buyer's order. Store it before redirecting.")
+    ] = None
 
 
-def checkout_view(order: Order, place: QueuePlace | None) -> CheckoutView:
+def checkout_view(
+    order: Order, place: QueuePlace | None, order_token: str | None = None
+) -> CheckoutView:
     """Build the checkout response. A completed order redirects straight to its success URL."""
     checkout = order.checkout
     url = checkout.url if order.status == "PENDING" else checkout.success_url
@@ -137,4 +174,5 @@ def checkout_view(order: Order, place: QueuePlace | None) -> CheckoutView:
         order_id=order.id,
         queue_position=place.position if place else None,
         prices=quote_view(order) if order.status == "PENDING" else None,
+        order_token=order_token,
     )

@@ -45,6 +45,8 @@ def order_changed(
             orders.
         reason: what caused a refund. See `OrderRefunded`.
     """
+    if after.is_cart:
+        return []
     if after.guest is not None:
         return _guest_order_changed(before, after) if after.guest.email else []
     ids: dict[str, Any] = {

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from msgspec.structs import replace
 
-from services.contracts.errors import ConflictError, TooManyRequestsError
+from services.contracts.errors import ConflictError, ForbiddenError, TooManyRequestsError
 from services.contracts.guest_buyers import is_guest_buyer
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import HELD, MAX_TICKETS, SOLD, Order
@@ -109,6 +109,18 @@ def _is_received_by_guest(part: Order, order: Order) -> bool:
     """Return whether `part` has only tickets that a guest buyer received from another mailbox."""
     is_foreign = part.mailbox_id != order.mailbox_id and part.user_id != order.user_id
     return is_foreign and all(is_guest_buyer(ticket.holder_id or "") for ticket in part.tickets)
+
+
+def has_strict_limit(event: Event, ticket_types: Collection[TicketType]) -> bool:
+    """Return whether the organizer has set a limit per buyer below the default."""
+    limits = [event.buyer_limit, *(ticket_type.buyer_limit for ticket_type in ticket_types)]
+    return any(limit and limit < DEFAULT_BUYER_LIMIT for limit in limits)
+
+
+def confirmation_required_error(reason: str) -> ForbiddenError:
+    """Return the error for a request that needs an account or a guest token (ADR 100)."""
+    message = f"{reason}: confirm your email address with a code, or sign in"
+    return ForbiddenError(message, code="confirmation-required")
 
 
 def too_many_unpaid_error() -> ConflictError:

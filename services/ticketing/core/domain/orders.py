@@ -45,6 +45,9 @@ SESSION_DURATION = timedelta(minutes=32)
 # Tickets stay reserved for longer than the Stripe Checkout Session is open, to allow for clock skew
 # and last-second payments.
 HOLD_DURATION = SESSION_DURATION + timedelta(minutes=3)
+CART_DURATION = timedelta(minutes=10)
+# The buyer's time to notice a mistyped address, including the time on the payment page.
+LINK_LOCK_DURATION = timedelta(hours=1)
 # How long a hold is extended while a delayed payment, such as a bank debit, is processing.
 DELAYED_PAYMENT_HOLD = timedelta(days=1)
 # The ticket statuses that count as held stock and as sold stock.
@@ -411,12 +414,24 @@ class GuestBuyer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
     """Marks an order that was bought without an account (ADR 81).
 
     Args:
-        email: the confirmed address, in lower case. It is empty after the erasure.
+        email: the address, in lower case. It is empty in a cart and after the erasure.
         link_generation: how often the order's link was revoked. Earlier links are rejected.
+        is_unconfirmed: whether the buyer has only typed the address (ADR 100).
+        locked_until: until when the emailed link can only read the order, because an unconfirmed
+            address may be a stranger's. None once the buyer has approved the address.
+        corrections: how often the buyer has replaced the unconfirmed address.
     """
 
     email: str = ""
     link_generation: int = 0
+    is_unconfirmed: bool = False
+    locked_until: datetime | None = None
+    corrections: int = 0
+
+    @property
+    def checkout_generation(self) -> int:
+        """The generation of the buyer's own token, which a correction does not revoke."""
+        return self.link_generation - self.corrections
 
 
 class AppliedCode(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -472,6 +487,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         code: the promo code that the order was placed with.
         guest_buyer: set while no account owns a bought order. `user_id` is then a pseudonym.
         mailbox_id: the keyed hash of the buyer's confirmed address, which the limits count by.
+            Without a confirmed address, it is the hash of the buyer's network.
+        is_cart: whether the order only holds tickets until its buyer checks out (ADR 100).
         ref: the `ref` of the link that the buyer followed. It may belong to no promoter.
         language: the language of the page on which the buyer ordered, if the client sent it. It
             takes precedence over the language of the buyer's profile.
@@ -508,6 +525,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     code: AppliedCode | None = None
     guest_buyer: GuestBuyer | None = None
     mailbox_id: str | None = None
+    is_cart: bool = False
     ref: str | None = None
     language: str | None = None
 
@@ -803,7 +821,9 @@ def settled(order: Order, now: datetime, *, deliverable: bool) -> Order:
     """
     payment = order.payment
     if payment.received:
-        order = replace(order, abandoned_at=None)
+        # Only a restore can turn a paid order back into a cart, which has no buyer to deliver to.
+        deliverable = deliverable and not order.is_cart
+        order = replace(order, abandoned_at=None, is_cart=False)
     elif order.status == "PENDING" and payment.has_ended and payment.session_id:
         # An order counts as abandoned only if it had a Checkout Session to pay on.
         order = replace(order, abandoned_at=now)

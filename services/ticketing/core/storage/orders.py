@@ -56,6 +56,8 @@ IS_LISTED: Document = {"status": "CANCELLED", "listedAt": {"$type": "date"}}
 # `dueAt` differs from `heldUntil` once the release of the order's tickets has started.
 UNCLAIMED_HOLD: Document = {"status": "PENDING", "$expr": {"$eq": ["$dueAt", "$heldUntil"]}}
 WITHOUT_SESSION: Document = {"checkout.url": None, "payment.sessionId": None}
+WITHOUT_CARTS: Document = {"isCart": None}
+RELEASED_CART: Document = {"isCart": True, "status": "CANCELLED"}
 # The holder of a ticket, after `$unwind`.
 HOLDER_ID: Document = {"$ifNull": ["$tickets.holderId", "$userId"]}
 INDEXES: mongo.Indexes = {
@@ -74,6 +76,7 @@ INDEXES: mongo.Indexes = {
         IndexModel("bookAt", partialFilterExpression={"bookAt": {"$exists": True}}),
         IndexModel("payment.refunds.state", partialFilterExpression=HAS_PENDING_REFUND),
         IndexModel(["guest.isErased", "eventId"], partialFilterExpression=GIVEN_AWAY),
+        IndexModel("heldUntil", expireAfterSeconds=0, partialFilterExpression=RELEASED_CART),
     ]
 }
 

@@ -1,4 +1,4 @@
-"""Places, opens and claims the orders of guest buyers (ADR 81)."""
+"""Opens and claims the orders of guest buyers (ADR 81)."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -7,7 +7,6 @@ from functools import partial
 from msgspec.structs import replace
 from prometheus_client import Counter
 
-from services.contracts import idempotency
 from services.contracts.errors import ForbiddenError
 from services.contracts.guest_buyers import GuestBuyerContact, order_id_of
 from services.contracts.messages import DELETED_USER_ID, OrderClaimed
@@ -17,15 +16,14 @@ from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica, Transaction
 from services.kit.storage.revocations import Revocations
-from services.ticketing.checkout.application.checkout import CheckoutUseCases
-from services.ticketing.checkout.domain import Purchase
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import Events, GuestHoldings, Orders
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import User
-from services.ticketing.core.domain.orders import GuestBuyer, Order, purchase_ended_error
+from services.ticketing.core.domain.orders import Order
 from services.ticketing.guest_checkout import domain
-from services.ticketing.guest_checkout.application.authenticator import guest_identity
+from services.ticketing.guest_checkout.application.addresses import GuestAddresses
+from services.ticketing.guest_checkout.application.authenticator import CHECKOUT_CLIENT
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
 from services.ticketing.guest_checkout.domain import ConfirmedAddress
 from services.ticketing.guest_checkout.storage import MongoGuestBuyerOrders
@@ -41,7 +39,7 @@ CLAIMED_ORDERS = Counter(
 class GuestBuyerUseCases:
     """Limits depend on the buyer's mailbox, but access always depends on the exact address."""
 
-    checkouts: CheckoutUseCases
+    addresses: GuestAddresses
     events: Events
     users: Replica[User]
     orders: Orders
@@ -56,30 +54,6 @@ class GuestBuyerUseCases:
     def authenticate(self, guest_token: str) -> ConfirmedAddress:
         """Return the address that a guest token proves, or raise `UnauthenticatedError`."""
         return self.secrets.confirmed_address(guest_token, self.clock())
-
-    def buyer_id(self, address: ConfirmedAddress) -> str:
-        """Return the pseudonymous user ID that an address buys with."""
-        return self.secrets.mailbox_id(address.email)
-
-    async def place(
-        self, address: ConfirmedAddress, purchase: Purchase, key: str | None, ip_address: str
-    ) -> Order:
-        """Place an order for a confirmed address. See `CheckoutUseCases.place` for the errors."""
-        # The address is part of the purchase's digest and of the key. A repeated request therefore
-        # never returns the order of another address with the same mailbox ID.
-        purchase = replace(
-            purchase,
-            guest_buyer=GuestBuyer(email=address.email),
-            language=purchase.language or address.language,
-            ip_address=ip_address,
-        )
-        if key is not None:
-            key = idempotency.digest(self.secrets.digest("address", address.email), key)
-        buyer = guest_identity(self.buyer_id(address), address.email)
-        order = await self.checkouts.place(buyer, purchase, key, check_login=_has_no_login)
-        if order.guest_buyer is None:  # An account has claimed the order since the first request.
-            raise purchase_ended_error()
-        return order
 
     def token(self, order: Order) -> str:
         """Return the secret that opens a guest buyer's order."""
@@ -101,13 +75,29 @@ class GuestBuyerUseCases:
             raise ForbiddenError("Authorization: expected the token of a guest buyer's link")
         return order
 
+    async def placed_order(self, caller: Identity) -> Order:
+        """Return the order of the caller's checkout token.
+
+        Raises:
+            ForbiddenError: the caller has another token, such as the one in the emailed link.
+        """
+        if caller.client != CHECKOUT_CLIENT:
+            raise ForbiddenError("Authorization: expected the order token of the checkout")
+        return await self.own_order(caller)
+
+    def exchange_return_token(self, token: str) -> str:
+        """Return the checkout token for a return token, or raise `InvalidError`."""
+        return self.secrets.exchange_return_token(token, self.clock())
+
     async def contact(self, order_id: str) -> GuestBuyerContact | None:
-        """Return the recipient of the emails about an order, or None after an erasure."""
+        """Return the recipient of the emails about an order, or None if there is none."""
         order = await self.orders.get(order_id)
         if order is None or order.user_id == DELETED_USER_ID:
             return None
         if order.guest_buyer is None:
             return GuestBuyerContact(account_id=order.user_id)
+        if not domain.has_recipient(order):
+            return None
         return GuestBuyerContact(
             email=order.guest_buyer.email, language=order.checkout.language, token=self.token(order)
         )
@@ -115,7 +105,8 @@ class GuestBuyerUseCases:
     async def claim(self, caller: Identity) -> int:
         """Move the orders of the caller's verified address to the account, and return their number.
 
-        Unpaid orders are left, or claiming would reset the limit on unpaid tickets.
+        Unpaid orders are left, or claiming would reset the limit on unpaid tickets. So are orders
+        whose address may be mistyped, because it was neither confirmed nor approved.
 
         Raises:
             ForbiddenError: the caller is a service account.
@@ -126,13 +117,13 @@ class GuestBuyerUseCases:
             return 0
         count = 0
         for order_id in await self.guest_buyer_orders.claimable_ids(email, MAX_CLAIMED):
-            count += await self.transaction(partial(self._claim, order_id, user_id))
+            count += await self.transaction(partial(self._claim, order_id, user_id, email))
         CLAIMED_ORDERS.inc(count)
         return count
 
-    async def _claim(self, order_id: str, user_id: str) -> bool:
+    async def _claim(self, order_id: str, user_id: str, email: str) -> bool:
         order = await self.orders.get(order_id)
-        if order is None or order.guest_buyer is None or not order.guest_buyer.email:
+        if order is None or order.guest_buyer is None or order.guest_buyer.email != email:
             return False
         if await self.users.is_deleted(user_id):
             return False
@@ -145,7 +136,8 @@ class GuestBuyerUseCases:
             event_name=order.checkout.title,
             creator_id=event.creator_id if event else None,
         )
-        changed = replace(domain.claimed(order, user_id), version=order.version + 1)
+        confirmed = await self.addresses.confirmed(order)
+        changed = replace(domain.claimed(confirmed, user_id), version=order.version + 1)
         messages = [message] if holders.has_tickets(changed, user_id) else []
         await self.revoked_links.add(f"{order.id}:{order.guest_buyer.link_generation}")
         await self.order_writer.write(order, changed, *messages)
@@ -165,7 +157,3 @@ class GuestBuyerUseCases:
             buyer = replace(order.guest_buyer, link_generation=generation + 1)
             changed = replace(order, guest_buyer=buyer, version=order.version + 1)
             await self.order_writer.write(order, changed)
-
-
-async def _has_no_login() -> None:
-    """Do nothing, because a guest buyer has no login session that could have ended."""

@@ -12,9 +12,18 @@ from services.contracts.guest_buyers import ID_PREFIX
 from services.kit.http.cursors import Cursors
 from services.ticketing.core.domain.emails import mailbox
 from services.ticketing.core.domain.guest_links import GuestLink
-from services.ticketing.guest_checkout.domain import CODE_DIGITS, ConfirmedAddress
+from services.ticketing.guest_checkout.domain import (
+    CODE_DIGITS,
+    RETURN_TOKEN_LIFETIME,
+    ConfirmedAddress,
+    network_of,
+)
 
 GUEST_TOKEN = b"guest-token"
+# The kinds of tokens for one order.
+LINK = "guest-order"
+CHECKOUT = "guest-checkout"
+RETURN = "guest-return"
 
 
 class GuestSecrets:
@@ -31,6 +40,10 @@ class GuestSecrets:
     def mailbox_id(self, email: str) -> str:
         """Return the buyer ID of a lower-case address. Dots and a "+tag" do not change it."""
         return ID_PREFIX + self.digest("buyer", mailbox(email))
+
+    def network_id(self, client_address: str) -> str:
+        """Return the ID that the limits of carts and unconfirmed addresses count by."""
+        return ID_PREFIX + self.digest("network", network_of(client_address) or client_address)
 
     def code(self, confirmation_id: str) -> str:
         """Return the six-digit code of a confirmation."""
@@ -63,7 +76,7 @@ class GuestSecrets:
 
     def order_token(self, order_id: str, generation: int) -> str:
         """Return the secret in the link to one order, as ``<order ID>.<signed generation>``."""
-        return f"{order_id}.{self._signer.encode(_order_scope(order_id), str(generation).encode())}"
+        return self._sign(LINK, order_id, generation)
 
     def link_token(self, link: GuestLink) -> str:
         """Return the secret in the link to a received ticket or a waiting list entry."""
@@ -71,11 +84,37 @@ class GuestSecrets:
 
     def link(self, token: str) -> tuple[str, int] | None:
         """Return the ID and the generation in a link's token, or None if it is not such a token."""
+        return self._verify(LINK, token)
+
+    def checkout_token(self, order_id: str, generation: int) -> str:
+        """Return the order token for the browser that places an order. It is never emailed."""
+        return self._sign(CHECKOUT, order_id, generation)
+
+    def checkout(self, token: str) -> tuple[str, int] | None:
+        """Return the ID and the generation in a checkout token, or None for any other token."""
+        return self._verify(CHECKOUT, token)
+
+    def return_token(self, order_id: str, now: datetime) -> str:
+        """Return the token for an order's success URL, which the payment provider receives."""
+        return self._sign(RETURN, order_id, int((now + RETURN_TOKEN_LIFETIME).timestamp()))
+
+    def exchange_return_token(self, token: str, now: datetime) -> str:
+        """Return the order's first checkout token.
+
+        Raises:
+            InvalidError: the token is forged or has expired.
+        """
+        order_id, expires_at = self._verify(RETURN, token) or ("", 0)
+        if expires_at <= now.timestamp():
+            raise InvalidError("returnToken: is invalid or has expired", field="returnToken")
+        return self.checkout_token(order_id, 0)
+
+    def _sign(self, kind: str, order_id: str, number: int) -> str:
+        signed = self._signer.encode(f"{kind}:{order_id}".encode(), str(number).encode())
+        return f"{order_id}.{signed}"
+
+    def _verify(self, kind: str, token: str) -> tuple[str, int] | None:
         order_id, _, signed = token.partition(".")
         with suppress(InvalidError):
-            return order_id, int(self._signer.decode(_order_scope(order_id), signed))
+            return order_id, int(self._signer.decode(f"{kind}:{order_id}".encode(), signed))
         return None
-
-
-def _order_scope(order_id: str) -> bytes:
-    return f"guest-order:{order_id}".encode()

@@ -3,11 +3,13 @@
 from typing import TypedDict
 
 from services.kit.http.api_docs.openapi import Parameters
+from services.ticketing.guest_checkout.application.addresses import GuestAddresses
 from services.ticketing.guest_checkout.application.authenticator import GuestAuthenticator
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
 from services.ticketing.guest_checkout.application.links import GuestLinkUseCases
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
+from services.ticketing.guest_checkout.http.addresses import GuestAddressController
 from services.ticketing.guest_checkout.http.routes import (
     GuestCheckoutController,
     GuestDataController,
@@ -15,7 +17,13 @@ from services.ticketing.guest_checkout.http.routes import (
     guest_code_email,
 )
 
-ROUTES = (GuestCheckoutController, GuestDataController, guest_buyer_contact, guest_code_email)
+ROUTES = (
+    GuestCheckoutController,
+    GuestAddressController,
+    GuestDataController,
+    guest_buyer_contact,
+    guest_code_email,
+)
 PARAMETERS: Parameters = {}
 
 
@@ -23,6 +31,7 @@ class Dependencies(TypedDict):
     """The objects that this package provides to route handlers, by argument name."""
 
     guest_authenticator: GuestAuthenticator
+    guest_addresses: GuestAddresses
     guest_confirmations: GuestConfirmations
     guest_buyers: GuestBuyerUseCases
     guest_links: GuestLinkUseCases

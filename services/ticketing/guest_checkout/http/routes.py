@@ -3,7 +3,6 @@
 from litestar import Controller, delete, get, post
 from litestar.di import NamedDependency, Provide
 from litestar.params import FromPath, FromQuery, JSONBody
-from msgspec.structs import asdict
 
 from services.contracts import guest_buyers as contract
 from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
@@ -13,7 +12,6 @@ from services.kit.http.app import (
     OPEN_TO_GUESTS,
     AnyRequest,
     Caller,
-    IdempotencyKey,
     reject_unknown_parameters,
 )
 from services.kit.http.client_address import ClientAddress, provide_client_address
@@ -22,13 +20,6 @@ from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.personal_data import check_service
 from services.kit.identity.verifier import bearer_token
 from services.kit.runtime.clock import instant_text
-from services.ticketing.checkout.http.purchases import (
-    CHECKOUT_ERRORS,
-    Prefer,
-    Sessions,
-    checkout_response,
-)
-from services.ticketing.checkout.http.schemas import GuestPurchaseInput
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.orders import GuestBuyer, Order, OrderDetails
@@ -58,7 +49,7 @@ def _token(request: AnyRequest) -> str:
 
 
 class GuestCheckoutController(Controller):
-    """Routes that confirm an email address and place orders for it."""
+    """Routes that confirm an email address and find its orders."""
 
     path = "/guest-checkout"
     tags = ("guest checkout",)
@@ -121,30 +112,20 @@ class GuestCheckoutController(Controller):
         return views.GuestTokenView(guest_token=token, expires_at=instant_text(address.expires_at))
 
     @post(
-        "/sessions",
-        responses=documented(400, 404, 422, 503, codes={**CHECKOUT_ERRORS, **TOKEN_ERRORS}),
-        summary="Create a Checkout Session as a guest buyer",
-        operation_id="createGuestCheckoutSession",
+        "/returns",
+        status_code=200,
+        responses=documented(400),
+        summary="Exchange a return token for an order token",
+        operation_id="exchangeReturnToken",
     )
-    async def place(
-        self,
-        data: JSONBody[GuestPurchaseInput],
-        address: Address,
-        client_address: ClientAddress,
-        guest_buyers: GuestBuyers,
-        payment_sessions: Sessions,
-        key: IdempotencyKey = None,
-        prefer: Prefer = None,
-    ) -> views.GuestCheckoutView:
-        """Hold tickets like `createCheckoutSession`. Needs a guest token.
+    async def exchange_return_token(
+        self, data: JSONBody[views.ReturnTokenInput], guest_buyers: GuestBuyers
+    ) -> views.OrderTokenView:
+        """Return the `orderToken` of the checkout, for 90 minutes after the order was placed.
 
-        Store `orderToken` before redirecting the buyer. Do not put it in `successUrl`, which the
-        payment provider receives.
+        The payment page can send the buyer back to another browser, which has not stored it.
         """
-        purchase = data.purchase_for(guest_buyers.buyer_id(address))
-        order = await guest_buyers.place(address, purchase, key, client_address)
-        checkout = asdict(await checkout_response(order, payment_sessions, prefer))
-        return views.GuestCheckoutView(**checkout, order_token=guest_buyers.token(order))
+        return views.OrderTokenView(guest_buyers.exchange_return_token(data.return_token))
 
     @get(
         "/orders",

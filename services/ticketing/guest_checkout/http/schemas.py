@@ -6,7 +6,6 @@ from typing import Annotated, Any
 from msgspec import Meta
 
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
-from services.ticketing.checkout.http.schemas import CheckoutView
 from services.ticketing.core.domain.orders import OrderStatus
 from services.ticketing.core.http.money_schemas import EXAMPLE_ID
 from services.ticketing.core.http.schemas import OrderNumber, OrderView
@@ -61,10 +60,31 @@ class GuestTokenView(View, frozen=True, kw_only=True):
     expires_at: Annotated[Timestamp, about("Time at which the token expires.")]
 
 
-class GuestCheckoutView(CheckoutView, frozen=True, kw_only=True):
-    """A guest buyer's Checkout Session."""
+class ReturnTokenInput(Input, frozen=True, forbid_unknown_fields=True):
+    """The token with which the payment page has sent the buyer back."""
+
+    return_token: Annotated[
+        str, Meta(max_length=255), about("The value of `{RETURN_TOKEN}` in `successUrl`.", "x")
+    ]
+
+
+class OrderTokenView(View, frozen=True):
+    """The token of one order."""
 
     order_token: OrderToken
+
+
+class GuestAddressInput(Input, frozen=True, forbid_unknown_fields=True):
+    """The correct address for an order."""
+
+    email: Annotated[str, about("Email address of the buyer.", EXAMPLE_EMAIL)]
+
+
+class GuestAddressView(View, frozen=True, kw_only=True):
+    """The state of the address of a guest buyer's order."""
+
+    is_confirmed: Annotated[bool, about("Whether a code or the emailed link has confirmed it.")]
+    is_correctable: Annotated[bool, about("Whether this token can replace the address.")]
 
 
 class GuestOrderLinkView(View, frozen=True, kw_only=True):

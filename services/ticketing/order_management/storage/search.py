@@ -58,7 +58,8 @@ class MongoOrganizerOrders:
         needs_whole_name: bool = False,
     ) -> OrderResults:
         """Return a page of the matching orders of these events, newest first."""
-        conditions = [{"eventId": {"$in": list(event_ids)}}, STATES[criteria.state]]
+        of_events = {"eventId": {"$in": list(event_ids)}, **orders.WITHOUT_CARTS}
+        conditions = [of_events, STATES[criteria.state]]
         if after:
             conditions.append(_older_than(after))
         if number := order_numbers.parse(criteria.query):

@@ -73,6 +73,7 @@ class MongoSales:
             "status": order_filter.status,
         }
         query: Document = {name: value for name, value in fields.items() if value is not None}
+        query |= orders.WITHOUT_CARTS
         if ticket_id := ticket_id_in(order_filter.query):
             query["tickets.id"] = ticket_id
         if order_filter.query.strip() and not ticket_id:

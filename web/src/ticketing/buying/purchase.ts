@@ -222,7 +222,7 @@ async function createCheckoutSession(
   const hold = {
     ...attempt,
     orderId,
-    orderToken,
+    orderToken: orderToken ?? undefined,
     url: redirectUrl,
     until: expiresAt * 1_000,
     prices: prices ?? undefined,
@@ -240,7 +240,7 @@ function sendCheckout(
   eventId: string,
   { items, key, promotion = {} }: Attempt,
   shownTerms?: ShownTerms,
-): Promise<components["schemas"]["CheckoutView"] & { orderToken?: string }> {
+): Promise<components["schemas"]["CheckoutView"]> {
   // In a rush, the response leads to the queue's page, which shows the buyer's progress.
   const params = { header: { "Idempotency-Key": key, Prefer: "respond-async" } };
   // The URLs omit the language, so that a retry after switching language sends an identical body.
@@ -259,7 +259,7 @@ function sendCheckout(
   const successUrl = `${location.origin}/guest/orders/{ORDER_ID}`;
   const headers = bearer(loadGuestBuyer().address.token ?? "");
   return body(
-    guestApi.POST("/guest-checkout/sessions", { params, headers, body: { ...input, successUrl } }),
+    guestApi.POST("/checkout-sessions", { params, headers, body: { ...input, successUrl } }),
   );
 }
 

@@ -1,0 +1,32 @@
+"""What the checkout needs from `guest_checkout`, which is a higher package."""
+
+from datetime import datetime
+from typing import Protocol
+
+
+class BuyerSecrets(Protocol):
+    """Derives pseudonymous IDs and tokens."""
+
+    def digest(self, purpose: str, value: str) -> str:
+        """Return a keyed hash."""
+        ...
+
+    def mailbox_id(self, email: str) -> str:
+        """Return the ID that the limits of a confirmed address count by."""
+        ...
+
+    def network_id(self, client_address: str) -> str:
+        """Return the ID that the limits of carts and unconfirmed addresses count by."""
+        ...
+
+    def checkout_token(self, order_id: str, generation: int) -> str:
+        """Return the order token for the browser that places an order."""
+        ...
+
+    def checkout(self, token: str) -> tuple[str, int] | None:
+        """Return the order ID and the generation in a checkout token, or None."""
+        ...
+
+    def return_token(self, order_id: str, now: datetime) -> str:
+        """Return the short-lived token for an order's success URL."""
+        ...
