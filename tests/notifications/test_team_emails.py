@@ -20,6 +20,8 @@ async def test_invitation_is_emailed_once_to_the_invited_address() -> None:
     ((address, text, _),) = await mailroom.flush()
     assert address == "invitee of i"
     assert "http://app/en/invitations/accept#secret" in text
+    # A reply can quote the link, which would let the inviter claim the address (ADR 105).
+    assert mailroom.last_content.reply_to == ""
 
 
 @pytest.mark.parametrize("language", LANGUAGES)

@@ -157,7 +157,7 @@ async def test_token_is_stored_nowhere(backend: Backend, club: Person) -> None:
     assert invitation
     assert message
     assert email
-    assert token not in repr([invitation, message, email])
+    assert token not in repr([invitation, message, email, await team(backend, club)])
     assert "secret@" not in repr([message, email])
     # Null is the highest priority.
     assert email["isBulk"] is None
