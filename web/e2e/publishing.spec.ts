@@ -21,7 +21,8 @@ async function readCode(png: Buffer): Promise<string> {
   const { size, pixels } = await page.evaluate(
     async (bytes) => {
       const size = 300;
-      const context = new OffscreenCanvas(size, size).getContext("2d")!;
+      const context = new OffscreenCanvas(size, size).getContext("2d");
+      if (!context) throw new Error("no canvas");
       context.drawImage(
         await createImageBitmap(new Blob([new Uint8Array(bytes)])),
         0,

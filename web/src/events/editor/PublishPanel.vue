@@ -1,5 +1,6 @@
 <script setup lang="ts">
 /** The publishing checklist and the button that publishes an event or saves its changes. */
+import { useQueryCache } from "@pinia/colada";
 import { computed, watch } from "vue";
 import {
   changeImpact,
@@ -14,6 +15,7 @@ import { serverNow } from "@/kit/clock";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { useSoldCount } from "@/ticketing/queries";
+import { sellerKey } from "@/workspace/payouts/queries";
 import type { SellerRequirement } from "@/workspace/payouts/requirements";
 
 const { id, form, saved, hasPoster, isDraft, isChanged, isBusy, sellerRequirements } = defineProps<{
@@ -29,6 +31,7 @@ const { id, form, saved, hasPoster, isDraft, isChanged, isBusy, sellerRequiremen
 }>();
 const emit = defineEmits<{ publish: [] }>();
 
+const cache = useQueryCache();
 const unmet = computed(() => [
   ...unmetRequirements(
     form,
@@ -55,6 +58,8 @@ watch(
 );
 
 function focusField(name: Requirement | SellerRequirement): void {
+  // The provider may have finished its review while the editor was open.
+  if (name === "payouts") cache.invalidateQueries({ key: sellerKey() }).catch(() => undefined);
   const section = document.getElementById(`event-${name}`);
   const field = ["[aria-invalid], input:invalid", "input", "a, button"]
     .map((selector) => section?.querySelector<HTMLElement>(selector))

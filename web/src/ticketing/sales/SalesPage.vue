@@ -17,23 +17,21 @@ import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 const id = String(useRoute().params.id);
 const eventQuery = useEvent(() => id);
 const isCreator = computed(() => eventQuery.data.value?.creatorId === organizerId.value);
-// The public page does not act for a team, so it cannot show a draft to a member.
-const publicPage = computed(() => {
-  const event = eventQuery.data.value;
-  return event && (!acting.value || event.status !== "DRAFT") ? eventRoute(event) : undefined;
-});
 const { data: terms } = useSaleTerms(() => id);
 </script>
 
 <template>
   <WorkspaceLayout :title="eventQuery.data.value?.title || t('ticketing.sales')">
-    <template v-if="publicPage" #actions>
-      <RouterLink :to="publicPage" class="button">{{ t("workspace.viewEvent") }}</RouterLink>
-    </template>
     <QueryResult v-slot="{ data: event }" :query="eventQuery">
       <div v-if="isCreator || event.collaboratorIds.includes(organizerId)" class="stack">
-        <p v-if="event.date" class="date quiet">
-          {{ formatDay(event, "long") }} · {{ formatTimeRange(event) }}
+        <p class="date row quiet">
+          <span v-if="event.date"
+            >{{ formatDay(event, "long") }} · {{ formatTimeRange(event) }}</span
+          >
+          <!-- The public page does not act for a team, so it cannot show a draft to a member. -->
+          <RouterLink v-if="!acting || event.status !== 'DRAFT'" :to="eventRoute(event)">
+            {{ t("workspace.viewEvent") }}
+          </RouterLink>
         </p>
         <EventTasks :event="event" />
       </div>

@@ -61,17 +61,19 @@ const returnPath = computed(() => {
     <h2>{{ t("workspace.tab.drafts") }}</h2>
     <EventList :events="drafts" />
   </section>
-  <SellerSetup
-    v-if="settings && needsPayouts"
-    id="payouts"
-    :payout-mode="settings.payoutMode"
-    :return-path="returnPath"
-  />
+  <section v-if="settings && needsPayouts" id="payouts" class="stack">
+    <h2>{{ t("dashboard.payoutStep") }}</h2>
+    <SellerSetup :payout-mode="settings.payoutMode" :return-path="returnPath" />
+  </section>
 </template>
 
 <style scoped>
 #payouts {
   max-inline-size: 42rem;
+}
+
+#payouts :deep(fieldset h2) {
+  font-size: var(--step-1);
 }
 
 .first-steps {

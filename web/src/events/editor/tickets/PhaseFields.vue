@@ -110,4 +110,9 @@ legend {
   color: var(--bad);
   font-weight: 650;
 }
+
+/* A new phase is incomplete at first, so the message is only a hint while the user fills it in. */
+fieldset:has(.phase:focus-within) .error {
+  color: var(--quiet);
+}
 </style>
