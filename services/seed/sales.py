@@ -2,6 +2,7 @@
 
 import asyncio
 import time
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from itertools import cycle, product
@@ -120,7 +121,7 @@ class Sale:
             {"until": (self.start - timedelta(days=days)).isoformat(), "price": price}
             for days, price in ticket_type.phases.items()
         ]
-        phases = zip([*quantity_phases, *date_phases], PHASE_NAMES, strict=False)
+        phases: list[Mapping[str, object]] = [*quantity_phases, *date_phases]
         body = {
             "type": ticket_type.name,
             "description": ticket_type.description,
@@ -130,7 +131,9 @@ class Sale:
             "vatRate": self._seller.vat_rate,
             "passesFee": self._seller.passes_fee,
             "isHidden": ticket_type.is_hidden,
-            "phases": [{**phase, "name": name} for phase, name in phases],
+            "phases": [
+                {**phase, "name": name} for phase, name in zip(phases, PHASE_NAMES, strict=False)
+            ],
         }
         path = f"{self._path}/ticket-types"
         headers = self._organizer.headers
