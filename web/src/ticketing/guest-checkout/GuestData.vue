@@ -10,7 +10,7 @@ import { bearer, guestApi, isRevoked, type OrderAccess } from "@/ticketing/guest
 
 const PATH = "/guest-checkout/personal-data";
 
-const { access, orderNumber } = defineProps<{ access: OrderAccess; orderNumber: string }>();
+const { access } = defineProps<{ access: OrderAccess }>();
 const emit = defineEmits<{ erased: [] }>();
 
 const isOpen = ref(false);

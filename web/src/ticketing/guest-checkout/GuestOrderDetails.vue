@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The state, tickets and documents of a guest buyer's order. */
 import { computed, ref, watch } from "vue";
-import { body } from "@/api/request";
 import { useEvent } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
@@ -11,12 +10,7 @@ import { announce } from "@/kit/toasts";
 import { finishGuestPurchase } from "@/ticketing/buying/purchase";
 import { downloadOrderPdf } from "@/ticketing/tickets/downloads";
 import AccountInvitation from "@/ticketing/guest-checkout/AccountInvitation.vue";
-import {
-  bearer,
-  guestApi,
-  type GuestOrder,
-  type OrderAccess,
-} from "@/ticketing/guest-checkout/api";
+import type { GuestOrder, OrderAccess } from "@/ticketing/guest-checkout/api";
 import GuestData from "@/ticketing/guest-checkout/GuestData.vue";
 import { useConfirmationState } from "@/ticketing/orders/confirmation";
 import { usePollForDocuments } from "@/ticketing/orders/documents";
@@ -152,7 +146,7 @@ const { mutate: retryRefund } = useRetryRefund();
     </OrderSummary>
     <OrderDocuments :order="order" :guest-access="access" />
     <AccountInvitation v-if="order.status.value === 'COMPLETED'" :email="guestOrder.email" />
-    <GuestData :access="access" :order-number="order.orderNumber" @erased="emit('erased')" />
+    <GuestData :access="access" @erased="emit('erased')" />
   </PurchaseLayout>
 </template>
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** An event's attendee list, with search by name or order number, and CSV export. */
 import { computed, ref, useTemplateRef } from "vue";
-import { body, ticketing } from "@/api/client";
+import { ticketing } from "@/api/client";
 import { useDebounced } from "@/api/debounce";
 import { uniqueItems } from "@/api/pagination";
 import FormField from "@/kit/components/FormField.vue";
