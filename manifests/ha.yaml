@@ -271,6 +271,12 @@ spec:
       routingKey: user.deleted
     - exchange: eventonight
       queue: chat_queue
+      routingKey: payments.guest-message.sent
+    - exchange: eventonight
+      queue: chat_queue
+      routingKey: payments.guest-message.erased
+    - exchange: eventonight
+      queue: chat_queue
       routingKey: interactions.block.created
     - exchange: eventonight
       queue: chat_queue

@@ -122,6 +122,7 @@ def build(settings: Settings) -> Service:
         contacts=stores.contacts,
         restrictions=stores.restrictions,
         erasure=context.erasure(use_cases.user_data),
+        messages=use_cases.messages,
     )
     return context.service(
         API,

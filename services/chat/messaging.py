@@ -4,6 +4,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from services.chat.application.messages import MessageUseCases
 from services.chat.application.ports import Contacts
 from services.chat.domain import Contact, User
 from services.contracts import texts
@@ -15,6 +16,8 @@ from services.contracts.messages import (
     Follow,
     FollowCreated,
     FollowDeleted,
+    GuestMessageSent,
+    GuestMessagesErased,
     OrderClaimed,
     OrderConfirmed,
     OrderRefunded,
@@ -39,6 +42,7 @@ class UseCases(NamedTuple):
     contacts: Contacts
     erasure: Erasure
     restrictions: Restrictions
+    messages: MessageUseCases
 
 
 subscriptions = Subscriptions[UseCases]("chat_queue", owner="chat")
@@ -59,6 +63,16 @@ async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Del
 @subscriptions.on(UserDeleted)
 async def _user_deleted(use_cases: UseCases, message: UserDeleted, _: Delivery) -> None:
     await use_cases.erasure.user_deleted(message.id)
+
+
+@subscriptions.on(GuestMessageSent)
+async def _guest_message_sent(use_cases: UseCases, message: GuestMessageSent, _: Delivery) -> None:
+    await use_cases.messages.receive_from_guest(message)
+
+
+@subscriptions.on(GuestMessagesErased)
+async def _guest_erased(use_cases: UseCases, message: GuestMessagesErased, _: Delivery) -> None:
+    await use_cases.erasure.user_deleted(message.user_id)
 
 
 @subscriptions.on(BlockCreated, BlockDeleted, idempotent=True)

@@ -17,12 +17,14 @@ class GuestBuyerContact(msgspec.Struct, frozen=True, kw_only=True, rename="camel
     Args:
         token: the secret in the order's link.
         account_id: the account that has claimed the order. The other fields are then empty.
+        event_id: the event of a link that opens no order.
     """
 
     email: str = ""
     language: str = ""
     token: str = ""
     account_id: str | None = None
+    event_id: str = ""
 
 
 class CodeEmail(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -49,5 +51,5 @@ def order_id_of(recipient: str) -> str:
 
 
 def is_order(link_id: str) -> bool:
-    """Return whether a link opens an order, and not a received ticket or a waiting list entry."""
-    return not link_id.startswith(("transfer_", "holder_", "entry_"))
+    """Return whether a link opens an order, and not a ticket, an entry or a conversation."""
+    return not link_id.startswith(("transfer_", "holder_", "entry_", "contact_"))

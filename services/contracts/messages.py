@@ -541,6 +541,28 @@ class GuestCodeRequested(Message, frozen=True, kw_only=True, rename="camel"):
     confirmation_id: str
 
 
+class GuestMessageSent(Message, frozen=True, kw_only=True, rename="camel"):
+    """The guest buyer ``userId`` wrote to ``creatorId``, the organizer of an event."""
+
+    routing_key: ClassVar[str] = "payments.guest-message.sent"
+    subject_fields: ClassVar[tuple[str, ...]] = ("user_id",)
+
+    user_id: str
+    name: str
+    creator_id: str
+    event_id: str
+    text: str
+
+
+class GuestMessagesErased(Message, frozen=True, kw_only=True, rename="camel"):
+    """The guest buyer ``userId``, who has written to an organizer, was erased."""
+
+    routing_key: ClassVar[str] = "payments.guest-message.erased"
+    deleted_field: ClassVar[str] = "user_id"
+
+    user_id: str
+
+
 class ComplimentaryOrderUpdated(EventRef, frozen=True, kw_only=True, rename="camel"):
     """The complimentary tickets of a recipient without an account changed.
 
@@ -1047,6 +1069,8 @@ MESSAGES: tuple[type[Message], ...] = (
     GuestOrderTicketReissued,
     OrderClaimed,
     GuestCodeRequested,
+    GuestMessageSent,
+    GuestMessagesErased,
     ComplimentaryOrderUpdated,
     PayoutUpdated,
     OrganizerMessageCreated,

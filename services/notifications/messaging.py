@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.messages import (
     DELETED_USER_ID,
     AttendanceCreated,
@@ -432,11 +433,14 @@ async def _messages_created(use_cases: UseCases, batch: Batch[MessageCreated]) -
     for message, delivery in batch:
         user_ids = message.receiver_id, message.sender_id
         # The version is the conversation's revision, which is 1 for its first message.
-        if delivery.version <= 1:
+        if delivery.version <= 1 and not any(map(is_guest_buyer, user_ids)):
             new_partners.append(user_ids)
         about = message.sender_id, message.message_id
         metadata = _new_message_metadata(message)
         notifications += use_cases.notifier.create("message", user_ids, metadata, *about)
+        if is_guest_buyer(message.receiver_id) and message.message:
+            reply = use_cases.notifier.create("message", [message.receiver_id], metadata, *about)
+            await use_cases.notifier.email_queue.add(reply)
     if new_partners:
         await use_cases.notifications.add_partners(new_partners)
     await use_cases.notifier.notify_many(notifications)

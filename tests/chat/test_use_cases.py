@@ -110,7 +110,7 @@ class Context:
             transaction=self.database.transaction,
         )
         dependencies = messaging.UseCases(
-            users, blocks, stores.contacts, erasure, stores.restrictions
+            users, blocks, stores.contacts, erasure, stores.restrictions, self.messages
         )
         self._handlers = messaging.subscriptions.handlers(dependencies)
 

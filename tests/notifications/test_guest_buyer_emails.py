@@ -133,3 +133,30 @@ async def test_announcement_follows_tickets(database: Mongo) -> None:
     await queue.add([notification("order-confirmed", "anna", {}, (), utc_now())])
     claimed = [await queue.claim(utc_now()) for _ in range(2)]
     assert [email and email.type for email in claimed] == ["order-confirmed", "organizer-message"]
+
+
+async def test_invitation_and_chat_reply_are_emailed_with_their_own_links() -> None:
+    mailroom = Mailroom()
+    await mailroom.schedule(10)
+    await mailroom.consume(
+        messages.TicketTransferOffered(
+            transfer_id="transfer_1", ticket_id="t", user_id="guest_transfer_1", event_id="e"
+        )
+    )
+    ((_, text, tickets),) = await mailroom.flush()
+    assert ("http://app/en/transfers#secret" in text, tickets) == (True, None)
+    await mailroom.consume(
+        messages.MessageCreated(
+            receiver_id="guest_contact_1",
+            conversation_id="c",
+            sender_id="club",
+            sender_name="Club",
+            sender_avatar="",
+            message_id="m",
+            message="There is a lift.",
+            created_at="2030-01-01T00:00:00.000Z",
+        )
+    )
+    ((_, text, _),) = await mailroom.flush()
+    assert "There is a lift." in text
+    assert "http://app/en/tickets?event=" in text

@@ -75,6 +75,7 @@ LISTS_OF_PEOPLE = re.compile(
 NOT_FOR_ORGANIZERS = re.compile(
     r"events \w+ /(calendar|feed/muted)"
     r"|ticketing \w+ /(internal|webhooks|carts|checkout-sessions|guest-checkout)(/.*)?"
+    r"|ticketing POST /events/{event_id}/guest-messages"
     r"|ticketing \w+ /(transfers/.*|transfer-preview|transfer-acceptance)"
     r"|ticketing \w+ /(tickets|orders)/{\w+}/(return|resale|transfer)"
     r"|ticketing \w+ /ticket-types/{type_id}/waiting-list-(entry|offer)"

@@ -662,6 +662,17 @@ async def _guest_address_request(scene: Scene, route_case: RouteCase) -> Call:
     return Call(route_case.path, options, headers=bearer((await buyer.buy(type_id)).token))
 
 
+@request("ticketing POST /events/{event_id}/guest-messages")
+async def _send_guest_message(scene: Scene, route_case: RouteCase) -> Call:
+    """Build a request whose order token replaces the caller's token."""
+    event_id, type_id = await _type(scene)
+    headers = {}
+    if route_case.case != "without token":
+        headers = bearer((await Buyer(scene.client).buy(type_id)).token)
+    body = {"name": "Grace", "text": "Is there a cloakroom?"}
+    return Call(route_case.path.format(event_id=event_id), {"json": body}, headers=headers)
+
+
 @request("ticketing GET /guest-checkout/address")
 @request("ticketing POST /guest-checkout/address/approval")
 @request("ticketing GET /guest-checkout/personal-data")

@@ -1,16 +1,24 @@
 /** A visitor follows a promoter's link, buys without an account, and later registers. */
-import { expect, test, type Browser, type Page } from "@playwright/test";
+import {
+  expect,
+  test,
+  type Browser,
+  type BrowserContextOptions,
+  type Page,
+} from "@playwright/test";
 import { PASSWORD, signUp } from "./kit/accounts";
 import { api, session } from "./kit/api";
 import { violations } from "./kit/axe";
 import { mailedCode, mailedLink, verifyEmail } from "./kit/mail";
 import { onboard } from "./kit/payouts";
+import { scanScreenshot } from "./kit/qrCodes";
 
 test.describe.configure({ mode: "serial", timeout: 120_000 });
 
 const runId = `g${Date.now().toString(36)}`;
 const email = `guest-${runId}@example.com`;
 let organizer: Page;
+let buyersTab: Page;
 let eventId = "";
 let usedCode = "";
 let orderLink = "";
@@ -20,8 +28,9 @@ const heading = (page: Page, name: string) => page.getByRole("heading", { name, 
 const qrCodes = (page: Page) => page.getByRole("img", { name: /QR code/ });
 
 /** The viewport fits the whole page, because axe reports controls that the tab bar half covers. */
-async function newVisitor(browser: Browser): Promise<Page> {
-  return (await browser.newContext({ viewport: { width: 360, height: 2_800 } })).newPage();
+async function newVisitor(browser: Browser, options: BrowserContextOptions = {}): Promise<Page> {
+  const viewport = { width: 360, height: 2_800 };
+  return (await browser.newContext({ viewport, ...options })).newPage();
 }
 
 async function expectAccessible(page: Page): Promise<void> {
@@ -82,7 +91,9 @@ test.beforeAll(async ({ browser }) => {
 test("a promoter's link with a code survives a cancelled payment of a guest", async ({
   browser,
 }) => {
-  const page = await newVisitor(browser);
+  const viewport = { width: 390, height: 2_800 };
+  const page = await newVisitor(browser, { viewport, serviceWorkers: "allow" });
+  buyersTab = page;
   await page.goto(`/events/${eventId}?code=friends&ref=night-owl`);
   await expect(page.getByText("Code FRIENDS applied")).toBeVisible();
   await expect(page.getByText(/1 left at this price, then \D+20/)).toBeVisible();
@@ -121,6 +132,33 @@ test("a promoter's link with a code survives a cancelled payment of a guest", as
   expect(items[0]).toMatchObject({ orders: 1, sold: 2 });
   expect(JSON.stringify(await page.context().storageState())).not.toMatch(/night-owl|FRIENDS/);
   orderLink = await mailedLink(page, email, /\/guest\/orders\/.+#/);
+});
+
+test("the guest closes the tab, goes offline, and shows the ticket", async () => {
+  const context = buyersTab.context();
+  await buyersTab.evaluate(() => navigator.serviceWorker.ready);
+  await buyersTab.close();
+  await context.setOffline(true);
+  const page = await context.newPage();
+  await page.goto("/en");
+  await expect(page.getByText(/^You're offline\. Tickets last updated/)).toBeVisible();
+  await expect(page.getByRole("heading", { name: `Presale ${runId}` })).toBeVisible();
+  await expectAccessible(page);
+  await button(page, "Show ticket").first().click();
+  const devTools = await context.newCDPSession(page);
+  await devTools.send("Emulation.setAutoDarkModeOverride", { enabled: true });
+  expect(await scanScreenshot(qrCodes(page))).toMatch(/\/verify\//);
+  await page.keyboard.press("Escape");
+
+  await context.setOffline(false);
+  await button(page, "Contact organizer").click();
+  await page.getByLabel("Message").fill("Is there a cloakroom?");
+  await page.getByRole("dialog").getByRole("button", { name: "Send", exact: true }).click();
+  await expect(page.getByText("Message sent.").first()).toBeVisible();
+  await button(page, "Remove from this device").click();
+  await page.getByRole("dialog").getByRole("button", { name: "Remove from this device" }).click();
+  await expect(page.getByText("There are no tickets on this device.")).toBeVisible();
+  expect(JSON.stringify(await context.storageState())).not.toContain("guest-order:");
 });
 
 test("the emailed link opens the order on another device", async ({ browser }) => {

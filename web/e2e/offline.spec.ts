@@ -78,7 +78,7 @@ test("signing out removes personal data from storage and caches", async ({ page,
   expect(personal).toEqual([]);
   await context.setOffline(true);
   await page.goto("/en/tickets");
-  await expect(page.getByRole("heading", { name: "Sign in" })).toBeVisible();
+  await expect(page.getByText("There are no tickets on this device.")).toBeVisible();
 });
 
 test("a new app version is announced and loads on the next navigation", async ({ page }) => {

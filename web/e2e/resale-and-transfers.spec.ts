@@ -1,8 +1,9 @@
 /** An event sells out. One ticket is resold to the waiting list, and another one is transferred. */
 import { expect, test, type Page } from "@playwright/test";
-import { PASSWORD, signUp } from "./kit/accounts";
+import { signUp } from "./kit/accounts";
 import { api, session } from "./kit/api";
 import { violations } from "./kit/axe";
+import { mailedCode, mailedLink } from "./kit/mail";
 import { onboard } from "./kit/payouts";
 
 test.describe.configure({ mode: "serial" });
@@ -87,9 +88,21 @@ test.afterAll(async () => {
   for (const page of [organizer, seller, sender, fan]) await page?.context().close();
 });
 
-test("a member joins the waiting list of a sold-out event", async ({ page: visitor }) => {
+test("a guest and a member join the waiting list of a sold-out event", async ({
+  page: visitor,
+}) => {
   await visitor.goto(`/en/events/${eventId}`);
-  await expect(visitor.getByRole("link", { name: "Sign in to join" })).toBeVisible();
+  const email = `waiting-${runId}@example.com`;
+  await button(visitor, "Join waiting list").click();
+  await visitor.getByLabel("Email", { exact: true }).fill(email);
+  await button(visitor, "Send code").click();
+  await visitor.getByLabel("Confirmation code").fill(await mailedCode(visitor, email));
+  await button(visitor, "Join waiting list").click();
+  await expect(main(visitor)).toContainText("You're number 1 on the list");
+  await visitor.goto("/en/tickets");
+  await button(visitor, "Leave waiting list").click();
+  await visitor.getByRole("dialog").getByRole("button", { name: "Leave waiting list" }).click();
+  await expect(main(visitor)).toContainText("There are no tickets on this device.");
 
   await fan.goto(`/en/events/${eventId}`);
   await fan.getByLabel("Floor: number of tickets to wait for").selectOption("2 tickets");
@@ -154,14 +167,17 @@ test("the transfer button is hidden while the organizer has switched transfers o
   await setTransfers(true);
 });
 
-test("a friend registers and accepts a transferred ticket", async ({ page: friend }) => {
+test("a friend accepts an emailed ticket without an account", async ({ page: friend }) => {
   const oldCode = await openTickets(sender);
   await button(sender, "Transfer").click();
   await button(sender, "Create link").click();
   const withdrawnLink = await sender.getByLabel("Transfer link").inputValue();
   await button(sender, "Withdraw link").click();
-  await button(sender, "Create link").click();
-  const link = await sender.getByLabel("Transfer link").inputValue();
+  const email = `friend-${runId}@example.com`;
+  await sender.getByLabel("Recipient's email").fill(email);
+  await button(sender, "Send by email").click();
+  await expect(sender.getByLabel("Transfer link")).toBeVisible();
+  const link = await mailedLink(sender, email, /\/transfers#/);
   await expectAccessible(sender);
   await sender.keyboard.press("Escape");
   await expect(main(sender)).toContainText("Transfer not accepted yet.");
@@ -173,12 +189,6 @@ test("a friend registers and accepts a transferred ticket", async ({ page: frien
   await friend.goto(link);
   await expect(friend.getByRole("heading", { name: TITLE })).toBeVisible();
   await expectAccessible(friend);
-  await main(friend).getByRole("link", { name: "Create account" }).click();
-  await friend.getByLabel("Username").fill(`friend-${runId}`);
-  await friend.getByLabel("Email").fill(`friend-${runId}@example.com`);
-  await friend.getByLabel("Password", { exact: true }).fill(PASSWORD);
-  await button(friend, "Create account").click();
-  await main(friend).getByRole("link", { name: /^Skip/ }).click();
   await friend.getByLabel("Name on the ticket").fill("Nora Bellini");
   await expectAccessible(friend);
 

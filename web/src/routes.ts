@@ -1,5 +1,6 @@
 /** The route table. Paths are relative to the language prefix. */
 import type { RouteRecordRaw } from "vue-router";
+import { restoreSession } from "@/users/session";
 
 declare module "vue-router" {
   interface RouteMeta {
@@ -79,7 +80,7 @@ export const pages: RouteRecordRaw[] = [
     path: "tickets",
     name: "tickets",
     component: () => import("@/ticketing/tickets/TicketsPage.vue"),
-    meta: forAccount,
+    beforeEnter: () => restoreSession(),
   },
   {
     path: "transfers",

@@ -270,6 +270,12 @@ messaging:
     routingKey: user.deleted
   - exchange: eventonight
     queue: chat_queue
+    routingKey: payments.guest-message.sent
+  - exchange: eventonight
+    queue: chat_queue
+    routingKey: payments.guest-message.erased
+  - exchange: eventonight
+    queue: chat_queue
     routingKey: interactions.block.created
   - exchange: eventonight
     queue: chat_queue

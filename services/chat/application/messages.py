@@ -11,9 +11,11 @@ from services.chat.application.access import ConversationAccess
 from services.chat.application.message_changes import MessageChanges
 from services.chat.application.ports import Contacts, Conversations, Messages, RetainedMessages
 from services.chat.application.rate_limits import RateLimits
-from services.chat.domain import Message, Party, RetainedMessage
+from services.chat.domain import Message, Party, RetainedMessage, User
+from services.contracts import texts
 from services.contracts.errors import ForbiddenError, InvalidError, KeyReusedError, NotFoundError
-from services.contracts.messages import MessageCreated
+from services.contracts.guest_buyers import is_guest_buyer
+from services.contracts.messages import GuestMessageSent, MessageCreated
 from services.contracts.moderation import Snapshot
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
@@ -99,6 +101,19 @@ class MessageUseCases:
 
         return await self.transaction(work)
 
+    async def receive_from_guest(self, message: GuestMessageSent) -> None:
+        """Store a guest buyer's message in the caller's transaction. Ticketing limits the rate."""
+        (organizer,) = await self.access.load_parties(message.creator_id)
+        if organizer.user.role != domain.ORGANIZATION:
+            return
+        if await self.access.users.is_deleted(message.user_id):
+            return
+        user = User(role=domain.MEMBER, name=message.name, search_name=texts.folded(message.name))
+        await self.access.users.put(message.user_id, user, 1)
+        conversation = await self.conversations.open((organizer.id, message.user_id), self.clock())
+        draft = _draft(message.user_id, message.text, message.event_id, None)
+        await self._append(conversation.id, Party(message.user_id, user), draft)
+
     async def _check_may_write_first(self, user_id: str, recipient: Party) -> None:
         if user_id in self.restrictions.active.hidden_users:
             raise ForbiddenError("you cannot start a conversation while your profile is hidden")
@@ -153,7 +168,8 @@ class MessageUseCases:
             return stored
         now = self.clock()
         conversation = await self.conversations.record_message(conversation_id, sender.id, now)
-        self.rate_limits.check_unanswered(conversation)
+        if not is_guest_buyer(sender.id):
+            self.rate_limits.check_unanswered(conversation)
         message = Message(
             id=draft.id,
             conversation_id=conversation.id,

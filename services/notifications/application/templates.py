@@ -14,7 +14,7 @@ from babel.numbers import format_currency
 from msgspec.structs import replace
 
 from services.contracts import nights
-from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
+from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact, is_order
 from services.contracts.languages import date_locale
 from services.contracts.moderation import NoticeEmail
 from services.contracts.orders import EmailedTickets, GuestRecipient
@@ -243,22 +243,47 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
 
 
 def guest_buyer_email(
-    item: Item, order_id: str, contact: GuestBuyerContact, app_url: str
+    item: Item, link_id: str, contact: GuestBuyerContact, app_url: str
 ) -> EmailContent:
-    """Return a transactional email with the link to a guest buyer's order."""
+    """Return a transactional email with the link to a guest buyer's order, ticket or entry."""
     locale = supported_language(contact.language)
-    footer = []
-    if item.kind == "organizer-message":
-        # A guest buyer has no account with which to block the organizer.
-        footer.append(Paragraph(translate(locale, "organizer-message.guest-buyer-footer")))
+    path = f"tickets?event={contact.event_id}"
+    label, warning = "email.open", "guest-buyer.other-link-warning"
+    if is_order(link_id):
+        path = f"guest/orders/{link_id}"
+        label, warning = "email.view-order", "guest-buyer.link-warning"
+    elif (item.kind, item.metadata.get("outcome")) == ("transfer-accepted", "offered"):
+        path, label = "transfers", "guest-buyer.accept"
     # Browsers do not send a URL's fragment, so the token reaches no access log.
-    url = f"{app_url}{locale}/guest/orders/{order_id}#{contact.token}"
-    blocks = [
-        *_transactional_blocks(item, locale),
-        Button(translate(locale, "email.view-order"), url),
-    ]
-    footer.append(Paragraph(translate(locale, "guest-buyer.link-warning")))
+    url = f"{app_url}{locale}/{path}#{contact.token}"
+    footer = [Paragraph(translate(locale, warning))]
+    if item.kind in {"organizer-message", "message"}:
+        # A guest buyer has no account with which to block the organizer.
+        footer.insert(0, Paragraph(translate(locale, "organizer-message.guest-buyer-footer")))
+    if item.kind == "message":
+        return _reply_email(item.metadata, url, locale, footer)
+    blocks = [*_transactional_blocks(item, locale), Button(translate(locale, label), url)]
     return _render_item(item, locale, blocks, footer)
+
+
+def _reply_email(
+    metadata: Mapping[str, Any], url: str, language: str, footer: Sequence[Paragraph]
+) -> EmailContent:
+    """Return an organizer's chat message to a guest buyer, who has asked for it."""
+    name = _organizer_name(metadata["senderName"], language)
+    email = Email(
+        language=language,
+        heading=translate(language, "guest-buyer.reply-heading", name=name),
+        subject=translate(
+            language, "guest-buyer.reply-heading", name=shorten(name, MAX_SUBJECT_NAME)
+        ),
+        blocks=[
+            Quote([line for line in metadata["message"].splitlines() if line.strip()]),
+            Button(translate(language, "guest-buyer.reply"), url),
+        ],
+        footer=footer,
+    )
+    return render(email)
 
 
 def guest_code_email(request: CodeEmail) -> EmailContent:

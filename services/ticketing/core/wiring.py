@@ -205,7 +205,9 @@ def build_core(
     )
     feature = Feature(
         dependencies=Dependencies(
-            orders=OrderUseCases(orders=order_repository, events=event_repository, users=users),
+            orders=OrderUseCases(
+                orders=order_repository, events=event_repository, users=users, clock=clock
+            ),
             bulk_guard=bulk_guard,
             cursors=link_tokens,
             download_links=download_links.DownloadLinks(Cursors(download_key), clock),

@@ -7,12 +7,14 @@ from services.kit.storage.revocations import Revocations
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import GuestHoldings
+from services.ticketing.core.storage.counters import MongoHourlyCounters
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.guest_checkout.application.addresses import GuestAddresses
 from services.ticketing.guest_checkout.application.authenticator import GuestAuthenticator
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
 from services.ticketing.guest_checkout.application.links import GuestLinkUseCases
+from services.ticketing.guest_checkout.application.messages import GuestMessages
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
 from services.ticketing.guest_checkout.http import Dependencies
@@ -113,7 +115,19 @@ def build(
         orders=core.orders,
         order_writer=order_writer,
         erasures=Revocations(core.database, "guest link erasure"),
+        outbox=core.outbox,
         secrets=guest_key.secrets,
+        transaction=core.transaction,
+        clock=core.clock,
+    )
+    messages = GuestMessages(
+        links=core.guest_links,
+        events=core.events,
+        orders=core.orders,
+        counters=MongoHourlyCounters(core.database),
+        secrets=guest_key.secrets,
+        restrictions=core.restrictions,
+        outbox=core.outbox,
         transaction=core.transaction,
         clock=core.clock,
     )
@@ -131,6 +145,7 @@ def build(
                 guest_confirmations=confirmations,
                 guest_buyers=buyers,
                 guest_links=links,
+                guest_messages=messages,
                 guest_buyer_data=buyer_data,
             ),
             indexes=[INDEXES],

@@ -20,6 +20,7 @@ async def test_move_during_the_payment_lets_guest_withdraw_in_full(
     await backend.submit_payment((await link.order())["paymentUrl"], "pay")
     order = await link.wait_for("receipts")
     await backend.drain()
+    assert not any(item.get("isRefundExcluded") for item in order["tickets"] + await link.tickets())
 
     event = await link.own(f"events/{sale.event_id}")
     venue = move.get("location", {"name": "Teatro Brina"})["name"]
@@ -36,6 +37,8 @@ async def test_link_shows_tickets_and_refund_whatever_happens_to_the_organizer(
 ) -> None:
     sale = await LiveSale.open(backend, hours=8)
     link = await Buyer(backend).buy(sale.type_id, 2, pays=True)
+    tickets = (await link.order())["tickets"] + await link.tickets()
+    assert all(ticket["isRefundExcluded"] for ticket in tickets)
     await sale.call("POST", f"/tickets/{(await link.order())['ticketIds'][0]}/admission")
 
     for *target, measure in (

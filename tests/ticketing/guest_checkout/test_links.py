@@ -6,10 +6,14 @@ from typing import Any
 from unittest.mock import AsyncMock, Mock
 
 import httpx
+import pytest
 
 from client import eventually
+from services.contracts.errors import TooManyRequestsError
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import revocations
+from services.ticketing.guest_checkout.application.authenticator import guest_identity
+from services.ticketing.guest_checkout.application.messages import HOURLY_MESSAGES
 from ticketing.guest_checkout.buyer import Buyer, Link, bearer
 from ticketing.guest_checkout.shop import Shop
 
@@ -196,6 +200,7 @@ async def test_guest_resells_to_guest_on_the_waiting_list(shop: Shop) -> None:
     (ticket,) = await seller.tickets()
     assert (await seller.call("PUT", f"/tickets/{ticket['id']}/resale")).status_code == 204
     await offered_entry(link)
+    assert (await waiting.cart(type_id)).status_code == 409  # Only the address's owner gets it.
     assert await shop.count("notifications", "email_queue", userId=f"guest_{link.order_id}") == 1
     await replace(waiting, token=link.token).buy(type_id, pays=True)
     assert (await seller.wait_for("refunded"))["refunded"]["amount"] == 15
@@ -219,3 +224,46 @@ async def test_entry_is_left_with_its_link_or_claimed_with_its_offer(shop: Shop)
         return (await shop.backend.checkout(owner, type_id)).is_success
 
     await eventually(has_bought, every=0.05)
+
+
+async def test_guest_writes_to_the_organizers_chat_and_gets_the_reply_by_email(shop: Shop) -> None:
+    backend = shop.backend
+    buyer = Buyer(backend)
+    order = await buyer.buy(shop.free)
+    path = f"/events/{shop.event_id}/guest-messages"
+    body = {"name": "Grace", "text": "Is there a lift?"}
+    unconfirmed = await Buyer(backend).buy_unconfirmed(shop.paid, pays=False)
+    denied = await backend.ticketing("POST", path, json=body, headers=bearer(unconfirmed.token))
+    assert denied.json()["code"] == "email-not-verified"
+    tokens = set()
+    for token in (buyer.token, order.token):
+        response = await backend.ticketing("POST", path, json=body, headers=bearer(token))
+        tokens.add(response.json()["linkToken"])
+    (link,) = [link_of(shop, token) for token in tokens]
+    guest_id = f"guest_{link.order_id}"
+    assert await shop.count("chat", "messages", senderId=guest_id) == 2
+    message = await backend.databases["chat"]["messages"].find_one({"senderId": guest_id})
+    assert message is not None
+    path = f"/users/{shop.club.id}/conversations/{message['conversationId']}/messages"
+    reply = await backend.chat("POST", path, json={"content": "Yes"}, headers=shop.club.auth)
+    assert reply.is_success, reply.text
+    assert await shop.count("notifications", "email_queue", userId=guest_id) == 1
+
+    assert "lift" in (await link.call("GET", "/personal-data")).text
+    await link.call("DELETE", "/personal-data")
+    assert await shop.count("chat", "messages", senderId=guest_id) == 0
+
+
+async def test_guest_messages_are_limited_per_mailbox(shop: Shop) -> None:
+    messages = shop.backend.dependency("ticketing", "guest_messages")
+    messages = replace(messages, clock=Mock(return_value=utc_now()))
+    email = Buyer(shop.backend).email
+
+    async def send(number: int) -> None:
+        caller = guest_identity("guest_address", email.replace("@", f"+{number}@"))
+        await messages.send(caller, shop.event_id, name="Grace", text="Hello", language="en")
+
+    for number in range(HOURLY_MESSAGES):
+        await send(number)
+    with pytest.raises(TooManyRequestsError):
+        await send(HOURLY_MESSAGES)

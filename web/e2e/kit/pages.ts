@@ -19,6 +19,7 @@ export const PAGES: Record<Role, string[]> = {
   visitor: [
     ...PUBLIC_PAGES,
     "EVENT/tickets",
+    "tickets",
     "about",
     "privacy",
     "terms",

@@ -11,6 +11,7 @@ import { t } from "@/kit/language";
 import UserAvatar from "@/users/UserAvatar.vue";
 
 const { partner, conversationId } = defineProps<{ partner: Party; conversationId: string }>();
+const isGuest = partner.id.startsWith("guest_");
 const showsDeleted = ref(false);
 const { data: isOnline } = useOnline(partner.id);
 const heading = useTemplateRef("heading");
@@ -31,12 +32,14 @@ onMounted(() => hasKeyboard || heading.value?.focus({ preventScroll: true }));
     <UserAvatar :url="partner.avatar" :size="40" />
     <div>
       <h2 ref="heading" class="excerpt" tabindex="-1">
-        <RouterLink v-if="partner.name" :to="{ name: 'user', params: { id: partner.id } }">
+        <template v-if="partner.name && isGuest">{{ partner.name }}</template>
+        <RouterLink v-else-if="partner.name" :to="{ name: 'user', params: { id: partner.id } }">
           {{ partner.name }}
         </RouterLink>
         <template v-else>{{ t("chat.deletedAccount") }}</template>
       </h2>
-      <p v-if="partner.name" class="small quiet">
+      <p v-if="partner.name && isGuest" class="small quiet">{{ t("chat.guest") }}</p>
+      <p v-else-if="partner.name" class="small quiet">
         <template v-if="partner.username"
           ><bdi>{{ `@${partner.username}` }}</bdi> ·
         </template>

@@ -6,6 +6,7 @@ import { deviceStorage } from "@/kit/storage";
 import { showToast } from "@/kit/toasts";
 import { affectsTickets, usePushes, useSignals, type Push } from "@/notifications/realtime";
 import { pathWithoutLanguage } from "@/router";
+import { deviceOrders } from "@/ticketing/guest-checkout/deviceOrders";
 import { isOrganization, userId } from "@/users/session";
 
 const WORKER_URL = "/sw.js";
@@ -20,11 +21,31 @@ export function useOfflineSupport(): void {
     },
     { immediate: true },
   );
+  useDeviceOrders();
   usePushes((push) => affectsTickets(push) && refreshOfflineTickets(push).catch(() => undefined));
   useSignals(({ event }) => event === "resync" && prepareForOffline().catch(() => undefined));
   const workers = serviceWorkers();
   if (workers) useAppUpdates(workers);
   if (deviceStorage.getItem(DOOR_DEVICE_KEY)) wipeExpiredDoorData().catch(() => undefined);
+}
+
+/** Caches the app for a guest buyer, and opens the tickets if the app starts without a network. */
+function useDeviceOrders(): void {
+  const router = useRouter();
+  const hasCodes = () =>
+    deviceOrders.value.some(({ copy }) => copy?.tickets.some(({ code }) => code));
+  watch(hasCodes, (isNeeded) => isNeeded && registerWorker(), { immediate: true });
+  void router.isReady().then(async () => {
+    const { name } = router.currentRoute.value;
+    if (!deviceOrders.value.length || name === "tickets") return;
+    if (name === "home" && !navigator.onLine && hasCodes())
+      return router.replace({ name: "tickets" });
+    requestIdle(() => void refreshDeviceOrders().catch(() => undefined));
+  });
+}
+
+async function refreshDeviceOrders(): Promise<void> {
+  await (await import("@/ticketing/guest-checkout/deviceTickets")).refreshDeviceOrders();
 }
 
 /** Makes every page delete expired guest names, because staff may never reopen the scanner. */

@@ -1,12 +1,14 @@
 """Reads an order for its buyer or its organizer."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.contracts.errors import ForbiddenError, NotFoundError
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Replica
 from services.ticketing.core.application.ports import Events, Orders
-from services.ticketing.core.domain import holders
+from services.ticketing.core.domain import holders, withdrawals
 from services.ticketing.core.domain.events import Event, User
 from services.ticketing.core.domain.orders import Order, OrderDetails
 
@@ -39,6 +41,16 @@ class OrderUseCases:
     orders: Orders
     events: Events
     users: Replica[User]
+    clock: Clock = utc_now
+
+    async def without_refund(self, orders: Sequence[Order]) -> set[str]:
+        """Return the IDs of the orders whose paid tickets cannot be returned now."""
+        events = await self.events.get_many(list({order.event_id for order in orders}))
+        return {
+            order.id
+            for order in orders
+            if withdrawals.excludes_refund(order, events.get(order.event_id, Event()), self.clock())
+        }
 
     async def get(self, caller: Identity, order_id: str) -> OrderDetails:
         """Return an order.

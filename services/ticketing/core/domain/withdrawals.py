@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from services.contracts import moves
 from services.contracts.messages import DELETED_USER_ID
+from services.ticketing.core.domain import refund_policies
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.orders import Order
 
@@ -64,6 +65,16 @@ def deadline(order: Order, event: Event) -> datetime | None:
         if is_in_period and change.dispute.state != "open" and change.at > changed_at:
             end = max(end, _restarted(change.at, start))
     return end
+
+
+def excludes_refund(order: Order, event: Event, now: datetime) -> bool:
+    """Return whether neither the refund policy nor a move lets the holders return paid tickets."""
+    start = start_time(event)
+    if start is None or not order.total or now < (deadline(order, event) or now):
+        return False
+    start = start.replace(tzinfo=UTC)
+    policy_start = max(start, order.event_start or start)
+    return refund_policies.current_tier(order.refund_policy, policy_start, now) is None
 
 
 def _restarted(at: datetime, start: datetime) -> datetime:

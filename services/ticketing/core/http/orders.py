@@ -3,6 +3,7 @@
 from litestar import Controller, get
 from litestar.di import NamedDependency
 from litestar.params import FromPath
+from msgspec.structs import replace
 
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
@@ -43,4 +44,8 @@ class OrderController(Controller):
         details = await orders.get(caller, order_id)
         if not caller.is_account(details.order.buyer_id):
             await bulk_guard.count_rows(caller, 1)
-        return schemas.order_view(details, caller.acting_user())
+        view = schemas.order_view(details, caller.acting_user())
+        if await orders.without_refund([details.order]):
+            tickets = [replace(ticket, is_refund_excluded=True) for ticket in view.tickets]
+            return replace(view, tickets=tickets)
+        return view

@@ -108,6 +108,10 @@ class TicketView(View, frozen=True, kw_only=True):
     is_transferred: Annotated[
         bool | None, about("In an order, true if a user other than the buyer holds the ticket.")
     ] = None
+    is_refund_excluded: Annotated[
+        bool | None,
+        about("True if the ticket's buyer or holder cannot return it for a refund now."),
+    ] = None
     is_holder_deleted: Annotated[
         bool | None,
         about("True if the recipient's account is deleted. The buyer can withdraw after a move."),

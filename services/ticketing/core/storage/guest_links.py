@@ -34,8 +34,14 @@ class MongoGuestLinks:
         return None if row is None else from_document(row, GuestLink)
 
     async def list_by_email(self, email: str, limit: int) -> Sequence[GuestLink]:
-        """Return the links of an exact address, without open invitations."""
-        return await self._list({"email": email, "isInvitation": None}, limit)
+        """Return the links of an exact address, without open invitations and conversations."""
+        return await self._list({"email": email, "isInvitation": None, "messages": None}, limit)
+
+    async def find_conversation(self, email: str, event_id: str) -> GuestLink | None:
+        """Return the link under which an address has written to an event's organizer, or None."""
+        query = {"email": email, "eventId": event_id, "messages": {"$exists": True}}
+        row = await self._rows.find_one(query, session=mongo.session())
+        return None if row is None else from_document(row, GuestLink)
 
     async def list_due(self, now: datetime, limit: int) -> Sequence[GuestLink]:
         """Return links whose erase time has come."""

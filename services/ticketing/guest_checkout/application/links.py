@@ -9,11 +9,12 @@ from typing import Any
 from msgspec.structs import replace
 
 from services.contracts.guest_buyers import GuestBuyerContact, order_id_of
+from services.contracts.messages import GuestMessagesErased
 from services.contracts.personal_data import Item
 from services.kit.identity.verifier import Identity
 from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Replica, Transaction
+from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
@@ -41,6 +42,7 @@ class GuestLinkUseCases:
     order_writer: OrderWriter
     erasures: Revocations
     secrets: GuestSecrets
+    outbox: Outbox
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -60,7 +62,9 @@ class GuestLinkUseCases:
         if link is None or not link.email:
             return None
         token = self.secrets.link_token(link)
-        return GuestBuyerContact(email=link.email, language=link.language, token=token)
+        return GuestBuyerContact(
+            email=link.email, language=link.language, token=token, event_id=link.event_id
+        )
 
     async def claim(self, caller: Identity) -> int:
         """Move what the caller's verified address holds to the account. Return the link count."""
@@ -115,6 +119,9 @@ class GuestLinkUseCases:
         for holding in self.holdings:
             await holding.erase(link.user_id)
         await self.links.delete(link.id)
+        if link.messages:
+            message = GuestMessagesErased(user_id=link.user_id)
+            await self.outbox.append(message, key=link.user_id, version=len(link.messages) + 1)
 
     async def reapply_revocations(self, _: Restore, __: Report) -> None:
         """Repeat the revocations and the erasures that followed a restore's target."""

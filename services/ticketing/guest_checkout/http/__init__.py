@@ -8,8 +8,10 @@ from services.ticketing.guest_checkout.application.authenticator import GuestAut
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
 from services.ticketing.guest_checkout.application.links import GuestLinkUseCases
+from services.ticketing.guest_checkout.application.messages import GuestMessages
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
 from services.ticketing.guest_checkout.http.addresses import GuestAddressController
+from services.ticketing.guest_checkout.http.messages import send_guest_message
 from services.ticketing.guest_checkout.http.routes import (
     GuestCheckoutController,
     GuestDataController,
@@ -20,6 +22,7 @@ from services.ticketing.guest_checkout.http.routes import (
 ROUTES = (
     GuestCheckoutController,
     GuestAddressController,
+    send_guest_message,
     GuestDataController,
     guest_buyer_contact,
     guest_code_email,
@@ -34,5 +37,6 @@ class Dependencies(TypedDict):
     guest_addresses: GuestAddresses
     guest_confirmations: GuestConfirmations
     guest_buyers: GuestBuyerUseCases
+    guest_messages: GuestMessages
     guest_links: GuestLinkUseCases
     guest_buyer_data: GuestBuyerData

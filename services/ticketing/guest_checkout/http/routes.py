@@ -3,6 +3,7 @@
 from litestar import Controller, delete, get, post
 from litestar.di import NamedDependency, Provide
 from litestar.params import FromPath, FromQuery, JSONBody
+from msgspec import to_builtins
 
 from services.contracts import guest_buyers as contract
 from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
@@ -206,6 +207,7 @@ class GuestDataController(Controller):
         """Return the personal data behind an order token, or behind the token of another link."""
         records = await guest_links.export(caller.as_user())
         if link := await guest_links.own_link(caller):
+            records += [to_builtins(message) for message in link.messages]
             return views.GuestDataView(email=link.email, language=link.language, records=records)
         order = holders.as_seen_by_payer(await guest_buyers.own_order(caller))
         return views.GuestDataView(

@@ -119,7 +119,7 @@ class GuestDataView(View, frozen=True, kw_only=True):
         OrderView | None, about("The order, with its attendee names and check-in times.")
     ] = None
     records: Annotated[
-        list[Mapping[str, Any]], about("The transfers, received tickets and waiting list entries.")
+        list[Mapping[str, Any]], about("Transfers, received tickets, entries and messages.")
     ]
 
 

@@ -22,6 +22,7 @@ from services.kit.http.paging import page_from_total
 from services.kit.http.personal_data import check_service
 from services.kit.identity.verifier import Identity
 from services.ticketing.core.http.documents import PDF, document
+from services.ticketing.core.http.orders import Orders
 from services.ticketing.core.http.parameters import (
     STATUSES,
     Choice,
@@ -174,6 +175,7 @@ class UserController(Controller):
         user_id: FromPath[str],
         caller: Caller,
         tickets: Tickets,
+        orders: Orders,
         event_id: EventId = None,
         limit: Number = None,
         offset: Number = None,
@@ -181,7 +183,11 @@ class UserController(Controller):
         """Return the tickets that the caller holds, newest order first."""
         page_window = window(limit, offset)
         items, total = await tickets.list_by_user(caller, user_id, event_id, page_window)
-        to_view = partial(held_ticket_view, codes=await tickets.get_codes(items))
+        to_view = partial(
+            held_ticket_view,
+            codes=await tickets.get_codes(items),
+            without_refund=await orders.without_refund([order for order, _ in items]),
+        )
         return TicketPage.of(page_from_total(items, page_window, total), to_view, total_items=total)
 
     @get(

@@ -1,6 +1,6 @@
 """Response schemas for lists of tickets and of signing keys."""
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Annotated, Literal
 
 import msgspec
@@ -35,11 +35,15 @@ class KeyList(View, frozen=True):
 
 
 def held_ticket_view(
-    order_and_ticket: tuple[Order, Ticket], codes: Mapping[str, EntryCodes]
+    order_and_ticket: tuple[Order, Ticket],
+    codes: Mapping[str, EntryCodes],
+    without_refund: Collection[str] = (),
 ) -> TicketView:
     """Convert a ticket for its holder, who must not learn who paid for it or how much."""
     order, ticket = order_and_ticket
     view = ticket_view(order_and_ticket, codes)
+    if order.id in without_refund:
+        view = msgspec.structs.replace(view, is_refund_excluded=True)
     if ticket.holder_id is None:
         return msgspec.structs.replace(view, user_id=order.buyer_id)
     return msgspec.structs.replace(

@@ -3,9 +3,9 @@
 import { computed } from "vue";
 import type { Event } from "@/events/queries";
 import FollowButton from "@/interactions/people/FollowButton.vue";
-import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import VerifiedBadge from "@/moderation/verification/VerifiedBadge.vue";
+import ContactOrganizer from "@/ticketing/guest-checkout/ContactOrganizer.vue";
 import { useUser } from "@/users/queries";
 import { userId } from "@/users/session";
 import UserName from "@/users/UserName.vue";
@@ -30,14 +30,7 @@ const organizerIds = computed(() => [event.creatorId, ...event.collaboratorIds])
           {{ creator.profile.bio }}
         </p>
       </template>
-      <p v-if="!organizerIds.includes(userId)">
-        <RouterLink
-          :to="{ name: 'chat', query: { with: event.creatorId, event: event.eventId } }"
-          class="button"
-        >
-          <AppIcon name="chat" />{{ t("event.contactOrganizer") }}
-        </RouterLink>
-      </p>
+      <div v-if="!organizerIds.includes(userId)"><ContactOrganizer :event="event" /></div>
     </div>
   </section>
 </template>

@@ -20,7 +20,7 @@ import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
 import { bearer, guestApi } from "@/ticketing/guest-checkout/api";
-import { rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
+import { rememberLink, rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
 import EmailConfirmation from "@/ticketing/guest-checkout/EmailConfirmation.vue";
 
 const STATUS_LABELS = {
@@ -37,6 +37,7 @@ const orders = useInfiniteQuery({
     const page = await body(guestApi.GET("/guest-checkout/orders", { params, headers }));
     for (const { orderId, orderToken, eventId } of page.items)
       rememberOrder({ id: orderId, token: orderToken, eventId });
+    for (const token of page.linkTokens) rememberLink(token);
     return page;
   },
   initialPageParam: "",
@@ -81,10 +82,18 @@ useFocusFallback(useTemplateRef("content"));
               </p>
             </li>
           </ul>
-          <EmptyNotice v-else :text="t('guestOrder.noOrders')">
+          <EmptyNotice
+            v-else-if="!data.pages[0]?.linkTokens.length"
+            :text="t('guestOrder.noOrders')"
+          >
             <RouterLink :to="{ name: 'orders' }" class="button">{{ t("orders.mine") }}</RouterLink>
           </EmptyNotice>
           <LoadMoreButton :list="orders" />
+          <p>
+            <RouterLink :to="{ name: 'tickets' }" class="button">
+              {{ t("ticketing.yourTickets") }}
+            </RouterLink>
+          </p>
         </QueryResult>
       </template>
       <template v-else>

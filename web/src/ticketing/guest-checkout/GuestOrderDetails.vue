@@ -97,7 +97,7 @@ const { mutate: retryRefund } = useRetryRefund();
         >
           <AppIcon name="calendar" />{{ t("event.calendar") }}
         </a>
-        <button type="button" class="button" @click="downloadOrderPdf(access.orderId, access)">
+        <button type="button" class="button" @click="downloadOrderPdf(access.orderId)">
           {{ t("ticketing.pdf") }}
         </button>
       </p>
@@ -130,12 +130,7 @@ const { mutate: retryRefund } = useRetryRefund();
     >
       {{ t("retry") }}
     </RouterLink>
-    <TicketDialog
-      v-model="openTicket"
-      :event="event"
-      :tickets="validTickets"
-      :guest-access="access"
-    />
+    <TicketDialog v-model="openTicket" :event="event" :tickets="validTickets" />
     <OrderSummary :order="order">
       <template v-if="order.total.amount && order.status.value === 'COMPLETED'">
         <RefundPolicy v-if="order.refundPolicy" :tiers="order.refundPolicy" />
@@ -144,7 +139,12 @@ const { mutate: retryRefund } = useRetryRefund();
         </div>
       </template>
     </OrderSummary>
-    <OrderDocuments :order="order" :guest-access="access" />
+    <OrderDocuments :order="order" />
+    <p v-if="validTickets.length">
+      <RouterLink :to="{ name: 'tickets' }" class="button">
+        {{ t("deviceOrders.manage") }}
+      </RouterLink>
+    </p>
     <AccountInvitation v-if="order.status.value === 'COMPLETED'" :email="guestOrder.email" />
     <GuestData :access="access" @erased="emit('erased')" />
   </PurchaseLayout>

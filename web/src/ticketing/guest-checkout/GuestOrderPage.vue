@@ -3,11 +3,13 @@
 import { useQuery } from "@pinia/colada";
 import { ref, watch } from "vue";
 import { useRoute, useRouter } from "vue-router";
+import { ApiError } from "@/api/errors";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { fetchGuestOrder, isRevoked } from "@/ticketing/guest-checkout/api";
 import { deviceOrder, forgetOrders, rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
+import { markRevoked, storeCopy } from "@/ticketing/guest-checkout/deviceTickets";
 import GuestOrderDetails from "@/ticketing/guest-checkout/GuestOrderDetails.vue";
 
 const route = useRoute();
@@ -39,17 +41,26 @@ const query = useQuery({
     try {
       const guestOrder = await fetchGuestOrder(access);
       rememberOrder({ id: orderId, token: access.token, eventId: guestOrder.order.eventId });
+      storeCopy(access, guestOrder.tickets).catch(() => undefined);
       return guestOrder;
     } catch (error) {
       if (!isRevoked(error)) throw error;
-      if (deviceOrder(orderId)?.token === access.token) forgetOrders(orderId);
+      markRevoked(access, error.code);
       return error.code === "order-claimed" ? ("claimed" as const) : ("invalid" as const);
     }
   },
   staleTime: 0,
 });
 
+// Buyers reload this page at the door. Without a connection, "Your tickets" has the offline copy.
+watch(query.error, (error) => {
+  const isUnreachable = error && !(error instanceof ApiError && error.status);
+  if (isUnreachable && !query.data.value && deviceOrder(orderId)?.copy)
+    void router.replace({ name: "tickets" });
+});
+
 function onErased(): void {
+  forgetOrders(orderId);
   isErased.value = true;
   // This replaces the cached order.
   void query.refetch();

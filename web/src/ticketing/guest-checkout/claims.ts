@@ -22,6 +22,9 @@ export function useClaim(): () => Promise<number> {
       hasMore = claimedCount === MAX_PER_REQUEST;
     }
     if (count) {
+      // The device's tokens for these orders have stopped working.
+      const { refreshDeviceOrders } = await import("@/ticketing/guest-checkout/deviceTickets");
+      await refreshDeviceOrders().catch(() => undefined);
       showToast(t("guestOrder.claimedCount", { count }));
       void cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined);
     }

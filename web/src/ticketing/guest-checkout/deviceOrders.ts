@@ -14,6 +14,8 @@ export interface DeviceOrder {
   eventId?: string;
   /** The last known tickets and event, for offline use. */
   copy?: { fetchedAt: string; tickets: Ticket[]; event?: Event };
+  /** Set once the token has stopped working, until the buyer has seen the notice. */
+  problem?: "claimed" | "revoked";
 }
 
 // Each order has its own key, so that two tabs never overwrite each other's orders.
@@ -49,8 +51,20 @@ export function guestUserId(id: string): string {
 
 /** Stores an order, or updates the given fields of a remembered one. */
 export function rememberOrder(order: DeviceOrder): void {
-  deviceStorage.setItem(PREFIX + order.id, JSON.stringify({ ...deviceOrder(order.id), ...order }));
+  const updated = { ...deviceOrder(order.id), problem: undefined, ...order };
+  deviceStorage.setItem(PREFIX + order.id, JSON.stringify(updated));
   deviceOrders.value = load();
+}
+
+/** Stores the token of a link, which starts with the ID of what it opens. */
+export function rememberLink(token: string, eventId?: string): void {
+  const id = token.split(".")[0] ?? "";
+  rememberOrder({ id, token, ...(eventId && { eventId }) });
+}
+
+/** Returns whether an ID or a token belongs to an order, to a waiting list entry, and so on. */
+export function isKind(id: string, kind: "order" | "entry" | "transfer" | "contact"): boolean {
+  return id.startsWith(`${kind}_`);
 }
 
 export function forgetOrders(...ids: string[]): void {
@@ -64,6 +78,6 @@ export function forgetOrders(...ids: string[]): void {
  * They are empty for an order of an account. The client then sends the user's access token.
  */
 export function buyerHeaders(id: string): { Authorization?: string } {
-  const token = deviceOrder(id)?.token;
-  return token ? { Authorization: `Bearer ${token}` } : {};
+  const order = deviceOrder(id);
+  return order && !order.problem ? { Authorization: `Bearer ${order.token}` } : {};
 }

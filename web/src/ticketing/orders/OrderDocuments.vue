@@ -3,16 +3,11 @@
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
-import type { OrderAccess } from "@/ticketing/guest-checkout/api";
 import { hasPendingRefund } from "@/ticketing/orders/documents";
 import { downloadReceipt } from "@/ticketing/tickets/downloads";
 import type { Order } from "@/ticketing/types";
 
-const {
-  order,
-  isSeller,
-  guestAccess = undefined,
-} = defineProps<{ order: Order; isSeller?: boolean; guestAccess?: OrderAccess }>();
+const { order, isSeller } = defineProps<{ order: Order; isSeller?: boolean }>();
 </script>
 
 <template>
@@ -49,7 +44,7 @@ const {
     <h2>{{ t("receipts.title") }}</h2>
     <ul class="row small">
       <li v-for="receipt in order.receipts" :key="receipt.id">
-        <button type="button" class="button" @click="downloadReceipt(receipt.id, guestAccess)">
+        <button type="button" class="button" @click="downloadReceipt(receipt.id, order.id)">
           {{ t(`receipts.${receipt.kind}`, { number: receipt.number }) }}
         </button>
       </li>

@@ -7,6 +7,7 @@ import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
+import ContactOrganizer from "@/ticketing/guest-checkout/ContactOrganizer.vue";
 import { typeName } from "@/ticketing/offers";
 import {
   isNotRefundable,
@@ -105,7 +106,7 @@ function confirm(): void {
         </p>
         <div v-else class="skeleton" aria-busy="true" />
       </div>
-      <p class="row small">
+      <div class="row small">
         <button
           v-if="returnable.length"
           type="button"
@@ -115,14 +116,8 @@ function confirm(): void {
         >
           {{ t("returns.confirm", { count: ticketIds.length }) }}
         </button>
-        <RouterLink
-          v-if="event && !event.isHidden"
-          :to="{ name: 'chat', query: { with: event.creatorId, event: event.eventId } }"
-          class="button"
-        >
-          {{ t("event.contactOrganizer") }}
-        </RouterLink>
-      </p>
+        <ContactOrganizer v-if="event && !event.isHidden" :event="event" />
+      </div>
     </ModalDialog>
   </template>
 </template>

@@ -29,13 +29,18 @@ const paidOrders = computed(
 const pdfs = computed(() => {
   const validTickets = tickets.filter(({ code }) => code);
   if (validTickets.length <= MAX_PAGES)
-    return new Map([["", { name: "", download: () => downloadEventPdf(event.eventId) }]]);
+    return new Map([
+      ["", { name: "", download: () => downloadEventPdf(tickets[0]?.userId ?? "", event.eventId) }],
+    ]);
   return new Map(
-    validTickets.map(({ id, orderId, orderNumber, attendeeName, isReceived }) =>
+    validTickets.map((ticket) =>
       // The holder of a received ticket cannot read its order.
-      isReceived
-        ? [id, { name: attendeeName, download: () => downloadTicket(id, "pdf") }]
-        : [orderId, { name: orderNumber, download: () => downloadOrderPdf(orderId) }],
+      ticket.isReceived
+        ? [ticket.id, { name: ticket.attendeeName, download: () => downloadTicket(ticket, "pdf") }]
+        : [
+            ticket.orderId,
+            { name: ticket.orderNumber, download: () => downloadOrderPdf(ticket.orderId) },
+          ],
     ),
   );
 });

@@ -5,7 +5,6 @@ import { formatVenue, type Event } from "@/events/queries";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
-import type { OrderAccess } from "@/ticketing/guest-checkout/api";
 import { typeName } from "@/ticketing/offers";
 import { ensureTicketCached } from "@/ticketing/tickets/offlineCache";
 import TicketCode from "@/ticketing/tickets/TicketCode.vue";
@@ -13,12 +12,9 @@ import TicketGate from "@/ticketing/tickets/TicketGate.vue";
 import WalletPass from "@/ticketing/tickets/WalletPass.vue";
 import type { Ticket } from "@/ticketing/types";
 import { useWakeLock } from "@/ticketing/wakeLock";
+import { userId } from "@/users/session";
 
-const {
-  event,
-  tickets,
-  guestAccess = undefined,
-} = defineProps<{ event: Event | undefined; tickets: Ticket[]; guestAccess?: OrderAccess }>();
+const { event, tickets } = defineProps<{ event: Event | undefined; tickets: Ticket[] }>();
 const ticket = defineModel<Ticket>();
 
 const isOpen = computed({
@@ -35,7 +31,7 @@ const number = computed(
 useWakeLock(() => isOpen.value);
 watch(ticket, () => {
   // Make sure that every ticket the user has opened is also available offline.
-  if (ticket.value?.code && !guestAccess)
+  if (ticket.value?.code && ticket.value.userId === userId.value)
     void ensureTicketCached(ticket.value.code).catch(() => undefined);
 });
 watch(validTickets, (current) => {
@@ -65,7 +61,7 @@ function next(): void {
       <div class="words" aria-live="polite">
         <p class="name">{{ ticket.attendeeName }}</p>
         <p class="strong">{{ typeName(ticket.type) }}</p>
-        <TicketGate v-if="!guestAccess" :key="ticket.id" :ticket-id="ticket.id" />
+        <TicketGate :key="ticket.id" :ticket-id="ticket.id" :holder-id="ticket.userId" />
         <p v-if="event">{{ formatDay(event) }} · {{ formatTimeRange(event) }}</p>
         <p v-if="event">{{ formatVenue(event) }}</p>
         <p>{{ t("ticketing.order", { number: ticket.orderNumber }) }}</p>
@@ -74,7 +70,7 @@ function next(): void {
         <button v-if="validTickets.length > 1" type="button" class="button" @click="next">
           {{ t("ticketing.next", { number, count: validTickets.length }) }}
         </button>
-        <WalletPass :key="ticket.id" :ticket-id="ticket.id" :guest-access="guestAccess" />
+        <WalletPass :key="ticket.id" :ticket="ticket" />
       </p>
     </template>
   </ModalDialog>

@@ -5,8 +5,9 @@ import { computed } from "vue";
 import { body, ticketing } from "@/api/client";
 import { t } from "@/kit/language";
 import { getUserItem, removeUserItem, setUserItem } from "@/kit/userStorage";
+import { buyerHeaders } from "@/ticketing/guest-checkout/deviceOrders";
 
-const { ticketId } = defineProps<{ ticketId: string }>();
+const { ticketId, holderId } = defineProps<{ ticketId: string; holderId: string }>();
 
 // The last known gate is stored, because there may be no network at the venue.
 const storageKey = `gate:${ticketId}`;
@@ -14,7 +15,9 @@ const { data } = useQuery({
   key: ["ticketing", "gate", ticketId],
   query: async () => {
     const params = { path: { ticket_id: ticketId } };
-    const { gateName } = await body(ticketing.GET("/tickets/{ticket_id}/gate", { params }));
+    const { gateName } = await body(
+      ticketing.GET("/tickets/{ticket_id}/gate", { params, headers: buyerHeaders(holderId) }),
+    );
     if (gateName) setUserItem(storageKey, gateName);
     else removeUserItem(storageKey);
     return gateName ?? "";

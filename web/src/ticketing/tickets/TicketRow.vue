@@ -30,7 +30,7 @@ const { data: terms } = useSaleTerms(() => (canChangeHolder.value ? ticket.event
 const { data: types } = useTicketTypes(() =>
   canChangeHolder.value && costMoney(ticket) ? ticket.eventId : "",
 );
-const transfers = useSentTransfers();
+const transfers = useSentTransfers(ticket.userId);
 const transfer = computed(() =>
   transfers.value.find(({ ticketId, status }) => ticketId === ticket.id && status === "offered"),
 );
@@ -52,6 +52,7 @@ const showsRefund = computed(
   () =>
     ticket.isReceived &&
     costMoney(ticket) &&
+    !ticket.isRefundExcluded &&
     (isAvailable.value || isListed.value || ticket.isUsedWithoutCode),
 );
 const note = computed(() => {

@@ -1,32 +1,30 @@
 <script setup lang="ts">
-/** The user's tickets, grouped by event, with ongoing and upcoming events first. */
-import { computed } from "vue";
-import PendingReviews from "@/interactions/reviews/PendingReviews.vue";
-import EmptyNotice from "@/kit/components/EmptyNotice.vue";
-import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
+/** The tickets of the account and of this device. An emailed link has its token in the fragment. */
+import { watch } from "vue";
+import { useRoute, useRouter } from "vue-router";
 import PageTitle from "@/kit/components/PageTitle.vue";
-import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { formatDateTime } from "@/kit/time";
-import { useTicketedEvents, useProcessingOrders } from "@/ticketing/queries";
-import EventTickets from "@/ticketing/tickets/EventTickets.vue";
-import { useCachedTickets } from "@/ticketing/tickets/offlineCache";
-import { useOngoingEvents } from "@/ticketing/tickets/ongoing";
-import PastEvents from "@/ticketing/tickets/PastEvents.vue";
-import ProcessingOrder from "@/ticketing/tickets/ProcessingOrder.vue";
-import RefundedEvents from "@/ticketing/tickets/RefundedEvents.vue";
-import SentTransfers from "@/ticketing/transfers/SentTransfers.vue";
-import OwnWaitingLists from "@/ticketing/waiting-list/OwnWaitingLists.vue";
-import { useActiveEntries } from "@/ticketing/waiting-list/queries";
+import { useClaim } from "@/ticketing/guest-checkout/claims";
+import { rememberEmailedLink } from "@/ticketing/guest-checkout/deviceTickets";
+import DeviceTickets from "@/ticketing/guest-checkout/DeviceTickets.vue";
+import AccountTickets from "@/ticketing/tickets/AccountTickets.vue";
+import { hasVerifiedEmail, userId } from "@/users/session";
 
-const cachedAt = useCachedTickets();
-const upcoming = useTicketedEvents("PUBLISHED");
-const ongoing = useOngoingEvents();
-const isShowingCache = computed(() => cachedAt !== "" && upcoming.error.value !== null);
-const { data: processingOrders } = useProcessingOrders();
-const entries = useActiveEntries();
-const hasOtherContent = computed(
-  () => ongoing.value.length > 0 || entries.value.length > 0 || processingOrders.value?.length,
+const route = useRoute();
+const router = useRouter();
+const claim = useClaim();
+
+watch(
+  () => route.hash,
+  (hash) => {
+    if (route.name !== "tickets" || !hash.includes(".")) return;
+    rememberEmailedLink(hash.slice(1), String(route.query.event ?? ""))
+      .then(() => (hasVerifiedEmail.value ? claim() : 0))
+      .catch(() => undefined);
+    // In the sign-in page's `next` parameter, the token would reach server logs.
+    void router.replace({ hash: "" });
+  },
+  { immediate: true },
 );
 </script>
 
@@ -34,41 +32,30 @@ const hasOtherContent = computed(
   <div class="page narrow stack large">
     <header class="row apart">
       <PageTitle :title="t('ticketing.yourTickets')" />
-      <RouterLink :to="{ name: 'orders' }" class="button small">{{ t("orders.mine") }}</RouterLink>
+      <RouterLink v-if="userId" :to="{ name: 'orders' }" class="button small">
+        {{ t("orders.mine") }}
+      </RouterLink>
     </header>
-    <ProcessingOrder v-for="order in processingOrders" :key="order.id" :order="order" />
-    <section v-if="ongoing.length" class="stack">
-      <h2 class="unseen">{{ t("event.ongoing") }}</h2>
-      <EventTickets v-for="id in ongoing" :key="id" :event-id="id" />
-    </section>
-    <OwnWaitingLists status="offered" />
-    <p v-if="isShowingCache" class="notice" role="status">
-      {{ t("ticketing.offlineNotice", { moment: formatDateTime(cachedAt) }) }}
-    </p>
-    <QueryResult v-slot="{ data }" :query="upcoming">
-      <EmptyNotice
-        v-if="!data.pages[0]?.items.length && !hasOtherContent"
-        :text="t('ticketing.none')"
-      >
-        <RouterLink :to="{ name: 'explore' }" class="button main">
-          {{ t("ticketing.find") }}
-        </RouterLink>
-      </EmptyNotice>
-      <div v-else-if="data.pages[0]?.items.length" class="stack">
-        <h2 class="unseen">{{ t("ticketing.upcoming") }}</h2>
-        <template v-for="page in data.pages" :key="page.offset">
-          <EventTickets v-for="id in page.items" :key="id" :event-id="id" />
-        </template>
-        <LoadMoreButton :list="upcoming" />
-      </div>
-    </QueryResult>
-    <template v-if="!isShowingCache">
-      <OwnWaitingLists status="waiting" />
-      <SentTransfers />
-      <PendingReviews :ongoing="ongoing" />
-      <PastEvents status="CANCELLED" :title="t('ticketing.cancelled')" />
-      <RefundedEvents />
-      <PastEvents status="COMPLETED" :title="t('ticketing.past')" />
+    <AccountTickets v-if="userId"><DeviceTickets /></AccountTickets>
+    <template v-else>
+      <DeviceTickets />
+      <section class="panel stack">
+        <h2>{{ t("deviceOrders.missing") }}</h2>
+        <p class="row small">
+          <RouterLink :to="{ name: 'guestOrders' }" class="button">
+            {{ t("guestOrder.find") }}
+          </RouterLink>
+          <RouterLink :to="{ name: 'signIn', query: { next: route.path } }" class="button">
+            {{ t("signIn") }}
+          </RouterLink>
+        </p>
+      </section>
     </template>
   </div>
 </template>
+
+<style scoped>
+h2 {
+  font-size: var(--step-1);
+}
+</style>

@@ -3,13 +3,10 @@
 import { useMutation, useQuery } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
 import { t } from "@/kit/language";
-import type { OrderAccess } from "@/ticketing/guest-checkout/api";
 import { downloadTicket, saveToGoogleWallet } from "@/ticketing/tickets/downloads";
+import type { Ticket } from "@/ticketing/types";
 
-const { ticketId, guestAccess = undefined } = defineProps<{
-  ticketId: string;
-  guestAccess?: OrderAccess;
-}>();
+const { ticket } = defineProps<{ ticket: Ticket }>();
 
 const wallet = /iPhone|iPad|Macintosh/.test(navigator.userAgent) ? "apple" : "google";
 const { data: wallets } = useQuery({
@@ -19,9 +16,7 @@ const { data: wallets } = useQuery({
 });
 const { mutate: add, isLoading } = useMutation({
   mutation: () =>
-    wallet === "apple"
-      ? downloadTicket(ticketId, "pkpass", guestAccess)
-      : saveToGoogleWallet(ticketId, guestAccess),
+    wallet === "apple" ? downloadTicket(ticket, "pkpass") : saveToGoogleWallet(ticket),
 });
 </script>
 

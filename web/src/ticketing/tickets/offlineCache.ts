@@ -2,6 +2,7 @@
 import { setInfiniteQueryData, useQueryCache, type EntryKey } from "@pinia/colada";
 import { eventKey } from "@/events/queries";
 import { setUserItem, getUserItem } from "@/kit/userStorage";
+import { deviceOrders, rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
 import {
   ticketedEventsKey,
   fetchTicketedEvents,
@@ -28,6 +29,7 @@ const LISTS = ["PUBLISHED", "COMPLETED"] as const;
 /** Fetches the tickets for ongoing and upcoming events and replaces the offline cache. */
 export async function cacheTickets(): Promise<void> {
   const owner = userId.value;
+  if (!owner) return;
   const fetchedAt = new Date().toISOString();
   const [upcoming, past] = await Promise.all([
     fetchTicketedEvents("PUBLISHED"),
@@ -57,6 +59,10 @@ export async function ensureTicketCached(code: string): Promise<void> {
 
 /** Removes a listed or transferred ticket's code from the offline cache, without a request. */
 export function dropCachedCode(ticketId: string): void {
+  for (const order of deviceOrders.value) {
+    const ticket = order.copy?.tickets.find(({ id }) => id === ticketId);
+    if (ticket && delete ticket.code) rememberOrder(order);
+  }
   const stored = getUserItem<TicketCache>(STORAGE_KEY);
   if (!stored) return;
   for (const [, data] of stored.entries) {

@@ -15,6 +15,7 @@ import type { Ticket } from "@/ticketing/types";
  * A check-in without the code never prevents a withdrawal after a move, so the server decides.
  */
 export function isReturnable(ticket: Ticket): boolean {
+  if (ticket.isRefundExcluded) return false;
   const isValid =
     isUnused(ticket) || !!ticket.isUsedWithoutCode || ticket.resaleStatus === "listed";
   return ticket.price.amount > 0 && isValid && (!ticket.isTransferred || !!ticket.isHolderDeleted);

@@ -1,11 +1,15 @@
 <script setup lang="ts">
-/** Accepts a transfer as the signed-in user, with the name to print on the ticket. */
+/** Accepts a transfer with an account, the emailed link or a code, and with the name to print on the ticket. */
 import { useQueryCache } from "@pinia/colada";
-import { ref, useTemplateRef } from "vue";
+import { computed, ref, useTemplateRef } from "vue";
 import { body, ticketing } from "@/api/client";
 import type { ApiError } from "@/api/errors";
 import FormField from "@/kit/components/FormField.vue";
-import { t } from "@/kit/language";
+import { language, t } from "@/kit/language";
+import { bearer } from "@/ticketing/guest-checkout/api";
+import { useConfirmedAddress } from "@/ticketing/guest-checkout/confirmedAddress";
+import { isKind, rememberLink } from "@/ticketing/guest-checkout/deviceOrders";
+import EmailConfirmation from "@/ticketing/guest-checkout/EmailConfirmation.vue";
 import { requestErrorMessage } from "@/ticketing/requestErrors";
 import { cacheTickets } from "@/ticketing/tickets/offlineCache";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
@@ -18,12 +22,22 @@ const { token, afterAccept } = defineProps<{ token: string; afterAccept: () => P
 
 const cache = useQueryCache();
 const attendeeName = ref(session.value?.profile.name ?? "");
+const { address, needsCode, send } = useConfirmedAddress();
+const hint = computed(() =>
+  session.value ? t("transfers.account", { email: session.value.account.email ?? "" }) : undefined,
+);
 const isUnverified = ref(false);
 const { errors, isSubmitting, submit } = useFormSubmit(
   useTemplateRef<HTMLFormElement>("form"),
   async () => {
-    const acceptance = { token, attendeeName: attendeeName.value };
-    await body(ticketing.POST("/transfer-acceptance", { body: acceptance }));
+    const acceptance = { token, attendeeName: attendeeName.value, language: language.value };
+    const accept = (headers: Record<string, string>) =>
+      body(ticketing.POST("/transfer-acceptance", { body: acceptance, headers }));
+    // The token in the email proves the address that received it.
+    const isEmailed = !session.value && isKind(token, "transfer");
+    const transfer = await (isEmailed ? accept(bearer(token)) : send(accept));
+    if (!transfer) return;
+    if (transfer.linkToken) rememberLink(transfer.linkToken, transfer.eventId);
     void cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined);
     void cacheTickets().catch(() => undefined);
     await afterAccept();
@@ -44,7 +58,7 @@ function mapError(error: ApiError): FormErrors {
     <FormField
       v-slot="{ bind }"
       :label="t('transfers.name')"
-      :hint="t('transfers.account', { email: session?.account.email ?? '' })"
+      :hint="hint"
       :error="errors.attendeeName"
     >
       <input
@@ -58,9 +72,16 @@ function mapError(error: ApiError): FormErrors {
     </FormField>
     <VerifyEmail v-if="isUnverified" @retry="submit" />
     <SubmitButton
+      v-if="!needsCode"
       :label="t('transfers.accept')"
       :problem="errors['']"
       :is-submitting="isSubmitting"
     />
   </form>
+  <EmailConfirmation
+    v-if="needsCode"
+    v-model="address"
+    :submit-label="t('transfers.accept')"
+    @confirmed="submit"
+  />
 </template>

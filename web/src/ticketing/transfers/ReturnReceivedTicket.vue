@@ -8,6 +8,7 @@ import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
 import { withoutRevocationToast } from "@/notifications/toasts";
+import { buyerHeaders } from "@/ticketing/guest-checkout/deviceOrders";
 import { dropCachedCode } from "@/ticketing/tickets/offlineCache";
 import { isNotRefundable, returnErrorMessage } from "@/ticketing/tickets/returns";
 import type { Ticket } from "@/ticketing/types";
@@ -16,10 +17,13 @@ const { ticket } = defineProps<{ ticket: Ticket }>();
 
 const cache = useQueryCache();
 const isOpen = ref(false);
-const params = () => ({ path: { ticket_id: ticket.id } });
+const request = () => ({
+  params: { path: { ticket_id: ticket.id } },
+  headers: buyerHeaders(ticket.userId),
+});
 const query = useQuery({
   key: () => ["ticketing", "return terms", ticket.id],
-  query: () => body(ticketing.GET("/tickets/{ticket_id}/return-terms", { params: params() })),
+  query: () => body(ticketing.GET("/tickets/{ticket_id}/return-terms", request())),
   enabled: () => isOpen.value,
   staleTime: 0,
 });
@@ -28,7 +32,7 @@ const error = computed(() => (query.isLoading.value ? null : query.error.value))
 const terms = computed(() => (query.isLoading.value || error.value ? undefined : query.data.value));
 const { mutate, isLoading } = useMutation({
   mutation: (expectedPercent: number) => {
-    const options = { params: params(), body: { expectedPercent } };
+    const options = { ...request(), body: { expectedPercent } };
     return withoutRevocationToast(ticket.id, () =>
       body(ticketing.POST("/tickets/{ticket_id}/return", options)),
     );

@@ -8,6 +8,8 @@ import { locale, t } from "@/kit/language";
 import { tabStorage } from "@/kit/storage";
 import { formatDateTime, formatTimeRange, parseUtc } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
+import { isKind } from "@/ticketing/guest-checkout/deviceOrders";
+import { rememberEmailedLink } from "@/ticketing/guest-checkout/deviceTickets";
 import { typeName } from "@/ticketing/offers";
 import AcceptForm from "@/ticketing/transfers/AcceptForm.vue";
 import { useTransferPreview } from "@/ticketing/transfers/queries";
@@ -40,6 +42,12 @@ const start = computed(() => {
   const options = { dateStyle: "full", timeZone: timeZone ?? "UTC" } as const;
   const day = parseUtc(date).toLocaleDateString(locale.value, options);
   return `${day} · ${formatTimeRange({ date, timeZone })}`;
+});
+
+// The recipient opens the email again, perhaps on another device.
+watch(preview.data, (data) => {
+  if (data?.status === "accepted" && isKind(token.value, "transfer"))
+    rememberEmailedLink(token.value).catch(() => undefined);
 });
 
 async function showTickets(): Promise<void> {
@@ -76,25 +84,19 @@ async function showTickets(): Promise<void> {
             {{ [data.locationName, typeName(data.type)].filter(Boolean).join(" · ") }}
           </p>
         </div>
-        <AcceptForm v-if="session" :key="token" :token="token" :after-accept="showTickets" />
-        <template v-else>
-          <p>{{ t("transfers.signInFirst") }}</p>
-          <p class="row small">
-            <RouterLink :to="{ name: 'signIn', query: returnHere }" class="button main">
-              {{ t("signIn") }}
-            </RouterLink>
-            <RouterLink :to="{ name: 'signUp', query: returnHere }" class="button">
-              {{ t("users.signUp") }}
-            </RouterLink>
-          </p>
-        </template>
+        <AcceptForm :key="token" :token="token" :after-accept="showTickets" />
+        <p v-if="!session" class="small">
+          <RouterLink :to="{ name: 'signIn', query: returnHere }">
+            {{ t("transfers.signInInstead") }}
+          </RouterLink>
+        </p>
         <p class="quiet small">
           {{ t("transfers.expires", { moment: formatDateTime(data.expiresAt) }) }}
           {{ t("transfers.fraudWarning") }}
         </p>
       </div>
     </QueryResult>
-    <p v-if="session">
+    <p>
       <RouterLink :to="{ name: 'tickets' }">{{ t("ticketing.yourTickets") }}</RouterLink>
     </p>
   </div>

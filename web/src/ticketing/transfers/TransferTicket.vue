@@ -1,6 +1,7 @@
 <script setup lang="ts">
-/** Creates, shows and withdraws the link that transfers a ticket. */
+/** Emails, shows and withdraws the link that transfers a ticket. */
 import { computed, ref } from "vue";
+import { ApiError } from "@/api/errors";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
@@ -15,12 +16,13 @@ import type { Ticket } from "@/ticketing/types";
 const { ticket, transfer } = defineProps<{ ticket: Ticket; transfer: Transfer | undefined }>();
 
 const isOpen = ref(false);
+const email = ref("");
 // The dialog covers toasts, so it shows its own confirmations.
 const confirmation = ref("");
 const canShare = "share" in navigator;
 // The link has no language prefix, so that it opens in the recipient's language.
 const link = computed(() => `${location.origin}/transfers#${transfer?.token}`);
-const { mutateAsync, error, isLoading, reset } = useTransferChange(() => ticket.id);
+const { mutateAsync, error, isLoading, reset } = useTransferChange(() => ticket);
 
 function open(): void {
   reset();
@@ -33,16 +35,17 @@ function confirm(text: string): void {
   announce(text);
 }
 
-async function change(transferToWithdraw?: Transfer): Promise<void> {
+async function change(request: { withdraw?: Transfer; email?: string }): Promise<void> {
   if (isLoading.value) return;
   confirmation.value = "";
   try {
-    await mutateAsync(transferToWithdraw);
+    await mutateAsync(request);
   } catch {
     // The template shows the error.
     return;
   }
-  confirm(t(transferToWithdraw ? "transfers.withdrawn" : "transfers.created"));
+  if (request.email) confirm(t("transfers.emailed", { email: request.email }));
+  else confirm(t(request.withdraw ? "transfers.withdrawn" : "transfers.created"));
 }
 
 async function copy(): Promise<void> {
@@ -72,6 +75,25 @@ function selectText(event: Event): void {
   <ModalDialog v-model="isOpen" :title="t('transfers.title')">
     <p>{{ t("transfers.hint", { name: ticket.attendeeName }) }}</p>
     <p class="notice">{{ t("transfers.warning") }}</p>
+    <form v-if="!transfer" class="stack small" @submit.prevent="change({ email })">
+      <FormField v-slot="{ bind }" :label="t('transfers.email')" :hint="t('transfers.emailHint')">
+        <input
+          v-bind="bind"
+          v-model.trim="email"
+          type="email"
+          name="recipient"
+          autocomplete="off"
+          maxlength="254"
+          required
+        />
+      </FormField>
+      <p>
+        <button class="button main" :aria-disabled="isLoading">{{ t("transfers.send") }}</button>
+      </p>
+    </form>
+    <p v-else-if="transfer.email && !confirmation">
+      {{ t("transfers.emailed", { email: transfer.email }) }}
+    </p>
     <FormField
       v-if="transfer"
       v-slot="{ bind }"
@@ -81,15 +103,20 @@ function selectText(event: Event): void {
       <input v-bind="bind" :value="link" readonly @focus="selectText" />
     </FormField>
     <p v-if="error" class="notice bad" role="alert">
-      {{ requestErrorMessage("transfers", error) }}
+      {{
+        error instanceof ApiError && error.status === 400
+          ? t("users.invalidEmail")
+          : requestErrorMessage("transfers", error)
+      }}
     </p>
     <p class="row small">
       <!-- One button serves both actions, so that it keeps the focus. -->
       <button
         type="button"
-        class="button main"
+        class="button"
+        :class="{ main: transfer && !transfer.email }"
         :aria-disabled="isLoading"
-        @click="transfer ? copy() : change()"
+        @click="transfer ? copy() : change({})"
       >
         {{ t(transfer ? "transfers.copy" : "transfers.create") }}
       </button>
@@ -97,7 +124,12 @@ function selectText(event: Event): void {
         <button v-if="canShare" type="button" class="button" @click="share">
           <AppIcon name="share" />{{ t("event.share") }}
         </button>
-        <button type="button" class="button" :aria-disabled="isLoading" @click="change(transfer)">
+        <button
+          type="button"
+          class="button"
+          :aria-disabled="isLoading"
+          @click="change({ withdraw: transfer })"
+        >
           {{ t("transfers.withdraw") }}
         </button>
       </template>

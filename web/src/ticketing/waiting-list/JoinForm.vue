@@ -4,6 +4,8 @@ import { useMutation } from "@pinia/colada";
 import { ref } from "vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { useConfirmedAddress } from "@/ticketing/guest-checkout/confirmedAddress";
+import EmailConfirmation from "@/ticketing/guest-checkout/EmailConfirmation.vue";
 import { typeName } from "@/ticketing/offers";
 import { requestErrorMessage } from "@/ticketing/requestErrors";
 import type { TicketType } from "@/ticketing/types";
@@ -20,9 +22,11 @@ const { type, max, afterJoin } = defineProps<{
 
 const quantity = ref(1);
 const { join } = useWaitingListChanges();
+const { address, needsCode, send } = useConfirmedAddress();
 const { mutate, error, isLoading } = useMutation({
-  mutation: () => join(type.id, quantity.value),
-  onSuccess: () => {
+  mutation: () => send((headers) => join(type.id, quantity.value, headers)),
+  onSuccess: (entry) => {
+    if (!entry) return;
     showToast(t("waitingList.joined"));
     afterJoin();
   },
@@ -51,10 +55,16 @@ function submit(): void {
       </select>
     </label>
     <VerifyEmail v-if="needsVerification(error)" @retry="submit" />
-    <button type="submit" class="button main" :aria-disabled="isLoading">
+    <button v-if="!needsCode" type="submit" class="button main" :aria-disabled="isLoading">
       {{ t("waitingList.join") }}<span class="unseen">: {{ typeName(type.type) }}</span>
     </button>
   </form>
+  <EmailConfirmation
+    v-if="needsCode"
+    v-model="address"
+    :submit-label="t('waitingList.join')"
+    @confirmed="submit"
+  />
 </template>
 
 <style scoped>

@@ -7,6 +7,7 @@ import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { showToast } from "@/kit/toasts";
+import { buyerHeaders } from "@/ticketing/guest-checkout/deviceOrders";
 import { requestErrorMessage } from "@/ticketing/requestErrors";
 import { dropCachedCode, refreshCachedTickets } from "@/ticketing/tickets/offlineCache";
 import type { Ticket } from "@/ticketing/types";
@@ -16,10 +17,13 @@ const { ticket } = defineProps<{ ticket: Ticket }>();
 const cache = useQueryCache();
 const isOpen = ref(false);
 const isListed = computed(() => ticket.resaleStatus === "listed");
-const params = () => ({ path: { ticket_id: ticket.id } });
+const request = () => ({
+  params: { path: { ticket_id: ticket.id } },
+  headers: buyerHeaders(ticket.userId),
+});
 const query = useQuery({
   key: () => ["ticketing", "resale quote", ticket.id],
-  query: () => body(ticketing.GET("/tickets/{ticket_id}/resale-quote", { params: params() })),
+  query: () => body(ticketing.GET("/tickets/{ticket_id}/resale-quote", request())),
   enabled: () => isOpen.value,
   staleTime: 0,
 });
@@ -29,7 +33,7 @@ const quote = computed(() => (query.isLoading.value || error.value ? undefined :
 const { mutate, isLoading } = useMutation({
   mutation: async (shouldList: boolean) => {
     const url = "/tickets/{ticket_id}/resale";
-    const options = { params: params() };
+    const options = request();
     const terms = { expectedRefund: quote.value?.refund?.amount };
     await body(
       shouldList ? ticketing.PUT(url, { ...options, body: terms }) : ticketing.DELETE(url, options),

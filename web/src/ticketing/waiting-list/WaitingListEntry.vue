@@ -28,7 +28,7 @@ const { leave, decline } = useWaitingListChanges();
 const { mutate, isLoading } = useMutation({
   mutation: async () => {
     const keepsPlace = Boolean(entry.partySize);
-    await (keepsPlace ? decline : leave)(entry.ticketTypeId);
+    await (keepsPlace ? decline : leave)(entry);
     return keepsPlace;
   },
   onSuccess: (keepsPlace) => {

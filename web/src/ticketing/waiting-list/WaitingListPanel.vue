@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /** The waiting lists of an event's sold-out ticket types, and the user's places and offers. */
 import { computed, useId, useTemplateRef } from "vue";
-import { useRoute } from "vue-router";
 import { t } from "@/kit/language";
 import { useSaleTerms } from "@/ticketing/queries";
 import type { TicketType } from "@/ticketing/types";
@@ -13,7 +12,6 @@ import { userId } from "@/users/session";
 
 const { eventId, ticketTypes } = defineProps<{ eventId: string; ticketTypes: TicketType[] }>();
 
-const route = useRoute();
 const headingId = useId();
 const heading = useTemplateRef("heading");
 const relevantEventId = () => (ticketTypes.length ? eventId : "");
@@ -45,20 +43,13 @@ function focusHeading(): void {
     />
     <template v-if="joinable.length">
       <p class="quiet small">{{ t("waitingList.hint") }}</p>
-      <p v-if="!userId">
-        <RouterLink :to="{ name: 'signIn', query: { next: route.fullPath } }" class="button main">
-          {{ t("waitingList.signIn") }}
-        </RouterLink>
-      </p>
-      <template v-else>
-        <JoinForm
-          v-for="{ type, max } in joinable"
-          :key="type.id"
-          :type="type"
-          :max="max"
-          :after-join="focusHeading"
-        />
-      </template>
+      <JoinForm
+        v-for="{ type, max } in joinable"
+        :key="type.id"
+        :type="type"
+        :max="max"
+        :after-join="focusHeading"
+      />
     </template>
   </section>
 </template>

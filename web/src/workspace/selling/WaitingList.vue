@@ -53,7 +53,9 @@ async function remove(entryId: string): Promise<void> {
         <li v-for="entry in entries" :key="entry.id" class="row apart">
           <div class="details">
             <p>
-              <bdi class="strong">{{ entry.name || entry.username }}</bdi>
+              <bdi class="strong">{{
+                entry.isGuestBuyer ? t("waitingList.guest") : entry.name || entry.username
+              }}</bdi>
               <span v-if="entry.name && entry.name !== entry.username" class="quiet small">
                 · {{ entry.username }}</span
               >
@@ -69,7 +71,7 @@ async function remove(entryId: string): Promise<void> {
           <ConfirmButton
             v-if="can('edit-events')"
             :label="t('door.remove')"
-            :subject="entry.name || entry.username"
+            :subject="entry.isGuestBuyer ? t('waitingList.guest') : entry.name || entry.username"
             :warning="t('selling.waiting.removeWarning')"
             @confirm="remove(entry.id)"
           />
