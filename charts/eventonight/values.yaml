@@ -226,7 +226,7 @@ payments:
     debtLimit: 500
     # These protections are on unless the demo is seeded.
     # objectionHours: 72 # pause of payouts after a change of the seller details or bank account
-    # requireSecondFactor: true # for users who change seller details or open the payout account
+    # requireSecondFactor: true # for payout details; also enables emailed step-up codes for organizers
   # The platform fee of each paid order.
   fee:
     percent: 0 # 0 to 50, with at most two decimals

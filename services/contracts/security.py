@@ -47,3 +47,4 @@ class NoticeKind(StrEnum):
     TICKET_TYPES_WITHDRAWN = "ticket-types-withdrawn"
     WITHDRAWAL_SCHEDULED = "withdrawal-scheduled"
     MANY_REFUNDS = "many-refunds"
+    DATA_EXPORTED = "data-exported"

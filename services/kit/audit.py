@@ -8,6 +8,8 @@ from datetime import datetime, timedelta
 
 from services.contracts.messages import ActionAudited, PersonalDataRead
 from services.contracts.roles import ORGANIZATION
+from services.contracts.security import NoticeKind
+from services.kit import security_notices
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Transaction
@@ -113,6 +115,18 @@ class ReadAudit:
         await self.transaction(
             lambda: record_team_action(self.outbox, caller, action, target_id, owner_id=owner_id)
         )
+
+    async def record_bulk_export(self, caller: Identity, action: str, target_id: str) -> None:
+        """Record the download of a file that lists people, and notify the organization's owners."""
+
+        async def work() -> None:
+            await record_team_action(self.outbox, caller, action, target_id)
+            await security_notices.request(
+                self.outbox, NoticeKind.DATA_EXPORTED, caller.as_user(), actor_id=caller.actor_id
+            )
+
+        if ORGANIZATION in caller.roles:
+            await self.transaction(work)
 
     async def record_view(
         self, caller: Identity, action: str, target_id: str, *, owner_id: str | None = None

@@ -40,6 +40,7 @@ from services.users.application.restore import AccountRecovery
 from services.users.application.security.credential_changes import CredentialChanges
 from services.users.application.security.deletion_requests import DeletionRequests
 from services.users.application.security.email_changes import EmailChanges
+from services.users.application.security.email_codes import EmailCodes
 from services.users.application.security.email_updates import EmailUpdates
 from services.users.application.security.form_guard import FormGuard
 from services.users.application.security.notices import SecurityNotices
@@ -96,6 +97,7 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
     peers: Peers
     trusted_hops: ProxyCount = 0
     send_verification: bool = True
+    step_up_email_codes: bool = False
     contact_email: str = ""
 
 
@@ -281,6 +283,7 @@ def _build_moderation(
             appeals=lifecycle.appeals,
             security_notices=use_cases.security_notices,
             email_changes=email_changes,
+            email_codes=use_cases.step_up.email_codes,
             queue_emails=use_cases.queue_emails,
             contacts=lifecycle.appeals.contacts,
             contact_email=settings.contact_email,
@@ -431,7 +434,18 @@ def _build_use_cases(
         throttle=throttle,
         records=MongoSignInRecords(database),
     )
-    step_up = StepUp(users=users, accounts=keycloak, throttle=throttle)
+    contacts = Contacts(users=users, accounts=keycloak)
+    email_codes = EmailCodes(
+        is_enabled=settings.step_up_email_codes,
+        accounts=keycloak,
+        teams=MongoTeams(database),
+        contacts=contacts,
+        counters=MongoCounters(database),
+        digests=moderation.digests,
+        outbox=context.outbox,
+        transaction=database.transaction,
+    )
+    step_up = StepUp(users=users, accounts=keycloak, throttle=throttle, email_codes=email_codes)
     passwords = PasswordUseCases(
         users=users,
         intents=context.intents,
@@ -466,7 +480,6 @@ def _build_use_cases(
         receipts=receipts,
         moderation=moderation,
     )
-    contacts = Contacts(users=users, accounts=keycloak)
     security_notices = SecurityNotices(
         store=MongoSecurityNotices(database),
         email_changes=email_changes,

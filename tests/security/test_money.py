@@ -141,6 +141,21 @@ async def test_stolen_token_cannot_export_or_refund_everything(club: Club) -> No
         assert "X-Step-Up-Token" in response.text, response.url
 
 
+@pytest.mark.parametrize(
+    ("service", "path"),
+    [
+        ("ticketing", "/events/{event}/attendees/csv"),
+        ("ticketing", "/organizations/{club}/orders/csv"),
+        ("users", "/{club}/export"),
+    ],
+)
+async def test_export_notifies_the_owners(club: Club, service: str, path: str) -> None:
+    path = path.format(event=club.event_id, club=club.owner.id)
+    (await getattr(club.backend, service)("GET", path, headers=club.owner.auth)).raise_for_status()
+    email = await notice_email(club.backend, club.owner, "data-exported")
+    assert email["linkPath"] == "/organizer/audit-log"
+
+
 async def test_paging_through_many_attendees_needs_step_up(club: Club) -> None:
     guest = {"ticketTypeId": club.type_id, "name": "Ada"}
     path = f"/events/{club.event_id}"

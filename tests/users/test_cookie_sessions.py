@@ -136,6 +136,7 @@ async def test_sign_out_clears_cookie_during_keycloak_outage() -> None:
         "sign_in": lambda: SignInUseCases(**{**others, "accounts": keycloak}),
         "profiles": lambda: None,
         "invitations": lambda: None,
+        "step_up": lambda: None,
         "trusted_proxies": lambda: None,
     }
     async with create_async_test_client(

@@ -54,6 +54,7 @@ from services.users.application.profiles import Change, ProfileUseCases, PublicU
 from services.users.application.receipts import MAX_KINDS, RECEIPT_RETENTION
 from services.users.application.receipts import Receipts as ReceiptUseCases
 from services.users.application.security.deletion_requests import DeletionRequests
+from services.users.application.security.email_codes import EmailCodes
 from services.users.application.security.email_updates import EmailUpdates
 from services.users.application.security.notices import SecurityNotices
 from services.users.application.security.second_factors import SecondFactors
@@ -138,7 +139,12 @@ class Context:
             throttle=throttle,
             records=Mock(SignInRecords),
         )
-        self.step_up = StepUp(users=self.users, accounts=self.keycloak, throttle=throttle)
+        self.step_up = StepUp(
+            users=self.users,
+            accounts=self.keycloak,
+            throttle=throttle,
+            email_codes=Mock(EmailCodes, is_required=AsyncMock(return_value=False)),
+        )
         self.passwords = PasswordUseCases(
             users=self.users,
             intents=self.intents,

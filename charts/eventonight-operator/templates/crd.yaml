@@ -5171,7 +5171,9 @@ spec:
                         default: 72
                       requireSecondFactor:
                         description: Whether users must have signed in with a second factor to change
-                          seller details or to open the payout account.
+                          seller details or to open the payout account. It also makes organizations and
+                          team members confirm sensitive actions with an emailed code, until they have
+                          had a second factor for a week.
                         type: boolean
                         default: true
                       debtLimit:

@@ -97,6 +97,7 @@ def variables_for(
         *(_seller_approval(spec) if "payments" in service.needs else ()),
         *(_guest_checkout(spec) if "payments" in service.needs else ()),
         *(_contact(spec) if name == "users" or "host" in service.needs else ()),
+        *(_step_up(spec) if name == "users" else ()),
         *(_wallet(spec.wallet) if spec.wallet and "wallet" in service.needs else ()),
         *(_google_wallet(spec) if "wallet" in service.needs else ()),
         *(_map(spec.map) if spec.map and "host" in service.needs else ()),
@@ -297,6 +298,13 @@ def _seller_approval(spec: Spec) -> list[Variable]:
 def _guest_checkout(spec: Spec) -> list[Variable]:
     # A guest buyer's confirmation code cannot be delivered without an SMTP server.
     return [Variable("SENDS_EMAIL", "false")] if spec.identity.realm.mail is None else []
+
+
+def _step_up(spec: Spec) -> list[Variable]:
+    is_required = (spec.payments.payouts or Payouts()).require_second_factor
+    # Without an SMTP server, no one could get a code.
+    sends_email = spec.identity.realm.mail is not None
+    return [Variable("STEP_UP_EMAIL_CODES", "true")] if is_required and sends_email else []
 
 
 def _contact(spec: Spec) -> list[Variable]:

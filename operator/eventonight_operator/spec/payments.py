@@ -48,7 +48,9 @@ class Payouts(Camel, frozen=True, kw_only=True, rename="camel"):
         bool,
         Meta(
             description="Whether users must have signed in with a second factor to change seller "
-            "details or to open the payout account."
+            "details or to open the payout account. It also makes organizations and team members "
+            "confirm sensitive actions with an emailed code, until they have had a second factor "
+            "for a week."
         ),
     ] = True
     debt_limit: Annotated[

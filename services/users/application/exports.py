@@ -130,7 +130,7 @@ class Exports:
             raise NotFoundError("no such user")
         await check_session(self._accounts, caller)
         async with self._slot(user_id):
-            await self._read_audit.record_export(caller, "organization.export-data", user_id)
+            await self._read_audit.record_bulk_export(caller, "organization.export-data", user_id)
             # Delete the user's previous archive, so that abandoned downloads cannot fill the disk.
             if earlier := self._unread.get(user_id):
                 earlier.close()

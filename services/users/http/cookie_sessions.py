@@ -26,6 +26,7 @@ from services.kit.http.error_responses import exception_handler, problem
 from services.users.application.invitations import InvitationUseCases
 from services.users.application.models import Device, Tokens
 from services.users.application.profiles import ProfileUseCases
+from services.users.application.security.step_up import StepUp
 from services.users.application.sign_in import SignInUseCases
 from services.users.domain import User
 from services.users.http.authentication import DEVICE, parse_registration
@@ -111,11 +112,13 @@ class BrowserSessionController(Controller):
         data: JSONBody[LoginRequest],
         profiles: NamedDependency[ProfileUseCases],
         sign_in: NamedDependency[SignInUseCases],
+        step_up: NamedDependency[StepUp],
         device: NamedDependency[Device],
     ) -> Response[SessionView]:
         """Sign in and return the user and an access token. The refresh token is a cookie."""
         user, tokens = await sign_in.login(data.username, data.password, device, data.otp)
         await sign_in.replace_session(cookie(request, COOKIE) or "", tokens)
+        tokens = await step_up.restrict_sign_in(user, tokens)
         return _with_cookie(request, profiles, user, tokens)
 
     @post(
@@ -151,6 +154,7 @@ class BrowserSessionController(Controller):
         data: JSONBody[AuthorizationCode],
         profiles: NamedDependency[ProfileUseCases],
         sign_in: NamedDependency[SignInUseCases],
+        step_up: NamedDependency[StepUp],
         device: NamedDependency[Device],
     ) -> Response[SessionView]:
         """Exchange the code for a browser session. Only the browser that started can do so."""
@@ -159,6 +163,7 @@ class BrowserSessionController(Controller):
             raise UnauthenticatedError("this browser has not started a sign-in")
         user, tokens = await sign_in.complete_authorization(data.code, verifier, device)
         await sign_in.replace_session(cookie(request, COOKIE) or "", tokens)
+        tokens = await step_up.restrict_sign_in(user, tokens)
         response = _with_cookie(request, profiles, user, tokens)
         response.set_cookie(_cookie(request, "", seconds=0, name=VERIFIER_COOKIE))
         return response

@@ -263,7 +263,10 @@ class SessionView(View, frozen=True, kw_only=True):
     access_token: Annotated[str, about("JWT to send as `Authorization: Bearer <token>`.")]
     expires_in: Annotated[int, about("Lifetime of the access token, in seconds.")]
     step_up_token: Annotated[
-        str | None, about("Token for `X-Step-Up-Token`. It is absent after a refresh.")
+        str | None,
+        about(
+            "Token for `X-Step-Up-Token`. Absent after a refresh, or if step-up needs `emailCode`."
+        ),
     ] = None
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from cluster.resource_samples import DOCUMENT, changed
 from eventonight_operator import spec
-from eventonight_operator.engine.environment import variables_for
+from eventonight_operator.engine.environment import Variable, variables_for
 
 STRIPE = {"provider": "stripe", "secretRef": {"name": "stripe"}}
 PREFIXES = ("PAYOUT_", "PLATFORM_FEE_", "SETTLEMENT_")
@@ -50,3 +50,17 @@ def test_default_or_unused_settings_add_no_variables(payments: dict[str, Any]) -
 def test_debt_limit_of_zero_reaches_ticketing() -> None:
     payments = {**STRIPE, "payouts": {"debtLimit": 0}}
     assert settlement_variables(payments) == {"PAYOUT_DEBT_LIMIT": "0"}
+
+
+@pytest.mark.parametrize(
+    ("is_required", "sends_email", "expected"),
+    [(True, True, True), (False, True, False), (True, False, False)],
+)
+def test_step_up_codes_need_the_second_factor_setting_and_a_mail_server(
+    *, is_required: bool, sends_email: bool, expected: bool
+) -> None:
+    document = changed("spec/payments/payouts/requireSecondFactor", is_required)
+    if not sends_email:
+        del document["spec"]["identity"]["realm"]["mail"]
+    variables = variables_for(spec.decode(document).spec, "users", address=lambda peer: peer.name)
+    assert (Variable("STEP_UP_EMAIL_CODES", "true") in variables) is expected

@@ -21,6 +21,8 @@ const LIFETIME_MS = 9 * 60_000;
 
 /** The challenge that `StepUpDialog` shows, with the function that ends it. */
 export const openChallenge = shallowRef<{ type: Challenge; end: (isMet: boolean) => void }>();
+/** Whether a sign-in on Keycloak's page gave no token, because step-up needs an emailed code. */
+export const needsPasswordForm = shallowRef(false);
 const tabs = openTabChannel("step-up");
 let outcome: Promise<boolean> | undefined;
 
@@ -97,6 +99,8 @@ export function shareStepUpToken(token: string): void {
 
 tabs.onmessage = ({ data }: MessageEvent<string>) => {
   if (openChallenge.value?.type !== "step-up") return;
+  needsPasswordForm.value = !data;
+  if (!data) return;
   setStepUpToken(data, true);
   openChallenge.value.end(true);
 };

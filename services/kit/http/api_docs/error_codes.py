@@ -30,6 +30,7 @@ MEANINGS: Final = {
     "required-action": "The user must first complete an action on Keycloak's sign-in page.",
     # Account security
     "step-up-required": "The request needs a token from `POST /step-up` in `X-Step-Up-Token`.",
+    "email-code-required": "The step-up needs the code from an email in `emailCode`.",
     "deletion-scheduled": "The account awaits its deletion, which a link in an email cancels.",
     "email-change-not-found": "The link is used, replaced, expired or for another account.",
     "email-taken": "The new email address belongs to another account, or is not allowed.",

@@ -61,7 +61,7 @@ class OrganizerOrderUseCases:
         """
         event_ids = await self._event_ids(caller, criteria)
         caller.check_step_up()
-        await self.read_audit.record_export(caller, *_audited("export-orders", criteria))
+        await self.read_audit.record_bulk_export(caller, *_audited("export-orders", criteria))
         return self._iter_orders(event_ids, criteria)
 
     async def _iter_orders(

@@ -89,7 +89,7 @@ class SalesUseCases:
         event = await get_event(self.events, event_id, caller.user_id)
         event.check_seller(caller.user_id)
         caller.check_step_up()
-        await self.read_audit.record_export(caller, "event.export-attendees", event_id)
+        await self.read_audit.record_bulk_export(caller, "event.export-attendees", event_id)
         return self.sales_queries.iter_attendees(event_id), venue_zone(event)
 
 

@@ -37,6 +37,10 @@ class Digests:
         """Return the secret that proves access to the new address of an account."""
         return self._digest("email-change", change_id)
 
+    def step_up_code(self, code_id: str) -> str:
+        """Return the secret that proves access to an account's mailbox during a step-up."""
+        return self._digest("step-up", code_id)
+
     def _digest(self, *parts: object) -> str:
         digest = hmac.digest(self.key().encode(), msgspec.json.encode(parts), "sha256")
         return digest[:DIGEST_BYTES].hex()

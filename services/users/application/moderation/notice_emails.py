@@ -18,6 +18,7 @@ from services.users.application.moderation.statements import (
 )
 from services.users.application.moderation.translations import TEXTS
 from services.users.application.security.email_changes import CONFIRMATION_PREFIX, EmailChanges
+from services.users.application.security.email_codes import CODE_PREFIX, EmailCodes
 from services.users.application.security.notices import EMAIL_PREFIX, SecurityNotices
 
 NO_NOTICE = "no such notice"
@@ -37,6 +38,7 @@ class NoticeEmails:
     appeals: Appeals
     security_notices: SecurityNotices
     email_changes: EmailChanges
+    email_codes: EmailCodes
     queue_emails: QueueEmails
     contacts: Contacts
     contact_email: str
@@ -59,6 +61,8 @@ class NoticeEmails:
                 return await self.security_notices.compose(security_notice_id, user_id, *rest[:1])
             case [prefix, change_id] if prefix == CONFIRMATION_PREFIX:
                 return await self.email_changes.compose_confirmation(change_id)
+            case [prefix, user_id, _, _] if prefix == CODE_PREFIX:
+                return await self.email_codes.compose(notice_id, user_id)
             case [prefix, _, numbers, user_id] if prefix == QUEUE_PREFIX:
                 return await self.queue_emails.compose(numbers, user_id)
         match notice_id.split("-", 2):

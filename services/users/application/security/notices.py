@@ -48,6 +48,7 @@ ABOUT_MEMBER: Final = (NoticeKind.TEAM_ROLE_GRANTED, NoticeKind.OWNER_REMOVED)
 # These notices have their own advice, and link to the workspace instead of the security settings.
 REVIEW_PAGES: Final[Mapping[str, str]] = {
     NoticeKind.CO_HOST_INVITED: "/organizer/audit-log",
+    NoticeKind.DATA_EXPORTED: "/organizer/audit-log",
     NoticeKind.MEMBER_LEFT: "/organizer/team",
 }
 

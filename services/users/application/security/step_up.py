@@ -1,12 +1,22 @@
 """Checks a signed-in user's credentials again, before a sensitive action (ADR 92)."""
 
+from contextlib import suppress
 from dataclasses import dataclass
 
-from services.contracts.errors import InvalidError, NotFoundError, UnauthenticatedError
+from msgspec.structs import replace
+
+from services.contracts.errors import (
+    InvalidError,
+    NotFoundError,
+    UnauthenticatedError,
+    UnavailableError,
+)
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import security_log
 from services.users import domain
+from services.users.application.models import Tokens
 from services.users.application.ports import Accounts, Users
+from services.users.application.security.email_codes import EmailCodes
 from services.users.application.security.models import PASSKEY_REQUIRED
 from services.users.application.throttle import Throttle
 
@@ -18,6 +28,28 @@ class StepUp:
     users: Users
     accounts: Accounts
     throttle: Throttle
+    email_codes: EmailCodes
+
+    async def create_token(
+        self, caller: Identity, password: str, otp: str, email_code: str, ip_address: str
+    ) -> str:
+        """Return a step-up token. Raises like `confirm`, and like `EmailCodes.check`."""
+        user = await self._user(caller)
+        if not await self.email_codes.is_required(user):
+            return await self.confirm(caller, password, otp, ip_address)
+        # The emailed code is checked first, because Keycloak accepts a one-time code only once.
+        code_id = await self.email_codes.check(user.id, email_code)
+        # Keycloak's page cannot ask for the emailed code, so that code replaces a recent passkey.
+        token = await self.confirm(caller, password, otp, ip_address, skips_passkey=True)
+        await self.email_codes.redeem(code_id)
+        return token
+
+    async def restrict_sign_in(self, user: domain.User, tokens: Tokens) -> Tokens:
+        """Remove the step-up token from a sign-in's tokens if the user needs an emailed code."""
+        with suppress(UnavailableError):
+            if not await self.email_codes.is_required(user):
+                return tokens
+        return replace(tokens, step_up="")
 
     async def confirm(
         self,
@@ -29,7 +61,7 @@ class StepUp:
         field: str = "password",
         skips_passkey: bool = False,
     ) -> str:
-        """Return a step-up token, which is the ID token of a session that ends immediately.
+        """Check the credentials, and return the ID token of a session that ends immediately.
 
         Args:
             caller: the signed-in user.
@@ -47,9 +79,7 @@ class StepUp:
             TooManyRequestsError: too many password checks have failed or are queued.
             UnavailableError: Keycloak is unreachable.
         """
-        user = await self.users.get(caller.as_user())
-        if user is None:
-            raise NotFoundError("no such user")
+        user = await self._user(caller)
         domain.line(field, password, domain.MAX_NAME)
         try:
             async with self.throttle.attempt(user.id, ip_address):
@@ -65,3 +95,9 @@ class StepUp:
         await self.throttle.record_success(user.id, ip_address)
         security_log.event("credentials confirmed", account_id=user.id)
         return tokens.step_up
+
+    async def _user(self, caller: Identity) -> domain.User:
+        user = await self.users.get(caller.as_user())
+        if user is None:
+            raise NotFoundError("no such user")
+        return user

@@ -21,6 +21,7 @@ class StepUpInput(Input, frozen=True):
 
     password: Annotated[str, about("The account's password.", PASSWORD)]
     otp: Annotated[str, OTP] = ""
+    email_code: Annotated[str, about("The emailed code, after `email-code-required`.")] = ""
 
 
 class StepUpView(View, frozen=True, kw_only=True):
@@ -37,7 +38,13 @@ class StepUpView(View, frozen=True, kw_only=True):
     opt=ALLOWS_SUSPENDED,
     dependencies=CLIENT_ADDRESS,
     responses=documented(
-        404, 429, 503, codes={400: ["otp-required", "passkey-required"], 403: ["required-action"]}
+        404,
+        429,
+        503,
+        codes={
+            400: ["email-code-required", "otp-required", "passkey-required"],
+            403: ["required-action"],
+        },
     ),
     tags=["security"],
     operation_id="createStepUpToken",
@@ -49,6 +56,12 @@ async def create_step_up_token(
     step_up: NamedDependency[StepUp],
     client_address: ClientAddress,
 ) -> StepUpView:
-    """Check the caller's credentials again. Call this after the error `step-up-required`."""
-    token = await step_up.confirm(caller, data.password, data.otp, client_address)
+    """Check the caller's credentials again. Call this after the error `step-up-required`.
+
+    An organization or a team member also needs `emailCode`, unless the account has had a second
+    factor for a week. A request without that field sends the code.
+    """
+    token = await step_up.create_token(
+        caller, data.password, data.otp, data.email_code, client_address
+    )
     return StepUpView(step_up_token=token, expires_in=STEP_UP_SECONDS)
