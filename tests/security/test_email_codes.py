@@ -59,7 +59,7 @@ async def test_organization_steps_up_with_its_password_and_a_code_that_works_onc
         assert (await step_up(production, club, code)).json()["code"] == REQUIRED
     (code,) = await emailed_codes(production, club)
 
-    assert (await step_up(production, club, code, "wrong")).json()["field"] == "password"
+    assert "password: is wrong" in (await step_up(production, club, code, "wrong")).text
     assert (await step_up(production, club, code)).json()["stepUpToken"]
     assert (await step_up(production, club, code)).json()["code"] == REQUIRED
     await step_up(production, club)

@@ -139,17 +139,13 @@ class Support:
             return False
         account = await self._account_to_reset(reset)
         if account is not None:
-            for factor in await self.accounts.second_factors(account.subject):
-                await self.accounts.remove_credential(account.subject, factor.id)
-            await self.accounts.revoke_sessions(account.subject)
-        action = "account.reset" if account else "account.drop-reset"
+            await self._remove_factors(reset, account.subject)
 
         async def work() -> None:
             await self.resets.remove(reset)
-            await audit.record(self.outbox, ActionAudited(action=action, target_id=reset.id))
-            if account is not None:
-                kind = NoticeKind.SECOND_FACTOR_REMOVED
-                await security_notices.request(self.outbox, kind, reset.id)
+            if account is None:
+                entry = ActionAudited(action="account.drop-reset", target_id=reset.id)
+                await audit.record(self.outbox, entry)
 
         await self.transaction(work)
         outcome = "completed" if account else "dropped"
@@ -158,6 +154,26 @@ class Support:
             f"second factor reset {outcome}", account_id=reset.id, requested_by=reset.requested_by
         )
         return True
+
+    async def _remove_factors(self, reset: FactorReset, subject: str) -> None:
+        """Remove the factors that existed when the reset became due. Idempotent."""
+        notice_id = f"{reset.notice_id}-completed"
+        notice = SecurityNoticeRequested(kind=NoticeKind.SECOND_FACTOR_REMOVED, account_id=reset.id)
+
+        async def announce() -> None:
+            if not await self.notices.exists(notice_id):
+                await self.notices.create(notice, notice_id)
+                entry = ActionAudited(action="account.reset", target_id=reset.id)
+                await audit.record(self.outbox, entry)
+
+        # Notify and sign out first, because the retry after a crash can find the reset cancelled.
+        await self.transaction(announce)
+        await self.accounts.revoke_sessions(subject)
+        for factor in await self.accounts.second_factors(subject):
+            if factor.created_at <= reset.starts_at:
+                await self.accounts.remove_credential(subject, factor.id)
+        # A session that began meanwhile would still claim a second factor.
+        await self.accounts.revoke_sessions(subject)
 
     async def _account_to_reset(self, reset: FactorReset) -> AccountRecord | None:
         """Return the account, unless a recipient has objected or the request is no longer allowed.
