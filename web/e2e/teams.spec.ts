@@ -70,6 +70,7 @@ test("an invited manager edits an event, cannot see payouts, and is removed", as
     await organizer.getByRole("link", { name: "Audit log" }).click();
     const entry = organizer.getByRole("row", { name: /^Event edited/ });
     await expect(entry).toContainText(`member-${runId}`);
+    await expect(entry.getByText("Show ID")).toHaveCount(0);
     await organizer.goBack();
   });
 

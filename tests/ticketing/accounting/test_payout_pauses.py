@@ -7,6 +7,7 @@ from unittest.mock import AsyncMock, patch
 import pytest
 from msgspec.structs import replace
 
+from fault_injection import SimulatedCrashError
 from services.contracts.errors import ConflictError
 from services.kit.restore_hooks import Restore
 from services.ticketing.accounting.domain.sellers import SellerDetails
@@ -56,16 +57,40 @@ async def notices(platform: Platform, kind: str) -> int:
     return sum(envelope["payload"]["kind"] == kind for envelope in envelopes)
 
 
+async def audited_bank_changes(platform: Platform) -> int:
+    envelopes = await platform.published("audit.action.recorded")
+    return sum(item["payload"]["action"] == "seller.change-bank-account" for item in envelopes)
+
+
 async def test_bank_account_changed_at_the_provider_pauses_the_payout(
     platform: Platform, account_id: str
 ) -> None:
     set_bank_account(platform, account_id, "new")
     await platform.wait(hours=1)
     assert await notices(platform, "bank-account-changed") == 2
+    assert await audited_bank_changes(platform) == 2
     await platform.wait(hours=72)
     assert not await is_paid(platform)
     await platform.wait(minutes=15)
     assert await is_paid(platform)
+
+
+# The jobs run three transactions, with a crash point before and after each.
+@pytest.mark.parametrize("point", range(1, 7))
+async def test_crash_neither_skips_nor_repeats_the_pause(
+    platform: Platform, account_id: str, point: int
+) -> None:
+    set_bank_account(platform, account_id, "new")
+    platform.database.crash_in = point
+    with pytest.raises(SimulatedCrashError):
+        await platform.wait(hours=1)
+    platform.restart()
+    await platform.wait(hours=1)
+    assert await notices(platform, "bank-account-changed") == 2
+    assert await audited_bank_changes(platform) == 2
+    assert platform.transfers() == []
+    await platform.wait(**PAUSE)
+    assert len(platform.transfers()) == 1
 
 
 async def test_disputed_bank_account_is_never_paid_until_it_is_replaced(

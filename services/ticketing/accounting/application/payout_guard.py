@@ -7,6 +7,7 @@ from functools import partial
 from msgspec.structs import replace
 
 from services.contracts.errors import ForbiddenError
+from services.contracts.messages import ActionAudited
 from services.contracts.security import OBJECTION_GRACE, NoticeKind
 from services.kit import audit, security_notices
 from services.kit.identity.verifier import Identity
@@ -93,6 +94,14 @@ class PayoutGuard:
             if stored.account_id != seller.account_id:
                 return stored
             changed = stored.with_bank_keys(keys)
+            if stored.bank_keys not in {None, changed.bank_keys} and not is_unknown:
+                # The provider does not reveal who made the change, so the entry has no actor.
+                entry = ActionAudited(
+                    organization_id=stored.user_id or None,
+                    action="seller.change-bank-account",
+                    target_id=stored.user_id or stored.id,
+                )
+                await audit.record(self.outbox, entry)
             # Release 0.2.0 stored no bank accounts, so the first ones that are seen are trusted.
             is_trusted = stored.bank_keys is None or keys.issubset(stored.bank_keys)
             if is_trusted and not is_unknown:

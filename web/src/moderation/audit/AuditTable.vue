@@ -2,6 +2,7 @@
 /** Audit log entries. The slot adds content, such as a link, to an entry's target. */
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
+import AuditTarget from "@/moderation/audit/AuditTarget.vue";
 import { accountName, reasonLabel, type AuditEntry } from "@/moderation/audit/entries";
 import { moderationLabel } from "@/moderation/labels";
 
@@ -16,8 +17,8 @@ const COLUMNS = ["action", "actor", "time", "target"] as const;
 </script>
 
 <template>
-  <div class="panel" role="group" tabindex="0" :aria-label="t('audit.title')">
-    <table class="small">
+  <div class="panel">
+    <table class="small" :aria-label="t('audit.title')">
       <thead>
         <tr>
           <th v-for="column in COLUMNS" :key="column" scope="col">{{ t(`audit.${column}`) }}</th>
@@ -46,10 +47,7 @@ const COLUMNS = ["action", "actor", "time", "target"] as const;
             <time :datetime="entry.occurredAt">{{ formatDateTime(entry.occurredAt) }}</time>
           </td>
           <td>
-            <p v-if="entry.targetName">{{ entry.targetName }}</p>
-            <p v-else>
-              <code>{{ entry.targetId }}</code>
-            </p>
+            <AuditTarget :entry="entry" />
             <p v-if="entry.owner && entry.owner.id !== viewerId" class="quiet">
               {{ t("audit.owner", { name: accountName(entry.owner) }) }}
             </p>
@@ -64,13 +62,13 @@ const COLUMNS = ["action", "actor", "time", "target"] as const;
 <style scoped>
 .panel {
   position: relative;
-  overflow-x: auto;
+  container-type: inline-size;
   padding: 0.5rem;
 }
 
 table {
-  min-inline-size: 36rem;
   table-layout: fixed;
+  overflow-wrap: anywhere;
 }
 
 td {
@@ -79,5 +77,31 @@ td {
 
 tr:last-child td {
   border: 0;
+}
+
+/* Four columns do not fit a phone, so each entry becomes a block. */
+@container (width < 36rem) {
+  thead {
+    position: absolute;
+    inline-size: 1px;
+    block-size: 1px;
+    overflow: hidden;
+    clip-path: inset(50%);
+  }
+
+  tbody tr {
+    display: grid;
+    gap: 0.25rem;
+    padding: 0.75rem 0.5rem;
+  }
+
+  tbody tr + tr {
+    border-block-start: 1px solid var(--line);
+  }
+
+  td {
+    padding: 0;
+    border: 0;
+  }
 }
 </style>

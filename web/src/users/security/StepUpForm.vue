@@ -59,7 +59,13 @@ function mapError({ code, field }: ApiError): FormErrors | undefined {
 </script>
 
 <template>
-  <form v-if="!hasOnlyPasskeys || needsPasswordForm" ref="form" class="stack" novalidate @submit.prevent="submit">
+  <form
+    v-if="!hasOnlyPasskeys || needsPasswordForm"
+    ref="form"
+    class="stack"
+    novalidate
+    @submit.prevent="submit"
+  >
     <p>{{ t("security.confirmHint") }}</p>
     <input
       type="text"
