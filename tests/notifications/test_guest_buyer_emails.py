@@ -1,6 +1,7 @@
 """Emails to guest buyers."""
 
 from typing import Any
+from unittest.mock import AsyncMock
 
 import pytest
 
@@ -49,6 +50,14 @@ async def test_confirmation_has_tickets_and_link_and_notifies_only_organizer(
     assert (address, tickets, LINK in text) == ("buyer of o", b"tickets of o", True)
     assert await inbox(mailroom, "club") == ["tickets-sold"]
     assert await inbox(mailroom, "guest_o") == []
+
+
+async def test_tickets_are_not_sent_to_an_address_that_was_corrected_meanwhile(
+    mailroom: Mailroom, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    contacts = [GuestBuyerContact(email=email, language="en") for email in ("typo", "right")]
+    monkeypatch.setattr(mailroom, "guest_buyer", AsyncMock(side_effect=contacts))
+    assert await mailroom.flush() == []
 
 
 @pytest.mark.parametrize(

@@ -17,10 +17,10 @@ test.describe.configure({ mode: "serial", timeout: 120_000 });
 
 const runId = `g${Date.now().toString(36)}`;
 const email = `guest-${runId}@example.com`;
+const mistypedEmail = `gust-${runId}@example.com`;
 let organizer: Page;
 let buyersTab: Page;
 let eventId = "";
-let usedCode = "";
 let orderLink = "";
 
 const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name });
@@ -98,40 +98,58 @@ test("a promoter's link with a code survives a cancelled payment of a guest", as
   await expect(page.getByText("Code FRIENDS applied")).toBeVisible();
   await expect(page.getByText(/1 left at this price, then \D+20/)).toBeVisible();
   await expectAccessible(page);
-  await page.getByRole("link", { name: "Get tickets" }).click();
   await button(page, "Add one").click();
+  await page.getByRole("link", { name: "Get tickets" }).click();
+  await expect(page.getByText(/^Reserved until/)).toBeVisible();
   await expect(page.getByText("Discount (FRIENDS)")).toBeVisible();
   await expect(page.getByText(/^\D+24$/).first()).toBeVisible();
 
   await page.getByLabel("Full name").fill("Nora Bellini");
-  await page.getByLabel("Email", { exact: true }).fill(email);
+  await page.getByLabel("Email", { exact: true }).fill(mistypedEmail);
   await expectAccessible(page);
-  await button(page, "Send code").click();
-  await expect(page.getByLabel("Confirmation code")).toBeFocused();
-  usedCode = await mailedCode(page, email);
-  // A phone can reload the tab while the buyer reads the email.
-  await page.reload();
-  await page.getByLabel("Confirmation code").fill(usedCode === "000000" ? "111111" : "000000");
+  const size = page.viewportSize();
+  await page.setViewportSize({ width: 390, height: 664 });
+  await page.evaluate(() => scrollTo(0, 0));
+  await expect(button(page, "Continue to payment")).toBeInViewport({ ratio: 1 });
   await button(page, "Continue to payment").click();
-  await expect(page.getByText("That code isn't right.")).toBeVisible();
-  await expectAccessible(page);
-  await page.getByLabel("Confirmation code").fill(usedCode);
-  await button(page, "Continue to payment").click();
+  if (size) await page.setViewportSize(size);
 
   await page.getByRole("link", { name: /cancel|back/i }).click();
   await expect(page.getByText("Payment cancelled.")).toBeVisible();
   await expect(page).toHaveURL(/\/tickets\?code=FRIENDS&ref=night-owl$/);
   await expect(page.getByText("Discount (FRIENDS)")).toBeVisible();
   await button(page, "Continue to payment").click();
-  await button(page, /^Pay 24/).click();
-  await expect(heading(page, "You're going!")).toBeVisible({ timeout: 30_000 });
-  await expect(qrCodes(page)).toHaveCount(2);
+  await page.waitForURL(/payments\./);
+  // A bank's app can send the buyer back to another browser.
+  const otherBrowser = await newVisitor(browser);
+  await otherBrowser.goto(page.url());
+  await button(otherBrowser, /^Pay 24/).click();
+  await expect(heading(otherBrowser, "You're going!")).toBeVisible({ timeout: 30_000 });
+  await expect(qrCodes(otherBrowser)).toHaveCount(2);
+  await expect(otherBrowser).toHaveURL(/\/guest\/orders\/[^#]+$/);
+  const strangersLink = await mailedLink(otherBrowser, mistypedEmail, /\/guest\/orders\/.+#/);
+
+  await page.goto(`/en/events/${eventId}`);
+  await expect(page.getByText("You have 2 tickets")).toBeVisible();
+  await page.goto(otherBrowser.url());
+  await button(page, "Wrong email address?").click();
+  await page.getByLabel("Email", { exact: true }).fill(email);
   await expectAccessible(page);
+  await button(page, "Send tickets to this address").click();
+  await expect(page.getByText(`email to ${email}`)).toBeVisible();
+  await expect(qrCodes(page)).toHaveCount(2);
+  const stranger = await newVisitor(browser);
+  await stranger.goto(strangersLink);
+  await expect(heading(stranger, "We can't open this order")).toBeVisible();
 
   const { items } = await api(organizer, "GET", `ticketing/events/${eventId}/promoters`);
   expect(items[0]).toMatchObject({ orders: 1, sold: 2 });
   expect(JSON.stringify(await page.context().storageState())).not.toMatch(/night-owl|FRIENDS/);
   orderLink = await mailedLink(page, email, /\/guest\/orders\/.+#/);
+  // Opening the link in the buyer's browser unlocks it for other devices.
+  const approval = page.waitForResponse("**/guest-checkout/address/approval");
+  await page.goto(orderLink);
+  expect((await approval).ok()).toBe(true);
 });
 
 test("the guest closes the tab, goes offline, and shows the ticket", async () => {
@@ -182,7 +200,7 @@ test("a guest finds an order without its link", async ({ browser }) => {
   await page.getByRole("link", { name: "Find your order" }).click();
   await page.getByLabel("Email", { exact: true }).fill(email);
   await button(page, "Send code").click();
-  await page.getByLabel("Confirmation code").fill(await mailedCode(page, email, usedCode));
+  await page.getByLabel("Confirmation code").fill(await mailedCode(page, email));
   await button(page, "Show orders").click();
   // The order whose payment was cancelled is listed too.
   const link = page.getByRole("listitem").filter({ hasText: "Confirmed" }).getByRole("link");
@@ -223,8 +241,16 @@ test("a typed code unlocks a free ticket, and the guest erases the order", async
   await page.getByRole("link", { name: "Get tickets" }).click();
   await page.getByLabel("Full name").fill("Ada Rossi");
   await page.getByLabel("Email", { exact: true }).fill(pressEmail);
-  await button(page, "Send code").click();
-  await page.getByLabel("Confirmation code").fill(await mailedCode(page, pressEmail));
+  await button(page, "Get free tickets").click();
+  await expect(page.getByLabel("Confirmation code")).toBeFocused();
+  const code = await mailedCode(page, pressEmail);
+  // A phone can reload the tab while the buyer reads the email.
+  await page.reload();
+  await page.getByLabel("Confirmation code").fill(code === "000000" ? "111111" : "000000");
+  await button(page, "Get free tickets").click();
+  await expect(page.getByText("That code isn't right.")).toBeVisible();
+  await expectAccessible(page);
+  await page.getByLabel("Confirmation code").fill(code);
   await button(page, "Get free tickets").click();
   await expect(qrCodes(page)).toHaveCount(1);
   await button(page, "Erase my data").click();

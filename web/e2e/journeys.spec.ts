@@ -107,8 +107,8 @@ test(
 
 test("a member pays after a declined payment and receives a QR code", SMOKE, async () => {
   await member.goto(eventPath);
-  await member.getByRole("link", { name: "Get tickets" }).first().click();
   await member.getByRole("button", { name: "Add one" }).click();
+  await member.getByRole("link", { name: "Get tickets" }).first().click();
   await member.getByRole("button", { name: "Continue to payment" }).click();
   await member.getByRole("button", { name: /decline/i }).click();
   const secondTab = await member.context().newPage();

@@ -58,8 +58,8 @@ test("a member finds an event, likes it and buys tickets by keyboard", async () 
   await tabTo(button(`Like ${TITLE}`));
   await member.keyboard.press("Space");
   await expect(button(`Like ${TITLE}`)).toHaveAttribute("aria-pressed", "true");
-  await activate(link("Get tickets"));
   await activate(button("Add one"));
+  await activate(link("Get tickets"));
   await activate(button("Continue to payment"));
   await activate(button(/^Pay \d/));
   await expect(member.getByRole("status").getByText("You're going!")).toBeVisible({

@@ -124,6 +124,10 @@ test("a paid ticket type is saved once onboarding is complete", SMOKE, async () 
 test("a buyer pays for two tickets and returns one under the refund policy", SMOKE, async () => {
   await publishEvent();
   await setRefundPercent(80);
+  // A cart would keep the refund policy that the buyer has seen.
+  await buyer.route("**/carts", (route) =>
+    route.fulfill({ status: 403, json: { code: "confirmation-required" } }),
+  );
   await buyer.goto(`/en/events/${eventId}/tickets`);
   await buyer.getByRole("button", { name: "Add one" }).click();
   await expectOrderTotals(buyer);

@@ -71,6 +71,8 @@ ALLOWS_SUSPENDED = MappingProxyType({"allows_suspended": True})
 DENIES_SUSPENDED = MappingProxyType({"denies_suspended": True})
 # Route option: a guest buyer's token is accepted too. See `GuestAuthenticator`.
 OPEN_TO_GUESTS = MappingProxyType({"is_open_to_guests": True})
+# Route option: a guest buyer's locked link may call this route although it is not a GET.
+ALLOWS_LOCKED_LINK = MappingProxyType({"allows_locked_link": True})
 
 AnyRequest = Request[Any, Any, Any]
 AnyConnection = ASGIConnection[Any, Any, Any, Any]
@@ -153,6 +155,7 @@ async def dependency(connection: AnyConnection, name: str) -> Any:
 async def _guest(connection: AnyConnection) -> Identity | None:
     guests: GuestAuthenticator = await dependency(connection, "guest_authenticator")
     is_read = connection.scope.get("method") in SAFE_METHODS
+    is_read |= "allows_locked_link" in connection.route_handler.opt
     return await guests.authenticate(_bearer(connection), is_read=is_read)
 
 

@@ -163,7 +163,11 @@ class TransactionalEmails:
             return await self._send_to_account(mailer, contact.account_id, notification, event)
         item = await self._item(notification, event, contact.language)
         content = templates.guest_buyer_email(item, order_id, contact, self.app_url)
-        return await self._deliver(mailer, contact.email, notification, event, content)
+        content = await self._with_attachments(notification, event, content)
+        # After a correction of the address, the new ticket codes must not reach the old one.
+        if item.tickets and await self.tickets.guest_buyer(order_id) != contact:
+            raise UnavailableError("the recipient has changed")
+        return await mailer.send(contact.email, content, unsubscribe_url=None)
 
     async def _send_to_account(
         self, mailer: Mailer, user_id: str, notification: Notification, event: Event | None
@@ -174,7 +178,8 @@ class TransactionalEmails:
         if notification.type == "organizer-message" and not contact.is_verified:
             item = await self._message_for_stranger(item)
         content = templates.transactional_email(item, language, self.app_url)
-        return await self._deliver(mailer, contact.email, notification, event, content)
+        content = await self._with_attachments(notification, event, content)
+        return await mailer.send(contact.email, content, unsubscribe_url=None)
 
     async def _message_for_stranger(self, item: templates.Item) -> templates.Item:
         """Remove a message's links, because an unverified address may belong to another person.
@@ -193,7 +198,8 @@ class TransactionalEmails:
         recipient = await self.tickets.recipient(notification.metadata["orderId"])
         item = await self._item(notification, event, recipient.language)
         content = templates.complimentary_email(item, recipient, self.app_url)
-        return await self._deliver(mailer, recipient.email, notification, event, content)
+        content = await self._with_attachments(notification, event, content)
+        return await mailer.send(recipient.email, content, unsubscribe_url=None)
 
     async def _item(
         self, notification: Notification, event: Event | None, language: str
@@ -218,15 +224,10 @@ class TransactionalEmails:
             tickets=tickets,
         )
 
-    async def _deliver(
-        self,
-        mailer: Mailer,
-        address: str,
-        notification: Notification,
-        event: Event | None,
-        content: EmailContent,
-    ) -> bool:
-        """Send an email with its attachments: the tickets as a PDF, and the calendar file."""
+    async def _with_attachments(
+        self, notification: Notification, event: Event | None, content: EmailContent
+    ) -> EmailContent:
+        """Add the tickets as a PDF, and the calendar file."""
         metadata = notification.metadata
         pdf = None
         if notification.type in HELD_TICKET_KINDS:
@@ -238,7 +239,7 @@ class TransactionalEmails:
             url = f"{self.app_url}events/{metadata['eventId']}"
             if calendar := calendar_file(metadata["eventId"], event, url, self.clock()):
                 files.append(calendar)
-        return await mailer.send(address, replace(content, attachments=files), unsubscribe_url=None)
+        return replace(content, attachments=files)
 
 
 def _has_order_tickets(notification: Notification) -> bool:

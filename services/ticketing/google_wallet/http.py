@@ -8,6 +8,7 @@ from litestar.params import FromPath
 
 from services.kit.http.api_docs.openapi import Parameters, documented
 from services.kit.http.app import (
+    ALLOWS_LOCKED_LINK,
     ALLOWS_SUSPENDED,
     BEARER,
     OPEN_TO_GUESTS,
@@ -49,7 +50,7 @@ async def list_wallets(google_passes: Passes) -> WalletsView:
     security=BEARER,
     responses=documented(401, 403, 404, 409, 503),
     summary="Create a Google Wallet pass",
-    opt={**OPEN_TO_GUESTS, **ALLOWS_SUSPENDED},
+    opt={**OPEN_TO_GUESTS, **ALLOWS_SUSPENDED, **ALLOWS_LOCKED_LINK},
     operation_id="createGooglePass",
 )
 async def create_google_pass(

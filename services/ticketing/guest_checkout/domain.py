@@ -112,9 +112,12 @@ def allowed_attempts(sent_to_mailbox: Sequence[datetime]) -> int:
 
 
 def is_correctable(order: Order, now: datetime) -> bool:
-    """Return whether the buyer may replace the address of an order that they have paid for."""
+    """Return whether the buyer may replace the address of an order that they have paid for.
+
+    A stranger can confirm a mistyped address, so that is final only with the buyer's approval.
+    """
     buyer = order.guest_buyer
-    if buyer is None or not buyer.is_unconfirmed:
+    if buyer is None or not (buyer.is_unconfirmed or buyer.locked_until):
         return False
     if buyer.email == LOST_ADDRESS:
         return True
@@ -140,6 +143,7 @@ def corrected(order: Order, buyer: GuestBuyer, email: str, now: datetime) -> Ord
     changed_buyer = replace(
         buyer,
         email=email,
+        is_unconfirmed=True,
         link_generation=buyer.link_generation + 1,
         corrections=buyer.corrections + 1,
         locked_until=now + LINK_LOCK_DURATION,

@@ -110,7 +110,11 @@ class MongoGuestBuyerOrders:
 
     async def claimable_ids(self, email: str, limit: int) -> Sequence[str]:
         """Return the IDs of a confirmed or approved address's orders that await no payment."""
-        query = {"guestBuyer.email": email, "guestBuyer.lockedUntil": None, **PAID_OR_CONFIRMED}
+        is_approved = {"guestBuyer.lockedUntil": None, "payment.received": {"$gt": 0}}
+        query = {
+            "guestBuyer.email": email,
+            "$or": [{"guestBuyer.isUnconfirmed": None}, is_approved],
+        }
         return await self._ids({**query, "status": {"$ne": "PENDING"}}, limit)
 
     async def event_ids_with_personal_data(self) -> Collection[str]:

@@ -173,6 +173,7 @@ async def test_confirmed_order_counts_for_the_mailbox_or_else_for_the_network(sa
         await sale.confirm(own)
     assert (await buyer.checkout(sale.type_id)).json()["code"] == "buyer-limit"
     assert (await buyer.cart(sale.type_id)).json()["code"] == NEEDS_CODE
+    assert (await own.call("POST", "/address/approval")).status_code == 204
     assert await correct(own, "other@example.com") == "not-correctable"
 
 
@@ -189,8 +190,12 @@ async def test_correction_takes_the_order_from_the_stranger(sale: Sale) -> None:
         ("DELETE", "/personal-data"),
     ):
         assert (await strangers.call(method, path)).json()["code"] == "link-locked"
-    assert not (await strangers.call("GET", "/address")).json()["isCorrectable"]
+    state = (await strangers.call("GET", "/address")).json()
+    assert (state["isCorrectable"], state["isLinkLocked"]) == (False, True)
+    # Saving a wallet pass is allowed. This installation has no Google Wallet.
+    assert (await strangers.call("POST", f"/tickets/{ticket['id']}/google-pass")).status_code == 404
     assert await sale.claim(buyer.email) == 0
+    await sale.confirm(own)  # The stranger opens the link again later.
 
     email = Buyer(sale.backend).email
     assert [await correct(own, email) for _ in range(2)] == [204, 204]

@@ -70,6 +70,7 @@ export function toFormErrors(error: ApiError): FormErrors {
   const { status, message, field, code } = error;
   const restriction = moderationError(error);
   if (restriction) return { "": restriction };
+  if (code === "link-locked") return { "": t("guestOrder.locked") };
   if (status === 429) return { "": rateLimitMessage(error) };
   const name = field.split(".").at(-1) ?? "";
   if (code === RESERVED_NAME) return { [name]: t("users.reservedName") };

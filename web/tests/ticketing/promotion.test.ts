@@ -71,7 +71,7 @@ it("sends the promotion, and keeps it in the URL for a cancelled payment", async
   expect(post.mock.calls[0]?.[1].body).toMatchObject({
     code: "FRIENDS",
     ref: "owl",
-    cancelUrl: "https://example.com/events/event_1/tickets?code=FRIENDS&ref=owl",
+    cancelUrl: "https://example.com/en/events/event_1/tickets?code=FRIENDS&ref=owl",
   });
 });
 
@@ -101,7 +101,7 @@ it("remembers a guest's order token, and keeps it out of the provider's URLs", a
     headers: { token: "guest-token" },
     body: {
       items: [{ attendeeName: "Nora" }],
-      successUrl: "https://example.com/guest/orders/{ORDER_ID}",
+      successUrl: "https://example.com/en/guest/orders/{ORDER_ID}#return={RETURN_TOKEN}",
     },
   });
   expect(local.get("guest-order:order_1")).toContain("order-token");

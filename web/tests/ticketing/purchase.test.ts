@@ -9,8 +9,15 @@ vi.mock("@/api/client", () => ({
   body: (response: unknown) => response,
   ticketing: { POST: post },
 }));
+const guestPost = vi.hoisted(() => vi.fn());
+vi.mock("@/api/request", () => ({ body: (response: unknown) => response }));
+vi.mock("@/ticketing/guest-checkout/api", () => ({
+  guestApi: { POST: guestPost },
+  cancelGuestOrder: async ({ orderId }: { orderId: string }) => guestPost("cancel", orderId),
+}));
 
 import { ApiError } from "@/api/errors";
+import { currentCart, fillCart, releaseCart } from "@/ticketing/buying/cart";
 import {
   buy,
   clearPurchase,
@@ -96,5 +103,37 @@ describe("a purchase", () => {
     post.mockResolvedValueOnce({ status: { value: "COMPLETED" } });
     const bought = buy("night", oneTicket, () => undefined);
     await expect(bought).rejects.toMatchObject({ code: "paid-meanwhile" });
+  });
+});
+
+describe("a cart", () => {
+  beforeEach(async () => {
+    await releaseCart("night");
+    let count = 0;
+    guestPost.mockReset().mockImplementation((path: string) => {
+      if (path === "/carts") count += 1;
+      return { orderId: `cart_${count}`, cartToken: `token_${count}`, expiresIn: 600 };
+    });
+  });
+
+  it("is released when the selection changes, even during its request", async () => {
+    await Promise.all([oneTicket, twoTickets, twoTickets].map((items) => fillCart("night", items)));
+    expect(guestPost.mock.calls.map(([path]) => path)).toEqual(["/carts", "cancel", "/carts"]);
+    expect(currentCart("night")?.orderId).toBe("cart_2");
+  });
+
+  it("becomes the order, and is not released afterwards", async () => {
+    await fillCart("night", oneTicket);
+    await buy("night", oneTicket, () => undefined);
+    expect(post.mock.lastCall?.[1].body).toMatchObject({ cartToken: "token_1", language: "en" });
+    await releaseCart("night");
+    expect(guestPost).toHaveBeenCalledTimes(1);
+  });
+
+  it("is replaced by a new order if it has ended", async () => {
+    await fillCart("night", oneTicket);
+    post.mockRejectedValueOnce(new ApiError(409, "ended", "", "conflict"));
+    await buy("night", oneTicket, () => undefined);
+    expect(post.mock.lastCall?.[1].body.cartToken).toBeUndefined();
   });
 });

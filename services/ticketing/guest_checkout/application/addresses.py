@@ -50,6 +50,11 @@ class GuestAddresses:
         """Return whether `correct` accepts another address now."""
         return domain.is_correctable(order, self.clock())
 
+    def is_link_locked(self, order: Order) -> bool:
+        """Return whether the emailed link can only read the order now."""
+        buyer = order.guest_buyer
+        return buyer is not None and domain.is_link_locked(buyer, self.clock())
+
     async def correct(self, order_id: str, email: str) -> None:
         """Email the tickets to another address, and revoke everything that the old one received.
 
@@ -120,7 +125,7 @@ class GuestAddresses:
         buyer = order.guest_buyer
         if buyer is None or not buyer.is_unconfirmed or buyer.email == domain.LOST_ADDRESS:
             return order
-        order = replace(order, guest_buyer=replace(buyer, is_unconfirmed=False, locked_until=None))
+        order = replace(order, guest_buyer=replace(buyer, is_unconfirmed=False))
         moved = replace(order, mailbox_id=self.secrets.mailbox_id(buyer.email))
         counted = await list_counted_orders(self.orders, moved)
         others = [other for other in counted if other.id != order.id]
@@ -142,6 +147,8 @@ class GuestAddresses:
         order = await self.orders.get(order_id)
         buyer = order.guest_buyer if order else None
         if order and buyer and buyer.email and buyer.corrections <= corrections:
-            buyer = replace(buyer, email=domain.LOST_ADDRESS, corrections=corrections + 1)
+            buyer = replace(
+                buyer, is_unconfirmed=True, email=domain.LOST_ADDRESS, corrections=corrections + 1
+            )
             changed = replace(order, guest_buyer=buyer, version=order.version + 1)
             await self.order_writer.write(order, changed)

@@ -38,6 +38,7 @@ class GuestAddressController(Controller):
         return GuestAddressView(
             is_confirmed=not (order.guest_buyer and order.guest_buyer.is_unconfirmed),
             is_correctable=has_placed_order and guest_addresses.is_correctable(order),
+            is_link_locked=not has_placed_order and guest_addresses.is_link_locked(order),
         )
 
     @put(
@@ -56,8 +57,8 @@ class GuestAddressController(Controller):
     ) -> None:
         """Replace the address, the emailed link and the ticket codes, and send the tickets again.
 
-        Needs the `orderToken` of the checkout, which stays valid. An unconfirmed address of a paid
-        order can be corrected three times within 24 hours.
+        Needs the `orderToken` of the checkout, which stays valid. The address of a paid order can
+        be corrected three times within 24 hours, unless it is both confirmed and approved.
         """
         order = await guest_buyers.placed_order(caller)
         await guest_addresses.correct(order.id, data.email)

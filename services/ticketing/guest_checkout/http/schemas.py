@@ -85,6 +85,7 @@ class GuestAddressView(View, frozen=True, kw_only=True):
 
     is_confirmed: Annotated[bool, about("Whether a code or the emailed link has confirmed it.")]
     is_correctable: Annotated[bool, about("Whether this token can replace the address.")]
+    is_link_locked: Annotated[bool, about("Whether this token can only read the order for now.")]
 
 
 class GuestOrderLinkView(View, frozen=True, kw_only=True):

@@ -25,6 +25,7 @@ import MeasureNotice from "@/moderation/MeasureNotice.vue";
 import ReportButton from "@/moderation/reports/ReportButton.vue";
 import VerifiedBadge from "@/moderation/verification/VerifiedBadge.vue";
 import BuyPanel from "@/ticketing/buying/BuyPanel.vue";
+import OwnTickets from "@/ticketing/buying/OwnTickets.vue";
 import { userId } from "@/users/session";
 
 const { event } = defineProps<{ event: Event }>();
@@ -72,6 +73,7 @@ const hasReviews = computed(
             </p>
             <PageTitle :title="title" />
           </div>
+          <OwnTickets v-if="event.status !== 'CANCELLED'" :event-id="event.eventId" />
           <EventFacts :event="event" />
           <EventActions :event="event" />
         </header>

@@ -3,10 +3,16 @@
 import { computed } from "vue";
 import { t } from "@/kit/language";
 import { usePromotion } from "@/ticketing/buying/promotion";
+import StickyBar from "@/ticketing/buying/StickyBar.vue";
 import { nextPrice, priceLabel } from "@/ticketing/offers";
 import type { TicketType } from "@/ticketing/types";
 
-const { eventId, types } = defineProps<{ eventId: string; types: TicketType[] }>();
+const { eventId, types, count } = defineProps<{
+  eventId: string;
+  types: TicketType[];
+  /** The number of selected tickets. */
+  count: number;
+}>();
 
 const cheapest = computed(() =>
   types.reduce((lowest, type) => (nextPrice(type) < nextPrice(lowest) ? type : lowest)),
@@ -15,6 +21,10 @@ const fromPrice = computed(() =>
   types.length > 1 && cheapest.value.price
     ? t("ticketing.from", { price: priceLabel(cheapest.value) })
     : priceLabel(cheapest.value),
+);
+// The total depends on fees, phases and codes, so only the checkout shows it.
+const summary = computed(() =>
+  count > 1 || (count && types.length > 1) ? t("orders.ticketCount", { count }) : fromPrice.value,
 );
 // In several languages, the usual label means "buy tickets".
 const label = computed(() =>
@@ -32,43 +42,15 @@ const checkout = computed(() => ({
   <p class="wide">
     <RouterLink :to="checkout" class="button main">{{ label }}</RouterLink>
   </p>
-  <!-- As the last element of the page, the sticky bar never hides the end of the content. -->
-  <Teleport defer to="#content">
-    <p class="row apart edge">
-      <span class="strong number">{{ fromPrice }}</span>
-      <RouterLink :to="checkout" class="button main">{{ label }}</RouterLink>
-    </p>
-  </Teleport>
+  <StickyBar :text="summary">
+    <RouterLink :to="checkout" class="button main">{{ label }}</RouterLink>
+  </StickyBar>
 </template>
 
 <style scoped>
-.edge {
-  position: sticky;
-  inset-block-end: var(--bar);
-  z-index: 4;
-  padding: 0.6rem 1rem;
-  background: var(--raised);
-  border-block-start: 1px solid var(--line);
-}
-
 @media (width < 48rem) {
   .wide {
     display: none;
-  }
-}
-
-@media (width >= 48rem) {
-  .edge {
-    display: none;
-  }
-}
-</style>
-
-<style>
-/* Keep focused elements from scrolling under the sticky bar. */
-@media (width < 48rem) {
-  html:has(#content > .edge) {
-    scroll-padding-block-end: calc(var(--bar) + 5.5rem);
   }
 }
 </style>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** An event's ticket types and the link to the checkout. */
+/** An event's ticket types with their quantities, and the link to the checkout. */
 import { computed } from "vue";
 import type { Event } from "@/events/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
@@ -10,9 +10,11 @@ import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 import PromoCodeField from "@/ticketing/buying/PromoCodeField.vue";
 import { usePromotion } from "@/ticketing/buying/promotion";
 import { heldItems } from "@/ticketing/buying/purchase";
+import QuantityField from "@/ticketing/buying/QuantityField.vue";
+import { quantityOf, usePreselection, withQuantity } from "@/ticketing/buying/selection";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
 import { useBuyerTicketTypes } from "@/ticketing/buying/ticketTypes";
-import { permittedTypes, unavailableReason } from "@/ticketing/offers";
+import { maxQuantity, permittedTypes, typeName, unavailableReason } from "@/ticketing/offers";
 import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
 import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
 import { useSaleTerms } from "@/ticketing/queries";
@@ -30,6 +32,7 @@ const isOrganizer = computed(() =>
 const onSale = computed(() =>
   permittedTypes(types.value, terms.value).filter((type) => !unavailableReason(type)),
 );
+const items = usePreselection(event.eventId, () => onSale.value);
 const paidType = computed(() => types.value.find(({ price }) => price > 0));
 // The event may be sold out only because this user holds the last tickets.
 const hasHold = computed(() => heldItems(event.eventId).length > 0);
@@ -48,7 +51,17 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
         {{ event.isFree ? t("ticketing.freeEntry") : t("ticketing.notSoldOnline") }}
       </p>
       <ul v-else class="offers">
-        <TicketOffer v-for="type in types" :key="type.id" :type="type" />
+        <TicketOffer v-for="type in types" :key="type.id" :type="type">
+          <template v-if="!isOrganizer && onSale.includes(type)" #default>
+            <QuantityField
+              :label="typeName(type.type)"
+              :max="maxQuantity(type)"
+              error=""
+              :model-value="quantityOf(items, type.id)"
+              @update:model-value="items = withQuantity(items, types, type.id, $event)"
+            />
+          </template>
+        </TicketOffer>
       </ul>
       <template v-if="paidType && terms?.paidSalesStopped">
         <MeasureNotice v-if="isOrganizer" kind="paidSalesStopped" :owner-id="event.creatorId" />
@@ -61,7 +74,12 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
         :has-hold="hasHold"
       />
       <p v-if="isOrganizer && types.length" class="quiet small">{{ t("ticketing.ownEvent") }}</p>
-      <BuyButton v-else-if="onSale.length" :event-id="event.eventId" :types="onSale" />
+      <BuyButton
+        v-else-if="onSale.length"
+        :event-id="event.eventId"
+        :types="onSale"
+        :count="items.length"
+      />
       <p v-else-if="hasHold">
         <RouterLink
           :to="{ name: 'checkout', params: { id: event.eventId }, query: promotion }"
@@ -71,7 +89,12 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
         </RouterLink>
       </p>
       <OtherHolds v-if="!onSale.length" :event-id="event.eventId" :types="types" />
-      <WaitingListPanel v-if="!isOrganizer" :event-id="event.eventId" :ticket-types="publicTypes" />
+      <WaitingListPanel
+        v-if="!isOrganizer"
+        :event-id="event.eventId"
+        :ticket-types="publicTypes"
+        :is-main-action="!onSale.length && !hasHold"
+      />
       <template v-if="paidType">
         <CurrencyChoice :event-currency="paidType.currency" />
         <EventRefundPolicy :event-id="event.eventId" />

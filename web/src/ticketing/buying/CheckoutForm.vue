@@ -1,35 +1,35 @@
 <script setup lang="ts">
 /** The checkout form: ticket quantities, attendee names, the total and the buyer's details. */
 import { useMutation } from "@pinia/colada";
-import { computed, nextTick, ref, useTemplateRef, watch, watchEffect } from "vue";
+import { computed, nextTick, ref, useId, useTemplateRef, watch, watchEffect } from "vue";
 import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
+import { formatMoney } from "@/kit/money";
+import { formatTime } from "@/kit/time";
 import AttendeeNames from "@/ticketing/buying/AttendeeNames.vue";
-import CheckoutAccount from "@/ticketing/buying/CheckoutAccount.vue";
+import { currentCart } from "@/ticketing/buying/cart";
+import CheckoutAccount, { type Mode } from "@/ticketing/buying/CheckoutAccount.vue";
 import CheckoutTotal from "@/ticketing/buying/CheckoutTotal.vue";
 import { checkoutErrorMessage } from "@/ticketing/buying/errors";
 import type { PromoCodeState } from "@/ticketing/buying/promoCode";
 import PromoCodeField from "@/ticketing/buying/PromoCodeField.vue";
 import { usePromotion } from "@/ticketing/buying/promotion";
-import {
-  buy,
-  currentHold,
-  heldItems,
-  isUnordered,
-  resumesHold,
-  type Item,
-} from "@/ticketing/buying/purchase";
+import { buy, currentHold, heldItems, isUnordered, resumesHold } from "@/ticketing/buying/purchase";
 import QuantityField from "@/ticketing/buying/QuantityField.vue";
 import { useQuote } from "@/ticketing/buying/quote";
-import { useSelection } from "@/ticketing/buying/selection";
+import { defaultItems, quantityOf, useSelection, withQuantity } from "@/ticketing/buying/selection";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
+import { useCart } from "@/ticketing/buying/useCart";
 import { useResumeWhenVerified } from "@/ticketing/buying/verification";
+import { requestGuestCode } from "@/ticketing/guest-checkout/api";
 import { forgetGuestBuyer, useGuestBuyer } from "@/ticketing/guest-checkout/storage";
 import { MAX_TICKETS, maxQuantity, typeName, type BuyerTicketType } from "@/ticketing/offers";
 import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
 import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
 import type { TicketType } from "@/ticketing/types";
+import { useActiveEntries } from "@/ticketing/waiting-list/queries";
 import { session, signOut, userId } from "@/users/session";
+import TermsNotice from "@/users/sign-in/TermsNotice.vue";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 
@@ -43,23 +43,30 @@ const emit = defineEmits<{ changed: [] }>();
 /** The ticket types, with the buyer's own held tickets counted as available. */
 const offered = computed(() =>
   types.map((type) => {
-    const heldCount = heldItems(eventId).filter((item) => item.ticketTypeId === type.id).length;
+    const inCart = currentCart(eventId)?.typeIds.filter((id) => id === type.id).length ?? 0;
+    const heldCount = quantityOf(heldItems(eventId), type.id) || inCart;
     return { ...type, availableQuantity: type.availableQuantity + heldCount };
   }),
 );
 const form = useTemplateRef("form");
 const payButton = useTemplateRef("payButton");
 const refundPolicy = useTemplateRef<InstanceType<typeof EventRefundPolicy>>("refundPolicy");
-const defaults = defaultItems();
+const defaults = defaultItems(types);
 const items = useSelection(eventId, structuredClone(defaults));
 const isSubmitted = ref(false);
 const isWaiting = ref(false);
 const currency = computed(() => types[0]?.currency ?? "USD");
 const hasTickets = computed(() => items.value.length > 0 || offered.value.some(maxQuantity));
 const guest = useGuestBuyer();
-const isIdentified = computed(() => Boolean(userId.value || guest.value.address.token));
-const recipient = computed(
-  () => (session.value ? session.value.account : guest.value.address).email,
+const mode = ref<Mode>("guest");
+const formId = useId();
+const guestFormId = useId();
+const needsDetails = computed(() => !userId.value && hasTickets.value);
+// A visitor who has chosen on the event page only needs the two fields, so these come first.
+const hasDetailsFirst = items.value.length > 0;
+/** The forms for signing in, registering and entering a code have their own button. */
+const hasMainButton = computed(
+  () => userId.value !== "" || (mode.value === "guest" && !guest.value.address.confirmationId),
 );
 const promotion = usePromotion();
 const code = computed(() => {
@@ -91,11 +98,11 @@ const { mutate, error, isLoading, reset } = useMutation({
     const expectedRefundPolicy = total.value ? refundPolicy.value?.tiers : undefined;
     const expectedTotal = await pricing.confirmTotal();
     const shownTerms = { expectedTotal, expectedCurrency: currency.value, expectedRefundPolicy };
-    return buy(eventId, selection, () => (isWaiting.value = true), shownTerms, sentPromotion);
+    const onWait = () => (isWaiting.value = true);
+    return withGuestFallbacks(() => buy(eventId, selection, onWait, shownTerms, sentPromotion));
   },
-  onSuccess: ({ url }) => location.assign(url),
+  onSuccess: (hold) => hold && location.assign(hold.url),
   onError: (failure) => {
-    if (failure instanceof ApiError && failure.code === "invalid-guest-token") void editGuest();
     if (!(failure instanceof ApiError && [404, 409].includes(failure.status))) return;
     emit("changed");
     pricing.refetch();
@@ -104,6 +111,36 @@ const { mutate, error, isLoading, reset } = useMutation({
   onSettled: () => (isWaiting.value = false),
 });
 
+const cart = useCart(eventId, {
+  // An unpaid order or a waiting list offer already holds the tickets.
+  items: () =>
+    currentHold(eventId) || heldItems(eventId).length || types.some(({ offer }) => offer)
+      ? []
+      : items.value,
+  code: () => code.value,
+  isBusy: () => isLoading.value,
+  onChange: () => emit("changed"),
+});
+const emailError = computed(() =>
+  error.value instanceof ApiError && error.value.status === 400 && error.value.field === "email"
+    ? t("users.invalidEmail")
+    : "",
+);
+const accountProps = computed(() => ({
+  eventId,
+  guestFormId,
+  submitLabel: submitLabel.value,
+  emailError: emailError.value,
+  needsEmail: !guest.value.offerToken,
+  proceed,
+}));
+
+const entries = useActiveEntries(eventId);
+watch(
+  () => entries.value.find(({ status }) => status === "offered")?.linkToken ?? undefined,
+  (token) => (guest.value.offerToken = token),
+  { immediate: true },
+);
 useResumeWhenVerified(
   () => needsVerification(error.value),
   () => isUnordered(eventId, items.value) && pay(),
@@ -141,27 +178,12 @@ watchEffect(() => {
   if (stillOffered.length < items.value.length) items.value = stillOffered;
 });
 
-/** Preselects one ticket if exactly one ticket type is on sale. */
-function defaultItems(): Item[] {
-  const [type, ...others] = types.filter(maxQuantity);
-  return type && !type.offer && !others.length ? [{ ticketTypeId: type.id, attendeeName: "" }] : [];
-}
-
 function count({ id }: TicketType): number {
-  return items.value.filter((item) => item.ticketTypeId === id).length;
+  return quantityOf(items.value, id);
 }
 
-/** Sets a ticket type's quantity, preserving the item order and the entered names. */
-function setCount(changed: TicketType, quantity: number): void {
-  items.value = types.flatMap((type) => {
-    const itemsOfType = items.value.filter((item) => item.ticketTypeId === type.id);
-    if (type.id !== changed.id) return itemsOfType;
-    const added = Array.from({ length: Math.max(quantity - itemsOfType.length, 0) }, () => ({
-      ticketTypeId: type.id,
-      attendeeName: "",
-    }));
-    return [...itemsOfType, ...added].slice(0, quantity);
-  });
+function setCount({ id }: TicketType, quantity: number): void {
+  items.value = withQuantity(items.value, types, id, quantity);
 }
 
 function quantityError(type: TicketType): string {
@@ -173,14 +195,23 @@ function quantityError(type: TicketType): string {
   return isSubmitted.value && isFirst && !items.value.length ? t("ticketing.chooseOne") : "";
 }
 
-/** Reopens the form for a guest's name and email address. */
-async function editGuest(): Promise<void> {
-  guest.value.address = { email: guest.value.address.email };
-  await nextTick();
-  document.querySelector<HTMLElement>("#content input[type=email]")?.focus();
+/** Orders again without an expired guest token. Sends a code instead if the order needs one. */
+async function withGuestFallbacks<T>(order: () => Promise<T>): Promise<T | undefined> {
+  const { email, token } = guest.value.address;
+  try {
+    return await order();
+  } catch (failure) {
+    const code = failure instanceof ApiError ? failure.code : "";
+    if (code === "invalid-guest-token" && token) {
+      guest.value.address = { email };
+      return withGuestFallbacks(order);
+    }
+    if (code !== "confirmation-required") throw failure;
+    guest.value.address = await requestGuestCode(email, eventId);
+  }
 }
 
-async function continueAfterSignIn(): Promise<void> {
+async function proceed(): Promise<void> {
   await nextTick();
   // The button is missing if the visitor left the page during the sign-in.
   if (!payButton.value) return;
@@ -193,12 +224,19 @@ async function pay(): Promise<void> {
   await nextTick();
   const invalidField = form.value?.querySelector<HTMLElement>(".offers [aria-invalid]");
   if (invalidField) invalidField.focus();
-  else if (isIdentified.value && items.value.length && !isLoading.value) mutate();
+  else if (items.value.length && !isLoading.value) mutate();
 }
 </script>
 
 <template>
-  <form ref="form" class="panel stack" novalidate @submit.prevent="pay">
+  <CheckoutAccount
+    v-if="needsDetails && hasDetailsFirst"
+    v-model:mode="mode"
+    v-model:name="guest.name"
+    v-model:address="guest.address"
+    v-bind="accountProps"
+  />
+  <form :id="formId" ref="form" class="panel stack" novalidate @submit.prevent="userId && pay()">
     <h2 class="unseen">{{ t("ticketing.title") }}</h2>
     <ul class="offers">
       <TicketOffer v-for="type in offered" :key="type.id" :type="type" :reserved="reserved">
@@ -234,36 +272,49 @@ async function pay(): Promise<void> {
         :quoted-tiers="quote?.refundPolicy"
       />
     </template>
-    <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
-    <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />
-    <p v-else-if="error && !pricing.rejection.value" class="notice bad" role="alert">
-      {{ checkoutErrorMessage(error) }}
-    </p>
-    <template v-if="isIdentified && hasTickets">
-      <button ref="payButton" class="button main" :aria-disabled="isLoading">
-        {{ submitLabel }}
+    <p v-if="session && hasTickets" class="row apart small">
+      <span class="quiet recipient">
+        {{ t("checkout.recipient", { email: session.account.email ?? "" }) }}
+      </span>
+      <button type="button" class="button plain" @click="signOut">
+        {{ t("checkout.switchAccount") }}
       </button>
-      <p class="row apart small">
-        <span class="quiet recipient">{{
-          t("checkout.recipient", { email: recipient ?? "" })
-        }}</span>
-        <button v-if="session" type="button" class="button plain" @click="signOut">
-          {{ t("checkout.switchAccount") }}
-        </button>
-        <button v-else type="button" class="button plain" @click="editGuest">
-          {{ t("guestCheckout.changeDetails") }}
-        </button>
-      </p>
-    </template>
+    </p>
   </form>
   <CheckoutAccount
-    v-if="!isIdentified && hasTickets"
+    v-if="needsDetails && !hasDetailsFirst"
+    v-model:mode="mode"
     v-model:name="guest.name"
     v-model:address="guest.address"
-    :event-id="eventId"
-    :submit-label="submitLabel"
-    :after-sign-in="continueAfterSignIn"
+    v-bind="accountProps"
   />
+  <div class="stack small" :class="{ 'pay-bar': hasMainButton && hasTickets }">
+    <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
+    <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />
+    <p v-else-if="error && !emailError && !pricing.rejection.value" class="notice bad" role="alert">
+      {{ checkoutErrorMessage(error) }}
+    </p>
+    <template v-if="hasMainButton && hasTickets">
+      <p class="row apart small">
+        <strong class="number">
+          {{ t("orders.ticketCount", { count: items.length }) }} ·
+          {{ formatMoney(total, currency) }}
+        </strong>
+        <span v-if="cart" class="quiet">
+          {{ t("checkout.heldUntil", { time: formatTime(new Date(cart.until).toISOString()) }) }}
+        </span>
+      </p>
+      <button
+        ref="payButton"
+        :form="userId ? formId : guestFormId"
+        class="button main"
+        :aria-disabled="isLoading"
+      >
+        {{ submitLabel }}
+      </button>
+    </template>
+    <TermsNotice v-if="needsDetails && mode === 'guest'" :text="t('guestCheckout.termsNotice')" />
+  </div>
 </template>
 
 <style scoped>
@@ -274,5 +325,30 @@ async function pay(): Promise<void> {
 .recipient {
   flex: 1 1 10rem;
   overflow-wrap: anywhere;
+}
+
+.pay-bar > .row {
+  row-gap: 0;
+}
+
+/* On a low screen, such as a zoomed one, the bar would cover the form. */
+@media (height >= 30rem) {
+  .pay-bar {
+    position: sticky;
+    inset-block-end: var(--bar);
+    z-index: 4;
+    padding-block: var(--gap-small);
+    background: var(--ground);
+    border-block-start: 1px solid var(--line);
+  }
+}
+</style>
+
+<style>
+/* Keep focused elements from scrolling under the sticky bar. */
+@media (height >= 30rem) {
+  html:has(.pay-bar) {
+    scroll-padding-block-end: calc(var(--bar) + 10rem);
+  }
 }
 </style>

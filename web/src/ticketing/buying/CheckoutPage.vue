@@ -11,6 +11,7 @@ import { t } from "@/kit/language";
 import SellerDetails from "@/moderation/verification/SellerDetails.vue";
 import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
+import OwnTickets from "@/ticketing/buying/OwnTickets.vue";
 import PromoCodeField from "@/ticketing/buying/PromoCodeField.vue";
 import { usePromotion } from "@/ticketing/buying/promotion";
 import { heldItems } from "@/ticketing/buying/purchase";
@@ -40,7 +41,9 @@ void restoreSession().then(() => (isSessionKnown.value = true));
   <div class="page">
     <QueryResult v-slot="{ data: event }" :query="eventQuery" page>
       <PurchaseLayout :event="event">
-        <template #header><PageTitle :title="t('checkout.title')" /></template>
+        <template #header
+          ><div class="title"><PageTitle :title="t('checkout.title')" /></div
+        ></template>
         <EmptyNotice
           v-if="event.status !== 'PUBLISHED' || event.isHidden"
           :text="t('ticketing.notOnSale')"
@@ -55,6 +58,7 @@ void restoreSession().then(() => (isSessionKnown.value = true));
         <!-- The form would drop the selected hidden tickets if it opened before the code's check. -->
         <div v-else-if="!isSessionKnown || promo.isChecking.value" aria-busy="true" />
         <template v-else>
+          <OwnTickets :event-id="id" />
           <UnpaidOrder :key="userId" :event-id="id" />
           <QueryResult :query="query">
             <OtherHolds :event-id="id" :types="types" />
@@ -86,3 +90,16 @@ void restoreSession().then(() => (isSessionKnown.value = true));
     </QueryResult>
   </div>
 </template>
+
+<style scoped>
+/* A phone needs the space for the two fields and the main button. Screen readers keep the title. */
+@media (width < 48rem) {
+  .title {
+    position: absolute;
+    inline-size: 1px;
+    block-size: 1px;
+    overflow: hidden;
+    clip-path: inset(50%);
+  }
+}
+</style>

@@ -1,6 +1,7 @@
 /** Maps checkout errors to messages for the buyer. */
 import { ApiError, NETWORK_LIMIT } from "@/api/errors";
 import { t, type Key } from "@/kit/language";
+import { rateLimitMessage } from "@/kit/rateLimit";
 import { userId } from "@/users/session";
 
 const BY_CODE: Record<string, Key> = {
@@ -22,6 +23,7 @@ const BY_CODE: Record<string, Key> = {
   "promo-code-ticket-limit": "codeEntry.ticketLimit",
   "too-many-guesses": "codeEntry.tooManyGuesses",
   [NETWORK_LIMIT]: "problem.networkLimit",
+  "guest-checkout-unavailable": "guestCheckout.unavailable",
   "invalid-guest-token": "guestCheckout.tokenExpired",
 };
 const BY_STATUS: Record<number, Key> = {
@@ -34,6 +36,7 @@ const BY_STATUS: Record<number, Key> = {
 
 export function checkoutErrorMessage(error: Error): string {
   if (!(error instanceof ApiError)) return t("problem.generic");
+  if (error.code === "too-many-codes") return rateLimitMessage(error);
   if (error.code === "cool-down")
     return t("ticketing.coolDown", { minutes: Math.ceil(error.retryAfter / 60) });
   // A visitor's invalid codes are counted by IP address, so others may have entered them.

@@ -20,9 +20,9 @@ export function usePromotion() {
   return computed(() => promotionOf(route.query));
 }
 
-/** Returns the URL of an event's checkout, without a language prefix. */
-export function checkoutUrl(eventId: string, { code, ref }: Promotion): string {
-  const url = new URL(`/events/${eventId}/tickets`, location.origin);
+/** Returns the URL of an event's checkout. `site` is the origin with the language prefix. */
+export function checkoutUrl(site: string, eventId: string, { code, ref }: Promotion): string {
+  const url = new URL(`${site}/events/${eventId}/tickets`);
   if (code) url.searchParams.set("code", code);
   if (ref) url.searchParams.set("ref", ref);
   return url.href;

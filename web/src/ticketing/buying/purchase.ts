@@ -8,8 +8,10 @@ import { shallowRef } from "vue";
 import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/ticketing";
+import { language } from "@/kit/language";
 import { tabStorage } from "@/kit/storage";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
+import { fillCart, forgetCart, keepCartIfMatching, releaseCart } from "@/ticketing/buying/cart";
 import { checkoutUrl, type Promotion } from "@/ticketing/buying/promotion";
 import { bearer, cancelGuestOrder, guestApi } from "@/ticketing/guest-checkout/api";
 import { rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
@@ -28,11 +30,15 @@ interface Selection {
   key: string;
 }
 
-/** A selection as it was sent. A repeated request must send the same promotion. */
+/** A selection as it was sent. A repeated request must send the same values. */
 interface Attempt extends Selection {
   promotion?: Promotion;
   /** The name and email address of a guest buyer. */
   guest?: string;
+  language?: string;
+  cartToken?: string;
+  /** Whether the cart's token authenticates a guest buyer who has not confirmed the address. */
+  isUnconfirmed?: boolean;
 }
 
 /** Tickets reserved for an order that awaits payment. */
@@ -143,31 +149,52 @@ export async function buy(
   const guest = userId.value ? undefined : describeGuest();
   const earlier = [unconfirmed, hold].find((candidate) => candidate?.key === key);
   // Another code or guest needs a new order. Another `ref` does not.
+  const hasLostToken = guest && earlier && !earlier.isUnconfirmed && !guestToken();
   const isChanged =
-    earlier && (earlier.promotion?.code !== promotion.code || earlier.guest !== guest);
-  let attempt: Attempt = earlier && !isChanged ? earlier : { items, key, promotion, guest };
-  if (isChanged) attempt.key = crypto.randomUUID();
-  if (unconfirmed && unconfirmed.key !== attempt.key) {
+    earlier &&
+    (earlier.promotion?.code !== promotion.code || earlier.guest !== guest || hasLostToken);
+  let attempt = isChanged ? undefined : earlier;
+  let attemptKey = isChanged ? crypto.randomUUID() : key;
+  if (unconfirmed && unconfirmed.key !== attemptKey) {
     await createCheckoutSession(eventId, unconfirmed).catch((error: unknown) => {
-      if (!isRejection(error)) throw error;
+      const isOver =
+        error instanceof ApiError &&
+        (hasEnded(error, unconfirmed) || (guest && error.status === 401));
+      if (!isOver && !isRejection(error)) throw error;
     });
   }
-  if (loadPurchase(eventId)?.hold?.key !== attempt.key) await releaseHold(eventId);
-  savePurchase(eventId, { ...loadPurchase(eventId), items, key: attempt.key });
+  if (loadPurchase(eventId)?.hold?.key !== attemptKey) await releaseHold(eventId);
+  savePurchase(eventId, { ...loadPurchase(eventId), items, key: attemptKey });
   for (let tries = 1; ; tries += 1) {
     try {
+      attempt ??= await withCart(eventId, { items, key: attemptKey, promotion, guest });
       return await createCheckoutSession(eventId, attempt, shownTerms);
     } catch (error) {
       if (!(error instanceof ApiError) || tries === MAX_TRIES) throw error;
-      if (error.code === "conflict") {
-        // The order for this idempotency key is no longer open, so start a new one.
-        attempt = { ...startNewOrder(eventId, items), promotion, guest };
+      if (hasEnded(error, attempt)) {
+        await releaseCart(eventId);
+        attemptKey = startNewOrder(eventId, items).key;
+        attempt = undefined;
       } else if (error.retryAfter && !isRejection(error)) {
         onWait();
         await new Promise((resolve) => setTimeout(resolve, error.retryAfter * 1_000));
       } else throw error;
     }
   }
+}
+
+/** Completes a new attempt. A guest buyer without a confirmed address cannot order without a cart. */
+async function withCart(eventId: string, attempt: Attempt): Promise<Attempt> {
+  const isUnconfirmed = !userId.value && !guestToken();
+  const getCart = isUnconfirmed ? fillCart : keepCartIfMatching;
+  const cart = await getCart(eventId, attempt.items, attempt.promotion?.code);
+  return { ...attempt, language: language.value, cartToken: cart?.token, isUnconfirmed };
+}
+
+/** Returns whether an attempt's order or cart is no longer open, so that a new one is needed. */
+function hasEnded({ code, status }: ApiError, attempt?: Attempt): boolean {
+  if (!attempt?.cartToken) return code === "conflict";
+  return ["conflict", "key-reused"].includes(code) || (status === 401 && !!attempt.isUnconfirmed);
 }
 
 /**
@@ -198,10 +225,10 @@ async function cancelOrder({ orderId, orderToken }: Hold): Promise<boolean> {
 
 async function createCheckoutSession(
   eventId: string,
-  { items, key, promotion, guest }: Attempt,
+  attempt: Attempt,
   shownTerms?: ShownTerms,
 ): Promise<Hold> {
-  const attempt = { items, key, promotion, guest };
+  const { items, key } = attempt;
   const updatePurchase = (changes: Partial<Purchase>) =>
     savePurchase(eventId, {
       items,
@@ -228,6 +255,7 @@ async function createCheckoutSession(
     prices: prices ?? undefined,
   };
   updatePurchase({ hold });
+  if (attempt.cartToken) forgetCart(eventId);
   if (orderToken) rememberOrder({ id: orderId, token: orderToken, eventId });
   // A repeated request returns the first order, and the server accepts some lower totals.
   const shownTotal = shownTerms?.expectedTotal;
@@ -238,29 +266,38 @@ async function createCheckoutSession(
 
 function sendCheckout(
   eventId: string,
-  { items, key, promotion = {} }: Attempt,
+  { items, key, promotion = {}, language, cartToken, isUnconfirmed }: Attempt,
   shownTerms?: ShownTerms,
 ): Promise<components["schemas"]["CheckoutView"]> {
   // In a rush, the response leads to the queue's page, which shows the buyer's progress.
   const params = { header: { "Idempotency-Key": key, Prefer: "respond-async" } };
-  // The URLs omit the language, so that a retry after switching language sends an identical body.
+  // The buyer may come back in another browser, which does not know the language.
+  const site = language ? `${location.origin}/${language}` : location.origin;
   const input = {
     ...shownTerms,
     ...promotion,
+    language,
+    cartToken,
     items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || buyerName() })),
-    cancelUrl: checkoutUrl(eventId, promotion),
+    cancelUrl: checkoutUrl(site, eventId, promotion),
   };
   if (userId.value) {
-    const successUrl = `${location.origin}/orders/{ORDER_ID}/confirmation`;
+    const successUrl = `${site}/orders/{ORDER_ID}/confirmation`;
     const purchase = { ...input, successUrl, userId: userId.value };
     return body(ticketing.POST("/checkout-sessions", { params, body: purchase }));
   }
-  // The payment provider receives this URL, so it must not contain the order token.
-  const successUrl = `${location.origin}/guest/orders/{ORDER_ID}`;
-  const headers = bearer(loadGuestBuyer().address.token ?? "");
-  return body(
-    guestApi.POST("/checkout-sessions", { params, headers, body: { ...input, successUrl } }),
-  );
+  // The payment provider receives this URL, so it has a token that expires soon.
+  const successUrl = `${site}/guest/orders/{ORDER_ID}#return={RETURN_TOKEN}`;
+  const email = isUnconfirmed ? loadGuestBuyer().address.email : undefined;
+  const headers = bearer((isUnconfirmed ? cartToken : guestToken()) ?? "");
+  const purchase = { ...input, successUrl, email };
+  return body(guestApi.POST("/checkout-sessions", { params, headers, body: purchase }));
+}
+
+/** Returns a token that proves the guest's address, if there is one. */
+function guestToken(): string | undefined {
+  const { offerToken, address } = loadGuestBuyer();
+  return offerToken ?? address.token;
 }
 
 function describeGuest(): string {

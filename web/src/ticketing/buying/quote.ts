@@ -3,6 +3,7 @@ import { useQuery } from "@pinia/colada";
 import { computed } from "vue";
 import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
+import { currentCart, matchingCart } from "@/ticketing/buying/cart";
 import { currentHold, resumesHold, type Item } from "@/ticketing/buying/purchase";
 import { includesFee, MAX_TICKETS } from "@/ticketing/offers";
 import type { TicketType } from "@/ticketing/types";
@@ -29,15 +30,21 @@ export function useQuote(
       .filter(({ count }) => count > 0),
   );
   const hold = computed(() => currentHold(eventId));
-  const reserved = computed(() =>
-    hold.value && resumesHold(hold.value, items(), code()) ? hold.value.prices : undefined,
-  );
+  const cartPrices = computed(() => matchingCart(eventId, items(), code())?.prices);
+  /** The prices of the buyer's unpaid order, or of a cart that no longer has the listed prices. */
+  const reserved = computed(() => {
+    if (hold.value && resumesHold(hold.value, items(), code())) return hold.value.prices;
+    const isListed = cartPrices.value?.lines.every(({ ticketTypeId, price }) =>
+      types().some(({ id, basePrice }) => id === ticketTypeId && basePrice === price.amount),
+    );
+    return isListed ? undefined : cartPrices.value;
+  });
+  const heldPrices = computed(() => reserved.value ?? cartPrices.value);
   /** Paying releases this order first, so its tickets must not move the price to a later phase. */
-  const replacesOrderId = computed(() =>
-    hold.value && lines.value.some(({ type }) => type.phases.some(({ quantity }) => quantity))
-      ? hold.value.orderId
-      : undefined,
-  );
+  const replacesOrderId = computed(() => {
+    const hasPhases = lines.value.some(({ type }) => type.phases.some(({ quantity }) => quantity));
+    return hasPhases ? (hold.value ?? currentCart(eventId))?.orderId : undefined;
+  });
   const tickets = computed(() =>
     lines.value.map(({ type, count }) => `${type.id}:${count}`).join(","),
   );
@@ -64,7 +71,7 @@ export function useQuote(
   );
   const isNeeded = computed(
     () =>
-      !reserved.value &&
+      !heldPrices.value &&
       (decidesTotal.value || hasVat.value) &&
       tickets.value !== "" &&
       items().length <= MAX_TICKETS,
@@ -94,7 +101,7 @@ export function useQuote(
     },
     enabled: () => isNeeded.value,
   });
-  const quote = computed(() => reserved.value ?? (isNeeded.value ? query.data.value : undefined));
+  const quote = computed(() => heldPrices.value ?? (isNeeded.value ? query.data.value : undefined));
   const isMissing = computed(() => isNeeded.value && !quote.value);
   const total = computed(() => quote.value?.total.amount ?? listedTotal.value);
 

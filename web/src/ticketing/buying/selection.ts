@@ -1,5 +1,5 @@
-/** The tickets selected in the checkout, which survive a reload and a sign-in. */
-import { ref, watch, type Ref } from "vue";
+/** The tickets selected on the event page or in the checkout, which survive a reload and a sign-in. */
+import { computed, ref, watch, type Ref } from "vue";
 import { tabStorage } from "@/kit/storage";
 import {
   loadPurchase,
@@ -7,6 +7,7 @@ import {
   visitorSelectionKey,
   type Item,
 } from "@/ticketing/buying/purchase";
+import { maxQuantity, type BuyerTicketType } from "@/ticketing/offers";
 import { userId } from "@/users/session";
 
 /**
@@ -19,7 +20,7 @@ export function useSelection(eventId: string, defaultItems: Item[]): Ref<Item[]>
   const items = ref(visitorItems ?? loadPurchase(eventId)?.items ?? defaultItems);
 
   function save(): void {
-    if (!userId.value) return tabStorage.setItem(visitorKey, JSON.stringify(items.value));
+    if (!userId.value) return void tabStorage.setItem(visitorKey, JSON.stringify(items.value));
     saveSelection(eventId, items.value);
     tabStorage.removeItem(visitorKey);
   }
@@ -41,6 +42,47 @@ export function useSelection(eventId: string, defaultItems: Item[]): Ref<Item[]>
     save();
   });
   return items;
+}
+
+/** Returns the event page's selection. It is stored for the checkout only once it is changed. */
+export function usePreselection(eventId: string, types: () => BuyerTicketType[]): Ref<Item[]> {
+  const key = visitorSelectionKey(eventId);
+  const chosen = ref(tabStorage.getJson<Item[]>(key));
+  return computed({
+    get: () => chosen.value ?? loadPurchase(eventId)?.items ?? defaultItems(types()),
+    set: (items) => {
+      chosen.value = items;
+      tabStorage.setItem(key, JSON.stringify(items));
+    },
+  });
+}
+
+/** Preselects the waiting list's offers, or one ticket if exactly one ticket type is on sale. */
+export function defaultItems(types: BuyerTicketType[]): Item[] {
+  const offered = types.flatMap(({ id, offer }) => newItems(id, offer?.quantity ?? 0));
+  const [type, ...others] = types.filter(maxQuantity);
+  return offered.length || !type || others.length ? offered : newItems(type.id, 1);
+}
+
+export function quantityOf(items: Item[], typeId: string): number {
+  return items.filter(({ ticketTypeId }) => ticketTypeId === typeId).length;
+}
+
+/** Changes the quantity of one type, and preserves the order of the types and the entered names. */
+export function withQuantity(
+  items: Item[],
+  types: BuyerTicketType[],
+  typeId: string,
+  quantity: number,
+): Item[] {
+  return types.flatMap(({ id }) => {
+    const ofType = items.filter(({ ticketTypeId }) => ticketTypeId === id);
+    return id === typeId ? [...ofType, ...newItems(id, quantity)].slice(0, quantity) : ofType;
+  });
+}
+
+function newItems(ticketTypeId: string, length: number): Item[] {
+  return Array.from({ length }, () => ({ ticketTypeId, attendeeName: "" }));
 }
 
 function withoutNames(items: Item[]): Item[] {

@@ -1,22 +1,30 @@
 <script setup lang="ts">
 /** Invites a guest buyer to move the order to an account with the same email address. */
 import { useMutation } from "@pinia/colada";
-import { computed } from "vue";
+import { computed, watch } from "vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { approveAddress } from "@/ticketing/guest-checkout/api";
 import { useClaim } from "@/ticketing/guest-checkout/claims";
 import { hasVerifiedEmail, session } from "@/users/session";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 
-const { email } = defineProps<{ email: string }>();
+const { email, token } = defineProps<{ email: string; token: string }>();
 
 const isSameAddress = computed(
   () => session.value?.account.email?.toLowerCase() === email.toLowerCase(),
 );
+const claimOrders = useClaim();
 const { mutate: claim, isLoading } = useMutation({
-  mutation: useClaim(),
+  // An account takes over an order only if its address is confirmed or approved.
+  mutation: () => approveAddress(token).then(claimOrders),
   onError: () => showToast(t("problem.generic"), "bad"),
 });
+watch(
+  () => isSameAddress.value && hasVerifiedEmail.value,
+  (isOwner) => isOwner && claim(),
+  { immediate: true },
+);
 </script>
 
 <template>

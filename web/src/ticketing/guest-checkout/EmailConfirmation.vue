@@ -4,9 +4,9 @@ import { nextTick, ref, useTemplateRef } from "vue";
 import type { ApiError } from "@/api/errors";
 import { body } from "@/api/request";
 import FormField from "@/kit/components/FormField.vue";
-import { language, t } from "@/kit/language";
+import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
-import { guestApi } from "@/ticketing/guest-checkout/api";
+import { guestApi, requestGuestCode } from "@/ticketing/guest-checkout/api";
 import type { GuestAddress } from "@/ticketing/guest-checkout/storage";
 import { useFormSubmit, type FormErrors } from "@/users/formSubmit";
 import SubmitButton from "@/users/SubmitButton.vue";
@@ -27,10 +27,7 @@ const codeForm = useTemplateRef<HTMLFormElement>("codeForm");
 const resendForm = useTemplateRef<HTMLFormElement>("resendForm");
 
 async function requestCode(): Promise<void> {
-  const { email } = address.value;
-  const input = { email, language: language.value, eventId };
-  const { confirmationId } = await body(guestApi.POST("/guest-checkout/codes", { body: input }));
-  address.value = { email, confirmationId };
+  address.value = await requestGuestCode(address.value.email, eventId);
   code.value = "";
   confirmation.errors.value = {};
   await nextTick();

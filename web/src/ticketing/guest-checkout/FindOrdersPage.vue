@@ -19,7 +19,7 @@ import QueryResult from "@/kit/components/QueryResult.vue";
 import { useFocusFallback } from "@/kit/focus";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
-import { bearer, guestApi } from "@/ticketing/guest-checkout/api";
+import { approveReceivedLink, bearer, guestApi } from "@/ticketing/guest-checkout/api";
 import { rememberLink, rememberOrder } from "@/ticketing/guest-checkout/deviceOrders";
 import EmailConfirmation from "@/ticketing/guest-checkout/EmailConfirmation.vue";
 
@@ -35,8 +35,10 @@ const orders = useInfiniteQuery({
     const params = { query: { cursor: pageParam || undefined } };
     const headers = bearer(address.value.token ?? "");
     const page = await body(guestApi.GET("/guest-checkout/orders", { params, headers }));
-    for (const { orderId, orderToken, eventId } of page.items)
+    for (const { orderId, orderToken, eventId } of page.items) {
+      await approveReceivedLink({ orderId, token: orderToken });
       rememberOrder({ id: orderId, token: orderToken, eventId });
+    }
     for (const token of page.linkTokens) rememberLink(token);
     return page;
   },

@@ -10,6 +10,7 @@ import { announce } from "@/kit/toasts";
 import { finishGuestPurchase } from "@/ticketing/buying/purchase";
 import { downloadOrderPdf } from "@/ticketing/tickets/downloads";
 import AccountInvitation from "@/ticketing/guest-checkout/AccountInvitation.vue";
+import AddressCorrection from "@/ticketing/guest-checkout/AddressCorrection.vue";
 import type { GuestOrder, OrderAccess } from "@/ticketing/guest-checkout/api";
 import GuestData from "@/ticketing/guest-checkout/GuestData.vue";
 import { useConfirmationState } from "@/ticketing/orders/confirmation";
@@ -75,6 +76,11 @@ const { mutate: retryRefund } = useRetryRefund();
             : t(state === "cancelled" ? "guestOrder.cancelled" : `confirmation.${state}.text`)
         }}
       </p>
+      <AddressCorrection
+        v-if="state === 'confirmed' || state === 'processing'"
+        :token="access.token"
+        :email="guestOrder.email"
+      />
       <p class="notice row apart" :class="{ good: state === 'confirmed' }">
         {{ t("confirmation.orderNumber") }}
         <strong class="order-number">{{ order.orderNumber }}</strong>
@@ -145,7 +151,11 @@ const { mutate: retryRefund } = useRetryRefund();
         {{ t("deviceOrders.manage") }}
       </RouterLink>
     </p>
-    <AccountInvitation v-if="order.status.value === 'COMPLETED'" :email="guestOrder.email" />
+    <AccountInvitation
+      v-if="order.status.value === 'COMPLETED'"
+      :email="guestOrder.email"
+      :token="access.token"
+    />
     <GuestData :access="access" @erased="emit('erased')" />
   </PurchaseLayout>
 </template>

@@ -3,7 +3,8 @@ import createClient from "openapi-fetch";
 import { ApiError, isNotFound } from "@/api/errors";
 import { body, sendRequest } from "@/api/request";
 import type { components, paths } from "@/api/types/ticketing";
-import { guestUserId } from "@/ticketing/guest-checkout/deviceOrders";
+import { language } from "@/kit/language";
+import { deviceOrder, guestUserId } from "@/ticketing/guest-checkout/deviceOrders";
 import type { Order, Ticket } from "@/ticketing/types";
 
 export interface GuestOrder {
@@ -34,6 +35,35 @@ export function bearer(token: string) {
 /** Returns whether a link was revoked, its data was erased, or an account has claimed it. */
 export function isRevoked(error: unknown): error is ApiError {
   return error instanceof ApiError && error.status === 401;
+}
+
+/** Emails a confirmation code, and returns the address with the ID that the code belongs to. */
+export async function requestGuestCode(email: string, eventId?: string) {
+  const input = { email, language: language.value, eventId };
+  const { confirmationId } = await body(guestApi.POST("/guest-checkout/codes", { body: input }));
+  return { email, confirmationId };
+}
+
+/** States that an order's address is correct. Only the token of the checkout can do that. */
+export async function approveAddress(token: string): Promise<void> {
+  const request = guestApi.POST("/guest-checkout/address/approval", { headers: bearer(token) });
+  await body(request).catch(() => undefined);
+}
+
+/** Approves the address if its link has reached the browser that placed the order. */
+export async function approveReceivedLink({ orderId, token }: OrderAccess): Promise<void> {
+  const knownToken = deviceOrder(orderId)?.token;
+  if (knownToken && knownToken !== token) await approveAddress(knownToken);
+}
+
+/** Returns the order token for the token in the payment page's redirect, if that is still valid. */
+export async function exchangeReturnToken(returnToken: string): Promise<string | undefined> {
+  try {
+    const request = guestApi.POST("/guest-checkout/returns", { body: { returnToken } });
+    return (await body(request)).orderToken;
+  } catch (error) {
+    if (!(error instanceof ApiError && error.status === 400)) throw error;
+  }
 }
 
 export async function fetchGuestOrder(access: OrderAccess): Promise<GuestOrder> {

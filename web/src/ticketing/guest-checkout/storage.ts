@@ -14,6 +14,8 @@ export interface GuestAddress {
 export interface GuestBuyer {
   name: string;
   address: GuestAddress;
+  /** The link of a waiting list entry with an offer. It proves the address that joined the list. */
+  offerToken?: string;
 }
 
 const BUYER_KEY = "guest-buyer";

@@ -2,6 +2,7 @@
 /** The waiting lists of an event's sold-out ticket types, and the user's places and offers. */
 import { computed, useId, useTemplateRef } from "vue";
 import { t } from "@/kit/language";
+import StickyBar from "@/ticketing/buying/StickyBar.vue";
 import { useSaleTerms } from "@/ticketing/queries";
 import type { TicketType } from "@/ticketing/types";
 import JoinForm from "@/ticketing/waiting-list/JoinForm.vue";
@@ -10,7 +11,16 @@ import { canJoin, maxPartySize } from "@/ticketing/waiting-list/rules";
 import WaitingListEntry from "@/ticketing/waiting-list/WaitingListEntry.vue";
 import { userId } from "@/users/session";
 
-const { eventId, ticketTypes } = defineProps<{ eventId: string; ticketTypes: TicketType[] }>();
+const {
+  eventId,
+  ticketTypes,
+  isMainAction = false,
+} = defineProps<{
+  eventId: string;
+  ticketTypes: TicketType[];
+  /** Whether nothing is on sale. A phone then shows a link to this panel without scrolling. */
+  isMainAction?: boolean;
+}>();
 
 const headingId = useId();
 const heading = useTemplateRef("heading");
@@ -29,6 +39,11 @@ const joinable = computed(() => {
 /** Moves the focus to the heading, because joining and leaving remove the focused button. */
 function focusHeading(): void {
   heading.value?.focus({ preventScroll: true });
+}
+
+function reveal(): void {
+  heading.value?.scrollIntoView();
+  focusHeading();
 }
 </script>
 
@@ -51,6 +66,11 @@ function focusHeading(): void {
         :after-join="focusHeading"
       />
     </template>
+    <StickyBar v-if="isMainAction" :text="t('ticketing.soldOut')">
+      <a :href="`#${headingId}`" class="button main" @click.prevent="reveal">
+        {{ t(entries.length ? "waitingList.title" : "waitingList.join") }}
+      </a>
+    </StickyBar>
   </section>
 </template>
 
