@@ -20,7 +20,7 @@ for (const path of ["", "explore", "EVENT"]) {
     await page.setViewportSize({ width: 390, height: 844 });
     const url = `/en/${await resolvePath(page, path, "")}`;
     await waitForServerContent(page, url);
-    const app = Promise.withResolvers<void>();
+    const app = Promise.withResolvers<undefined>();
     await page.route("**/assets/index-*.js", (route) => app.promise.then(() => route.fallback()));
     await page.goto(url, { waitUntil: "commit" });
     const flyer = page.locator("article img").first();
@@ -28,7 +28,7 @@ for (const path of ["", "explore", "EVENT"]) {
     await expect(flyer).toBeVisible();
     await page.evaluate(() => Promise.all([...document.fonts].map((font) => font.load())));
     const before = await boxes();
-    app.resolve();
+    app.resolve(undefined);
     await waitUntilLoaded(page);
     expect(await boxes()).toEqual(before);
   });

@@ -68,8 +68,10 @@ onErrorCaptured((error, _page, errorSource) => {
       </RouterView>
     </DeferredContent>
   </main>
-  <AppFooter v-if="!route.meta.full" />
-  <TabBar v-if="!route.meta.bare" />
+  <DeferredContent>
+    <AppFooter v-if="!route.meta.full" />
+    <TabBar v-if="!route.meta.bare" />
+  </DeferredContent>
   <StepUpDialog v-if="openChallenge" :key="openChallenge.type" v-bind="openChallenge" />
   <KeyboardShortcuts />
   <ToastList />

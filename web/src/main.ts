@@ -5,6 +5,7 @@ import { createApp, watch } from "vue";
 import { networkLimitCount } from "@/api/client";
 import { configureApi } from "@/api/context";
 import App from "@/App.vue";
+import { nextTask } from "@/kit/frames";
 import { t } from "@/kit/language";
 import { tabStorage } from "@/kit/storage";
 import { showToast } from "@/kit/toasts";
@@ -70,9 +71,13 @@ configureApi({
 // The gateway can reject any request, including those whose page has no place for an error.
 watch(networkLimitCount, () => showToast(t("problem.networkLimit"), "bad"));
 void restoreSession();
-const app = createApp(App)
-  .use(createPinia())
-  .use(PiniaColada, { queryOptions: { staleTime: 30_000, gcTime: 15 * 60_000 } })
-  .use(router);
-// Mount after the first navigation, because the layout's links need the route's language.
-void router.isReady().then(() => app.mount("#app"));
+// The modules have just run in this task, so another task keeps the page responsive.
+void nextTask().then(async () => {
+  const app = createApp(App)
+    .use(createPinia())
+    .use(PiniaColada, { queryOptions: { staleTime: 30_000, gcTime: 15 * 60_000 } })
+    .use(router);
+  // Mount after the first navigation, because the layout's links need the route's language.
+  await router.isReady();
+  app.mount("#app");
+});

@@ -9,7 +9,7 @@ import {
 import { checkAdminAccess } from "@/admin/access";
 import { isLanguage, LANGUAGES, preferredLanguage, setLanguage } from "@/kit/language";
 import { pagePosition } from "@/kit/pagePosition";
-import { warmUpIntl } from "@/kit/time";
+import { warmUpIntl } from "@/kit/warmUp";
 import { pages } from "@/routes";
 import { checkOrganizerAccess, followTeamAccess } from "@/teams/navigation";
 import { restoreSession, userId } from "@/users/session";

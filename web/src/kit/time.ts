@@ -5,7 +5,6 @@
  * midnight is listed under the previous day, its night-of date.
  */
 import { serverNow } from "@/kit/clock";
-import { nextTask } from "@/kit/frames";
 import { locale } from "@/kit/language";
 
 /**
@@ -36,20 +35,6 @@ function getFormatter(
   const formatter = formatters.get(key) ?? new Intl.DateTimeFormat(formatLocale, options);
   formatters.set(key, formatter);
   return formatter;
-}
-
-/**
- * Makes the browser load its locale and time zone data in separate tasks.
- *
- * The first date formatting takes about 80 ms on a phone, which would otherwise block the first
- * list render.
- */
-export async function warmUpIntl(): Promise<void> {
-  await nextTask();
-  Intl.DateTimeFormat.supportedLocalesOf(locale.value);
-  await nextTask();
-  formatDay({ date: new Date().toISOString() });
-  await nextTask();
 }
 
 /** Parses an API timestamp. A timestamp without an offset is treated as UTC. */
