@@ -169,10 +169,6 @@ test("the guest closes the tab, goes offline, and shows the ticket", async () =>
   await page.keyboard.press("Escape");
 
   await context.setOffline(false);
-  await button(page, "Contact organizer").click();
-  await page.getByLabel("Message").fill("Is there a cloakroom?");
-  await page.getByRole("dialog").getByRole("button", { name: "Send", exact: true }).click();
-  await expect(page.getByText("Message sent.").first()).toBeVisible();
   await button(page, "Remove from this device").click();
   await page.getByRole("dialog").getByRole("button", { name: "Remove from this device" }).click();
   await expect(page.getByText("There are no tickets on this device.")).toBeVisible();

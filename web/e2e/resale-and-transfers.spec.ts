@@ -99,10 +99,22 @@ test("a guest and a member join the waiting list of a sold-out event", async ({
   await visitor.getByLabel("Confirmation code").fill(await mailedCode(visitor, email));
   await button(visitor, "Join waiting list").click();
   await expect(main(visitor)).toContainText("You're number 1 on the list");
+  await button(visitor, "Contact organizer").click();
+  await visitor.getByLabel("Your name").fill("Nora Bellini");
+  await visitor.getByLabel("Message", { exact: true }).fill("Is there a cloakroom?");
+  await visitor.getByRole("button", { name: "Send", exact: true }).click();
+  await expect(visitor.getByText("Message sent.").first()).toBeVisible();
   await visitor.goto("/en/tickets");
+  await expect(main(visitor)).toContainText("You're number 1 on the list");
+  await expectAccessible(visitor);
   await button(visitor, "Leave waiting list").click();
   await visitor.getByRole("dialog").getByRole("button", { name: "Leave waiting list" }).click();
-  await expect(main(visitor)).toContainText("There are no tickets on this device.");
+  await expect(button(visitor, "Leave waiting list")).toHaveCount(0);
+  await organizer.goto("/en/chat");
+  await organizer.getByRole("link", { name: /Nora Bellini/ }).click();
+  await organizer.getByLabel("Message Nora Bellini").fill("Yes, next to the door.");
+  await organizer.getByRole("button", { name: "Send", exact: true }).click();
+  await mailedLink(visitor, email, /#contact_/);
 
   await fan.goto(`/en/events/${eventId}`);
   await fan.getByLabel("Floor: number of tickets to wait for").selectOption("2 tickets");

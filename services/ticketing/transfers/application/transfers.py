@@ -325,7 +325,8 @@ class TransferUseCases:
         if is_new:
             TRANSFERS.labels("accepted").inc()
         event = await self.events.get(transfer.event_id)
-        return TransferDetails(transfer, event, link_token=link and self.guest_ids.link_token(link))
+        link_token = self.guest_ids.link_token(link) if link else None
+        return TransferDetails(transfer, event, link_token=link_token)
 
     async def _guest_recipient(self, caller: Identity, token: str, language: str) -> GuestLink:
         """Return the link under which a guest buyer will hold the ticket. It may be new."""
