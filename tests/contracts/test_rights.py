@@ -52,7 +52,7 @@ def test_authorization_matrix_lists_only_existing_routes() -> None:
 def test_routes_that_require_a_token_expect_401_for_guests() -> None:
     guarded = {route.name for route in routes.all_routes() if route.needs_token}
     assert guarded
-    anonymous = [row for row in ROWS if row.case != "with order token"]
+    anonymous = [row for row in ROWS if row.case not in {"with order token", "with guest token"}]
     assert {row.route for row in anonymous if row.cells["guest"] != "401"}.isdisjoint(guarded)
 
 

@@ -77,7 +77,7 @@ NOT_FOR_ORGANIZERS = re.compile(
     r"|ticketing \w+ /(internal|webhooks|carts|checkout-sessions|guest-checkout)(/.*)?"
     r"|ticketing POST /events/{event_id}/guest-messages"
     r"|ticketing \w+ /(transfers/.*|transfer-preview|transfer-acceptance)"
-    r"|ticketing \w+ /(tickets|orders)/{\w+}/(return|resale|transfer)"
+    r"|ticketing \w+ /(tickets|orders)/{\w+}/(return|resale|transfer|google-pass)"
     r"|ticketing \w+ /ticket-types/{type_id}/waiting-list-(entry|offer)"
     # `test_audit.py` covers the pairing and the overrides of a device.
     r"|ticketing POST /door/(pairing|sync|scans|scan-batches|order-lookup)"
