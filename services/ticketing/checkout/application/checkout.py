@@ -93,7 +93,7 @@ class CheckoutUseCases:
     def order_token(self, order: Order) -> str | None:
         """Return the token for the browser that placed an order. An account needs none."""
         buyer = order.guest_buyer
-        return buyer and self.secrets.checkout_token(order.id, buyer.checkout_generation)
+        return self.secrets.checkout_token(order.id, buyer.checkout_generation) if buyer else None
 
     async def place(
         self,

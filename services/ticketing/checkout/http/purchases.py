@@ -148,7 +148,7 @@ class CheckoutController(Controller):
         if "respond-async" not in (prefer or "").lower():
             order = await payment_sessions.wait(order)
         # A repeated request must not turn a cart's revoked token into the current one.
-        token = order.guest_buyer and (data.cart_token or checkouts.order_token(order))
+        token = (data.cart_token or checkouts.order_token(order)) if order.guest_buyer else None
         return checkout_view(order, await payment_sessions.find_place(order), token)
 
     @get(
