@@ -4,6 +4,7 @@ import io
 from datetime import UTC, datetime, timedelta
 
 import msgspec
+import pytest
 import zxingcpp
 from PIL import Image
 
@@ -12,6 +13,7 @@ from in_process.backend import Backend
 from services.contracts.orders import EmailedTickets
 from services.ticketing.accounting.domain.sellers import PayoutPause, Seller, SellerDetails
 from services.ticketing.order_management.application.ticket_emails import MAX_QR_CODES
+from services.ticketing.tickets.gateways import flyers
 from ticketing.door.harness import Door
 from ticketing.transfers.test_api import Party
 
@@ -51,8 +53,9 @@ async def test_email_has_only_current_codes_of_its_recipient(backend: Backend) -
 
 
 async def test_email_has_total_flyer_and_reply_address_until_event_is_hidden(
-    backend: Backend,
+    backend: Backend, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(flyers, "TIMEOUT_SECONDS", 60)
     door = await Door.open(backend)
     club = door.sale.club
     (free,) = await door.tickets(1)

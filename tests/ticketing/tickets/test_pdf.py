@@ -292,16 +292,18 @@ async def test_ticket_with_unusable_flyer_is_printed_without_it(
     assert zxingcpp.read_barcodes(page.render(scale=2).to_pil())
 
 
-async def test_flyers_are_skipped_for_a_while_after_a_timeout() -> None:
-    respond = Mock(side_effect=TimeoutError)
+async def test_flyers_are_skipped_for_a_while_after_timeouts_in_a_row() -> None:
+    timeouts = [TimeoutError] * flyers.MAX_TIMEOUTS
+    found = httpx.Response(200, content=b"flyer")
+    respond = Mock(side_effect=[*timeouts[1:], found, *timeouts, found])
     poster = tickets(["Ada"])[0].flyer_url or ""
     async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as client:
         source = flyers.HttpFlyers(media_url="http://media", client=client)
-        assert [await source.get(poster) for _ in range(2)] == [None, None]
-        assert respond.call_count == 1
+        results = [await source.get(poster) for _ in range(2 * flyers.MAX_TIMEOUTS + 1)]
+        assert results.count(b"flyer") == 1
+        assert respond.call_count == 2 * flyers.MAX_TIMEOUTS
         source.paused_until -= flyers.PAUSE_SECONDS
-        await source.get(poster)
-        assert respond.call_count == 2
+        assert await source.get(poster) == b"flyer"
 
 
 @pytest.mark.parametrize("image_format", ["JPEG", "PNG"])

@@ -11,7 +11,9 @@ from services.contracts import pictures
 from services.kit.runtime import logs
 
 TIMEOUT_SECONDS = 2.0
-# After a timeout, flyers are skipped for this long. Otherwise each email of a sale would wait.
+# Flyers are skipped for a while after this many timeouts in a row, or each email of a sale would
+# wait. A single timeout is normal when a busy media service first resizes a flyer.
+MAX_TIMEOUTS = 4
 PAUSE_SECONDS = 15.0
 MAX_BYTES = 1_000_000
 # About 250 dpi at the printed size. The media service stores a copy of this width for the web app.
@@ -30,6 +32,7 @@ class HttpFlyers:
 
     media_url: str
     client: httpx.AsyncClient
+    timeouts_in_a_row: int = 0
     paused_until: float = 0.0
 
     async def get(self, poster_url: str, width: int = WIDTH) -> bytes | None:
@@ -42,13 +45,20 @@ class HttpFlyers:
             return None
         try:
             async with asyncio.timeout(TIMEOUT_SECONDS):
-                return await self._download(self.media_url.rstrip("/") + path[0], width)
+                flyer = await self._download(self.media_url.rstrip("/") + path[0], width)
         except (httpx.HTTPError, TimeoutError, ValueError) as error:
             if isinstance(error, TimeoutError):
-                self.paused_until = time.monotonic() + PAUSE_SECONDS
+                self._count_timeout()
             OMITTED_FLYERS.inc()
             log.warning("flyer omitted from ticket", path=path[0], error=repr(error))
             return None
+        self.timeouts_in_a_row = 0
+        return flyer
+
+    def _count_timeout(self) -> None:
+        self.timeouts_in_a_row += 1
+        if self.timeouts_in_a_row >= MAX_TIMEOUTS:
+            self.paused_until = time.monotonic() + PAUSE_SECONDS
 
     async def _download(self, url: str, width: int) -> bytes:
         content = bytearray()
