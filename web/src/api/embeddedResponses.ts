@@ -8,11 +8,15 @@ import { apiContext } from "@/api/context";
 
 const MAX_AGE_MS = 10_000;
 
-const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
-const elements = document.querySelectorAll<HTMLScriptElement>("script[data-path]");
-const responses = new Map([...elements].map((script) => [script.dataset.path, script.text]));
-// Back and forward navigations reuse cached HTML, whose embedded responses are outdated.
-if (navigation?.type === "back_forward") responses.clear();
+let responses: Map<string | undefined, string> | undefined;
+
+function readResponses(): Map<string | undefined, string> {
+  const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+  // Back and forward navigations reuse cached HTML, whose embedded responses are outdated.
+  if (navigation?.type === "back_forward") return new Map();
+  const elements = document.querySelectorAll<HTMLScriptElement>("script[data-path]");
+  return new Map([...elements].map((script) => [script.dataset.path, script.text]));
+}
 
 /** Returns the embedded response for a GET request, at most once and only to anonymous visitors. */
 export function takeEmbeddedResponse<T>(path: string, query?: object): T | undefined {
@@ -26,6 +30,7 @@ export function takeEmbeddedResponse<T>(path: string, query?: object): T | undef
  */
 export function takePlaceholder<T>(path: string, query?: object): T | undefined {
   const url = query ? `${path}?${createQuerySerializer()(query)}` : path;
+  responses ??= readResponses();
   const text = responses.get(url);
   if (text === undefined || performance.now() > MAX_AGE_MS) return;
   responses.delete(url);
