@@ -1,5 +1,5 @@
 /** Tests navigation: scroll and focus restoration, network failures and deployments. */
-import { expect, test } from "@playwright/test";
+import { expect, test, type Page } from "@playwright/test";
 import { leaveAndReturn, resolvePath, visit, waitUntilLoaded } from "./kit/pages";
 import { signUp, signIn } from "./kit/accounts";
 
