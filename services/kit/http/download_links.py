@@ -101,7 +101,7 @@ class DownloadLinks:
         if download.needs_step_up:
             caller.check_step_up()
         grant = Grant(
-            msgspec.structs.replace(caller, email="", session=""),
+            msgspec.structs.replace(caller, email=""),
             organization_id,
             await download.read_state(connection),
             self.clock() + LIFETIME,

@@ -135,3 +135,13 @@ async def test_export_link_ends_with_a_suspension(door: Door) -> None:
     await door.backend.restrict("profile", club.id, "suspend")
 
     assert await status_of(door.backend, url) == 403
+
+
+async def test_personal_data_link_downloads_the_archive(backend: Backend) -> None:
+    member = await backend.register()
+    headers = await backend.stepped_up(member) | PREFER_LINK
+    link = await backend.users("GET", f"/{member.id}/export", headers=headers)
+
+    archive = await backend.users("GET", link.json()["url"])
+
+    assert (archive.status_code, archive.content[:2]) == (200, b"PK")
