@@ -40,7 +40,7 @@ def _parser() -> argparse.ArgumentParser:
     add = parser.add_subparsers(dest="command", required=True).add_parser
     simple: dict[str, tuple[str, Callable[[argparse.Namespace], int]]] = {
         "fetch": ("install missing server programs", commands.fetch_programs),
-        "browser": ("install Chromium for the browser tests", commands.fetch_browser),
+        "browser": ("install the browsers for the browser tests", commands.fetch_browser),
         "prometheus": ("install Prometheus and Alertmanager", commands.fetch_prometheus),
         "address": ("print the URL of the running web app", commands.address),
         "admin-code": ("print the demo administrator's code", demo_administrator.print_code),

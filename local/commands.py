@@ -18,6 +18,7 @@ from eventonight_operator import reconcile as operator
 from eventonight_operator.cli import render
 from local import (
     backup,
+    conda,
     demo_administrator,
     demo_history,
     downloads,
@@ -158,8 +159,11 @@ def fetch_programs(_: argparse.Namespace) -> int:
 
 
 def fetch_browser(_: argparse.Namespace) -> int:
-    """Install Chromium for the browser tests, if it is missing."""
-    fetch.install_packages([fetch.BROWSER], console.print)
+    """Install the missing browsers and drivers. Without micromamba, geckodriver must be on PATH."""
+    fetch.install_packages(fetch.BROWSERS, console.print)
+    if conda.BROWSER.is_available():
+        conda.BROWSER.install(console.print)
+        conda.BROWSER.link(conda.LINKS, "geckodriver")
     return 0
 
 

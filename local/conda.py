@@ -18,7 +18,7 @@ from local.downloads import FetchError, Report
 
 CREATE = ("micromamba", "create", "--yes", "--override-channels", "--channel=conda-forge")
 BACKUP_PROGRAMS = ("restic", "mongodump", "mongorestore", "pg_dump", "psql")
-NODE_LINKS = Path(__file__).parents[1] / ".cache" / "bin"
+LINKS = Path(__file__).parents[1] / ".cache" / "bin"
 
 
 @dataclass(frozen=True)
@@ -79,6 +79,21 @@ class Environment:
             self.create(self.prefix)
             (self.prefix / ".stamp").touch()
 
+    def link(self, folder: Path, *names: str) -> None:
+        """Link some of the installed programs into a folder.
+
+        The environment's own `bin` directory would also shadow the machine's Python and OpenSSL.
+        """
+        folder.mkdir(parents=True, exist_ok=True)
+        for name in names:
+            link = folder / name
+            target = self.prefix / "bin" / name
+            if link.resolve() != target.resolve():
+                link.unlink(missing_ok=True)
+                # A parallel make job may have created the same link.
+                with contextlib.suppress(FileExistsError):
+                    link.symlink_to(target)
+
 
 STACK = Environment(
     Path(__file__).with_name("conda-forge.lock"),
@@ -91,6 +106,10 @@ BACKUP = Environment(
 RELEASE = Environment(
     Path(__file__).with_name("conda-forge-release.lock"), tuple(versions.RELEASE_TOOLS.values())
 )
+BROWSER = Environment(
+    Path(__file__).with_name("conda-forge-browser.lock"), tuple(versions.BROWSER_TOOLS.values())
+)
+ENVIRONMENTS = (STACK, BACKUP, RELEASE, BROWSER)
 
 
 def backup_path(report: Report) -> str:
@@ -111,24 +130,13 @@ def backup_path(report: Report) -> str:
 
 
 def link_node(folder: Path, report: Report) -> None:
-    """Link the locked Node.js into a folder. Without micromamba, require Node.js on the PATH.
-
-    The environment's own `bin` directory would also shadow the machine's Python, Perl and OpenSSL.
-    """
+    """Link the locked Node.js into a folder. Without micromamba, require Node.js on the PATH."""
     if not STACK.is_available():
         if shutil.which("npm") is None:
             raise FetchError("npm is missing: install micromamba, or Node.js 20.19 or newer")
         return
     STACK.install(report)
-    folder.mkdir(parents=True, exist_ok=True)
-    for name in ("node", "npm", "npx"):
-        link = folder / name
-        target = STACK.prefix / "bin" / name
-        if link.resolve() != target.resolve():
-            link.unlink(missing_ok=True)
-            # A parallel make job may have created the same link.
-            with contextlib.suppress(FileExistsError):
-                link.symlink_to(target)
+    STACK.link(folder, "node", "npm", "npx")
 
 
 def _report(line: str) -> None:
@@ -143,7 +151,7 @@ def main() -> int:
     add("release", help="install the release tools and print their directory")
     try:
         if parser.parse_args().command == "node":
-            link_node(NODE_LINKS, _report)
+            link_node(LINKS, _report)
         else:
             RELEASE.install(_report)
             sys.stdout.write(f"{RELEASE.prefix / 'bin'}\n")

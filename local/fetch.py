@@ -110,8 +110,13 @@ FALLBACK_PACKAGES = (
 )
 
 
-# Only the browser tests need Chromium.
-BROWSER = Package("chromium", lambda: shutil.which("chromium") is not None)
+# Only the browser tests need these. WebKitGTK has no headless mode, so it needs Xvfb.
+BROWSERS = (
+    Package("chromium", lambda: shutil.which("chromium") is not None),
+    Package("firefox-esr", lambda: any(map(shutil.which, ("firefox-esr", "firefox")))),
+    Package("webkit2gtk-driver", lambda: shutil.which("WebKitWebDriver") is not None),
+    Package("xvfb", lambda: shutil.which("Xvfb") is not None),
+)
 
 
 def program(name: str) -> Path:

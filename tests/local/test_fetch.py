@@ -113,9 +113,7 @@ def test_lock_that_differs_from_table_is_rejected(tmp_path: Path) -> None:
         environment.locked_version(Program(name="", conda="mongodb", version="8.0.2"))
 
 
-@pytest.mark.parametrize(
-    "environment", [conda.STACK, conda.BACKUP, conda.RELEASE], ids=["stack", "backup", "release"]
-)
+@pytest.mark.parametrize("environment", conda.ENVIRONMENTS, ids=lambda item: item.lock.stem)
 def test_conda_packages_are_pinned_by_digest(environment: conda.Environment) -> None:
     for line in environment.lock.read_text().splitlines():
         assert re.fullmatch(r"[\w-]+=[\w.]+=\w+\[sha256=[0-9a-f]{64}]", line)
