@@ -3,7 +3,7 @@ import { expect, test, type Browser, type Page } from "@playwright/test";
 import { encode } from "uqr";
 import { signUp } from "./kit/accounts";
 import { api } from "./kit/api";
-import { createEvent, installFakeCamera, sellTickets, type Ticket } from "./kit/door";
+import { createEvent, installFakeCamera, sellTickets, type Ticket } from "./kit/events";
 
 interface LoggedScan {
   ticketId: string;

@@ -4,8 +4,9 @@ import { Key } from "selenium-webdriver";
 import { encode } from "uqr";
 import { PASSWORD, signUp } from "./kit/accounts";
 import { api } from "./kit/api";
-import { createEvent, installFakeCamera, sellTickets } from "./kit/door";
+import { createEvent, createSale, installFakeCamera, sellTickets } from "./kit/events";
 import { ENGINES, test } from "./kit/engines";
+import { scanImage } from "./kit/qrCodes";
 
 const newRunId = () => `e${Date.now().toString(36)}`;
 
@@ -13,6 +14,33 @@ for (const engine of ENGINES) {
   test.describe(engine, () => {
     test.use({ engine });
     test.describe.configure({ timeout: 180_000 });
+
+    const tag = engine === "WebKit" ? "@smoke" : [];
+    test(
+      "a guest buys a ticket and shows it offline",
+      { tag },
+      async ({ phone, browser, page }) => {
+        const runId = newRunId();
+        await phone.open(await createSale(browser, runId));
+        await phone.tap("Get tickets");
+        await phone.expectText("Reserved until");
+        await phone.type("Full name", "Nora Bellini");
+        await phone.type("Email", `guest-${runId}@example.com`);
+        await phone.tap("Continue to payment");
+        await phone.tap("Pay 12");
+        await phone.expectText("You're going!");
+        await phone.expectInstalled();
+
+        phone.network.setOffline(true);
+        await phone.reopen("/");
+        await phone.tap("Tickets");
+        await phone.expectText("You're offline");
+        await phone.tap("Show");
+        await expect(async () => {
+          expect(await scanImage(page, await phone.screenshot())).toContain("/verify/");
+        }).toPass({ timeout: 30_000 });
+      },
+    );
 
     test("a member stays signed in and opens a ticket offline", async ({ phone }) => {
       await phone.open("/en/sign-in?next=/en/tickets");

@@ -1,6 +1,8 @@
 /** Prepares an event, its tickets and a camera for the door scanner. */
-import { expect, type Page } from "@playwright/test";
+import { expect, type Browser, type Page } from "@playwright/test";
+import { signUp } from "./accounts";
 import { api, session } from "./api";
+import { onboard } from "./payouts";
 
 export interface Ticket {
   id: string;
@@ -28,6 +30,18 @@ export async function createEvent(organizer: Page): Promise<string> {
   const buffer = await organizer.screenshot();
   const poster = { name: "poster.png", mimeType: "image/png", buffer };
   return (await api(organizer, "POST", "events/", { multipart: { event, poster } })).eventId;
+}
+
+/** Registers an organizer and puts an event on sale at 12 euros. Returns the event's short link. */
+export async function createSale(browser: Browser, runId: string): Promise<string> {
+  const organizer = await signUp(browser, "Organization", runId);
+  await onboard(organizer);
+  const eventId = await createEvent(organizer);
+  const data = { type: "Entry", price: 12, quantity: 10 };
+  await api(organizer, "POST", `ticketing/events/${eventId}/ticket-types`, { data });
+  const { shortPath } = await api(organizer, "GET", `events/${eventId}`);
+  await organizer.context().close();
+  return shortPath;
 }
 
 /** Gives free tickets to the buyer, and returns them. */
