@@ -54,6 +54,7 @@ OPEN_TO_SUSPENDED_ACCOUNTS = {
     "ticketing POST /events/{event_id}/door/devices",
     "ticketing POST /events/{event_id}/refund",
     "ticketing POST /orders/{order_id}/cancellation",
+    "ticketing POST /orders/{order_id}/disputes/{dispute_id}/response",
     "ticketing POST /orders/{order_id}/refund",
     "ticketing POST /orders/{order_id}/refund/retry",
     "ticketing POST /orders/{order_id}/return",

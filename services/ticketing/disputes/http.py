@@ -10,7 +10,7 @@ from msgspec import Meta
 
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import Parameters, described, documented
-from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, reject_unknown_parameters
 from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.kit.http.teams import team_permission
@@ -147,7 +147,11 @@ class DisputeController(Controller):
         summary="Respond to a dispute",
         operation_id="respondToDispute",
         # A careless response loses the dispute, which has the same effect as a refund.
-        opt=team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
+        # No response loses it too, and the bank's deadline does not wait for an appeal.
+        opt={
+            **team_permission(Permission.READ_ORDERS, Permission.REFUND, checks_event=True),
+            **ALLOWS_SUSPENDED,
+        },
     )
     async def respond(
         self,

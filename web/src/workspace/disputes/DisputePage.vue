@@ -4,7 +4,6 @@ import { useRoute } from "vue-router";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t, type Key } from "@/kit/language";
-import { useIsOrganizerSuspended } from "@/moderation/status";
 import { can } from "@/teams/acting";
 import DisputeSummary from "@/workspace/disputes/DisputeSummary.vue";
 import { useOrderDisputes } from "@/workspace/disputes/queries";
@@ -24,7 +23,6 @@ const REASONS: Record<string, Key> = {
 
 const id = String(useRoute().params.id);
 const query = useOrderDisputes(id);
-const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
@@ -44,7 +42,7 @@ const isSuspended = useIsOrganizerSuspended();
         <template v-if="dispute.state === 'needs-response'">
           <p>{{ t(`disputes.hint.${dispute.kind}`) }}</p>
           <ResponseForm
-            v-if="data.evidence && can('refund') && !isSuspended"
+            v-if="data.evidence && can('refund')"
             :order-id="id"
             :dispute-id="dispute.id"
             :evidence="data.evidence"
