@@ -68,6 +68,20 @@ function isLocal(hostname: string): boolean {
   return /(^|\.)localhost$/.test(hostname);
 }
 
+/**
+ * Clicks an element unless another one covers it. Runs in the page.
+ *
+ * WebDriver clicks at coordinates that it has measured earlier, and misses if the layout shifts.
+ */
+function clickIfUncovered(element: HTMLElement): boolean {
+  element.scrollIntoView({ block: "center", behavior: "instant" });
+  const { x, y, width, height } = element.getBoundingClientRect();
+  const isUncovered = element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  // Return first, because a navigation would abort the script.
+  if (isUncovered) setTimeout(() => element.click());
+  return isUncovered;
+}
+
 /** A browser window. Its actions wait for their element, as Playwright's do. */
 export class Phone {
   constructor(
@@ -95,9 +109,7 @@ export class Phone {
   async tap(name: string): Promise<void> {
     const hasName = `starts-with(normalize-space(), "${name}") or starts-with(@aria-label, "${name}")`;
     await this.use(By.xpath(`//*[self::a or self::button][${hasName}]`), async (element) => {
-      // The driver would scroll the element only as far as the edge, under the tab bar.
-      await this.driver.executeScript("arguments[0].scrollIntoView({ block: 'center' })", element);
-      await element.click();
+      expect(await this.driver.executeScript(clickIfUncovered, element), name).toBe(true);
     });
   }
 
