@@ -92,6 +92,7 @@ export class Phone {
 
   async open(path: string): Promise<void> {
     await this.driver.get(new URL(path, this.baseUrl).href);
+    await this.expectTrue("document.querySelector('#prerendered') === null");
   }
 
   /** Closes the tab, and opens a page in a new one. */
