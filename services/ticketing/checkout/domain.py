@@ -37,6 +37,8 @@ from services.ticketing.promo_codes.domain import PromoCode, normalized
 ORDER_ID_PLACEHOLDER = "{ORDER_ID}"
 # This one is replaced with a token that opens a guest buyer's order in another browser.
 RETURN_TOKEN_PLACEHOLDER = "{RETURN_TOKEN}"  # noqa: S105 - not a secret
+# Carts may always hold this many tickets of a price phase, so that its last buyers need no code.
+PHASE_END_HOLDS = 4
 
 
 class Item(msgspec.Struct, frozen=True):
@@ -257,9 +259,13 @@ def is_open_cart(order: Order, now: datetime) -> bool:
     return order.is_cart and order.status == "PENDING" and not is_ending
 
 
-def leaves_enough(ticket_type: TicketType, quantity: int) -> bool:
-    """Return whether at most half of a type's unsold tickets are held after adding a cart."""
-    return ticket_type.held + quantity <= ticket_type.available - quantity
+def leaves_enough(ticket_type: TicketType, quantity: int, now: datetime) -> bool:
+    """Return whether a cart leaves half of the unsold tickets, also those at the current price."""
+    held = ticket_type.held + quantity
+    left_at_price = ticket_type.left_at_price(now, ticket_type.available)
+    if left_at_price is not None and held > max(left_at_price - quantity, PHASE_END_HOLDS):
+        return False
+    return held <= ticket_type.available - quantity
 
 
 def priced_tickets(

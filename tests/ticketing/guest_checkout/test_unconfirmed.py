@@ -13,7 +13,7 @@ from services.contracts.errors import InvalidError
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import revocations
 from services.ticketing.guest_checkout import domain
-from ticketing.guest_checkout.buyer import Buyer, Link
+from ticketing.guest_checkout.buyer import Buyer, Link, bearer
 
 NEEDS_CODE = "confirmation-required"
 
@@ -136,6 +136,15 @@ async def test_busy_network_and_scarce_tickets_fall_back_to_the_code(sale: Sale)
     await Buyer(backend, ip=wifi).buy(scarce_id, 3)
 
 
+async def test_carts_cannot_take_a_whole_price_phase(sale: Sale) -> None:
+    phases = [{"price": 5, "quantity": 10}]
+    type_id = await sale.backend.sell(
+        sale.club, sale.event_id, type="P", price=10, quantity=500, phases=phases
+    )
+    carts = [await Buyer(sale.backend).cart(type_id, count) for count in (10, 5, 1)]
+    assert [cart.json().get("code") for cart in carts] == [NEEDS_CODE, None, NEEDS_CODE]
+
+
 async def test_free_tickets_and_the_organizers_limits_need_the_code(sale: Sale) -> None:
     backend = sale.backend
     buyer = Buyer(backend)
@@ -196,10 +205,14 @@ async def test_correction_takes_the_order_from_the_stranger(sale: Sale) -> None:
     assert (await strangers.call("POST", f"/tickets/{ticket['id']}/google-pass")).status_code == 404
     assert await sale.claim(buyer.email) == 0
     await sale.confirm(own)  # The stranger opens the link again later.
+    headers = bearer(strangers.token) | {"Prefer": "download-link"}
+    export = await sale.backend.ticketing("GET", "/guest-checkout/personal-data", headers=headers)
+    assert (await sale.backend.ticketing("GET", export.json()["url"])).status_code == 200
 
     email = Buyer(sale.backend).email
     assert [await correct(own, email) for _ in range(2)] == [204, 204]
     assert (await strangers.call("GET")).status_code == 401
+    assert (await sale.backend.ticketing("GET", export.json()["url"])).status_code == 401
     assert (await own.tickets())[0]["code"] != ticket["code"]
     assert (await sale.contact(own.order_id)).email == email
     await sale.backend.drain()

@@ -452,7 +452,7 @@ class Reservations:
         wanted, _ = count_held_and_sold(cart.tickets)
         for type_id, quantity in wanted.items():
             ticket_type = await self.ticket_types.current(type_id)
-            if ticket_type is None or not leaves_enough(ticket_type, quantity):
+            if ticket_type is None or not leaves_enough(ticket_type, quantity, self.clock()):
                 return False
         return True
 

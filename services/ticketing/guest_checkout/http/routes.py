@@ -11,15 +11,17 @@ from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import (
     BEARER,
     OPEN_TO_GUESTS,
+    AnyConnection,
     AnyRequest,
     Caller,
+    dependency,
     reject_unknown_parameters,
 )
 from services.kit.http.client_address import ClientAddress, provide_client_address
 from services.kit.http.download_links import Download
 from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.personal_data import check_service
-from services.kit.identity.verifier import bearer_token
+from services.kit.identity.verifier import Identity, bearer_token
 from services.kit.runtime.clock import instant_text
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import User
@@ -185,6 +187,16 @@ class GuestCheckoutController(Controller):
         )
 
 
+async def _read_link_generation(connection: AnyConnection, caller: Identity) -> str:
+    """Return a value that changes when the caller's emailed link is revoked."""
+    guest_links: GuestLinkUseCases = await dependency(connection, "guest_links")
+    if link := await guest_links.own_link(caller):
+        return str(link.generation)
+    guest_buyers: GuestBuyerUseCases = await dependency(connection, "guest_buyers")
+    order = await guest_buyers.own_order(caller)
+    return str((order.guest_buyer or GuestBuyer()).link_generation)
+
+
 class GuestDataController(Controller):
     """Routes for the personal data of a guest buyer. Accounts use the users service instead."""
 
@@ -194,7 +206,7 @@ class GuestDataController(Controller):
     security = BEARER
     opt = OPEN_TO_GUESTS
 
-    @Download(file_name="eventonight-export.json")
+    @Download(state=_read_link_generation, file_name="eventonight-export.json")
     @get(
         "/",
         responses=documented(401, 403, 503),
