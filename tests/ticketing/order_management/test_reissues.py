@@ -150,7 +150,8 @@ async def test_used_ticket_is_reissued_and_keeps_its_door_state(backend: Backend
 
     assert response.status_code == 204
     after = await door.held(leaked.id)
-    assert after == {**before, "generation": 1, "code": after["code"]}
+    new_codes = {name: after[name] for name in ("code", "shortCode")}
+    assert after == {**before, "generation": 1, **new_codes}
     synced = await phone.synced(leaked)
     assert (synced["generation"], synced["presence"]) == (1, "inside")
     current = replace(leaked, code=after["code"])

@@ -102,6 +102,7 @@ _DOWNLOAD_PARAMETERS = (
     | described(
         f"With `{download_links.PREFERENCE}`, the response is 202 with a short-lived link.",
         download_links.PREFERENCE,
+        format="preferences",
     ),
 )
 

@@ -21,7 +21,9 @@ class StepUpInput(Input, frozen=True):
 
     password: Annotated[str, about("The account's password.", PASSWORD)]
     otp: Annotated[str, OTP] = ""
-    email_code: Annotated[str, about("The emailed code, after `email-code-required`.")] = ""
+    email_code: Annotated[
+        str, about("The emailed code, after `email-code-required`.", "482913")
+    ] = ""
 
 
 class StepUpView(View, frozen=True, kw_only=True):

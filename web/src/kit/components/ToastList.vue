@@ -18,25 +18,31 @@ watch(toasts, async ({ length: count }) => {
 </script>
 
 <template>
-  <ul ref="list" class="messages" popover="manual">
-    <li v-for="toast in toasts" :key="toast.id" :class="['notice', toast.kind]">
-      {{ toast.text }}
-      <button
-        type="button"
-        class="button plain"
-        :aria-label="t('close')"
-        @click="dismissToast(toast.id)"
-      >
-        <AppIcon name="cross" />
-      </button>
-    </li>
-  </ul>
+  <aside :aria-label="t('toasts')">
+    <ul ref="list" class="messages" popover="manual">
+      <li v-for="toast in toasts" :key="toast.id" :class="['notice', toast.kind]">
+        {{ toast.text }}
+        <button
+          type="button"
+          class="button plain"
+          :aria-label="t('close')"
+          @click="dismissToast(toast.id)"
+        >
+          <AppIcon name="cross" />
+        </button>
+      </li>
+    </ul>
+  </aside>
 </template>
 
 <style scoped>
+aside {
+  z-index: 10;
+  position: absolute;
+}
+
 .messages {
   position: fixed;
-  z-index: 10;
   inset-block: auto calc(var(--bar) + 1rem);
   inset-inline: auto 1rem;
   inline-size: min(26rem, calc(100vw - 2rem));
