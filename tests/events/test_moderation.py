@@ -118,7 +118,8 @@ async def test_hidden_event_is_on_no_route_until_measure_is_reversed(
     assert await is_default_picture(backend, party.poster)
     assert await edit(backend, party, party.cohost, title="Another title") == 403
     own = await get(backend, f"/search?organizationId={party.organizer.id}", party.organizer)
-    assert own["items"] == [{**original, "isHidden": True}]
+    unshared = {name: value for name, value in original.items() if name != "shortPath"}
+    assert own["items"] == [{**unshared, "isHidden": True}]
 
     await backend.restrict(target_type, target_id)
     assert await paths_showing(backend, party.id, paths, fan) == paths

@@ -143,6 +143,7 @@ async def test_administrator_finds_order_and_refunds_held_event(
     shop = await Shop.open(backend)
     admin = await backend.administrator()
     order = await shop.buy(await backend.sell(shop.club, shop.event_id), 1)
+    del order["tickets"][0]["isRefundExcluded"]  # Only the buyer gets this field.
     ids = [order[name] for name in ("id", "userId", "eventId", "paymentIntentId")]
     for term in (*ids, *order["ticketIds"], order["orderNumber"].lower(), shop.club.id):
         assert (await shop.json(f"GET /admin/orders?q={term}", admin))["items"] == [order], term

@@ -114,7 +114,8 @@ async def test_link_opens_only_its_own_order(shop: Shop) -> None:
     assert (await link.call("GET", f"/receipts/{paid['receipts'][0]['id']}/pdf")).status_code == 403
     assert (await link.call("POST", f"/tickets/{other_ticket}/return")).status_code == 403
     assert (await link.call("POST", f"/tickets/{own_ticket}/return")).status_code == 204
-    assert (await replace(buyer, token=link.token).checkout(shop.free)).status_code == 401
+    rejection = await replace(buyer, token=link.token).checkout(shop.free)
+    assert "cartToken: required without a guest token" in rejection.text
 
 
 async def test_similar_address_shares_limits_but_not_orders(shop: Shop) -> None:
@@ -125,10 +126,10 @@ async def test_similar_address_shares_limits_but_not_orders(shop: Shop) -> None:
     for key in ("k", ""):
         assert (await buyer.checkout(shop.paid, key=key)).json() == first
         assert (await neighbour.checkout(shop.paid, key=key)).json()["code"] == "buyer-limit"
-    for person, tokens in ((buyer, [first["orderToken"]]), (neighbour, [])):
+    for person, order_ids in ((buyer, [first["orderId"]]), (neighbour, [])):
         path = "/guest-checkout/orders"
         page = (await shop.backend.ticketing("GET", path, headers=await person.auth())).json()
-        assert [item["orderToken"] for item in page["items"]] == tokens
+        assert [item["orderToken"].partition(".")[0] for item in page["items"]] == order_ids
     link = Link(shop.backend, first["orderId"], first["orderToken"])
     assert await shop.claim(await shop.account(buyer.email)) == 0  # It is not paid yet.
     assert (await link.call("POST", "/cancellation")).status_code == 200

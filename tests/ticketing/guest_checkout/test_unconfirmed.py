@@ -225,6 +225,22 @@ async def test_correction_takes_the_order_from_the_stranger(sale: Sale) -> None:
     assert [await sale.claim(address) for address in (buyer.email, email)] == [0, 1]
 
 
+async def test_buying_for_an_address_does_not_open_its_messages(sale: Sale) -> None:
+    attackers = await Buyer(sale.backend).buy_unconfirmed(sale.type_id)
+    await sale.confirm(attackers)  # The owner of the address opens the email.
+    emailed = await sale.emailed(attackers)
+    other_event_id = await sale.backend.create_event(sale.club)
+    body = {"name": "Nora", "text": "Is there a cloakroom?"}
+    for link, event_id, status in (
+        (attackers, sale.event_id, 403),
+        (emailed, other_event_id, 403),
+        (emailed, sale.event_id, 202),
+    ):
+        path = f"/events/{event_id}/guest-messages"
+        response = await sale.backend.ticketing("POST", path, json=body, headers=bearer(link.token))
+        assert response.status_code == status
+
+
 async def test_corrections_are_bounded_and_approval_allows_the_claim(sale: Sale) -> None:
     own = await Buyer(sale.backend).buy_unconfirmed(sale.type_id)
     await sale.change(own.order_id, {"createdAt": utc_now() - domain.CORRECTION_PERIOD})

@@ -56,7 +56,8 @@ class Withdrawals:
         for ticket_type in types:
             if ticket_type.held or await self.orders.has_used_tickets(ticket_type):
                 raise ConflictError(
-                    f"{ticket_type.name}: has tickets that are used or awaiting payment"
+                    f"{ticket_type.name}: has tickets that are used or awaiting payment: "
+                    "end its sale instead, which also lets the unpaid holds expire"
                 )
         causes_refunds = any([await self.orders.list_with_sold_tickets(item, 1) for item in types])
         if causes_refunds and not may_delay:

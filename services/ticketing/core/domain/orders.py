@@ -417,6 +417,7 @@ class GuestBuyer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
         email: the address, in lower case. It is empty in a cart and after the erasure.
         link_generation: how often the order's link was revoked. Earlier links are rejected.
         is_unconfirmed: whether the buyer has only typed the address (ADR 100).
+        was_typed: whether the address was confirmed only after the order, perhaps by someone else.
         locked_until: until when the emailed link can only read the order, because an unconfirmed
             address may be a stranger's. None once the buyer has approved the address.
         corrections: how often the buyer has replaced the unconfirmed address.
@@ -425,6 +426,7 @@ class GuestBuyer(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit
     email: str = ""
     link_generation: int = 0
     is_unconfirmed: bool = False
+    was_typed: bool = False
     locked_until: datetime | None = None
     corrections: int = 0
 

@@ -125,7 +125,7 @@ class GuestAddresses:
         buyer = order.guest_buyer
         if buyer is None or not buyer.is_unconfirmed or buyer.email == domain.LOST_ADDRESS:
             return order
-        order = replace(order, guest_buyer=replace(buyer, is_unconfirmed=False))
+        order = replace(order, guest_buyer=replace(buyer, is_unconfirmed=False, was_typed=True))
         moved = replace(order, mailbox_id=self.secrets.mailbox_id(buyer.email))
         counted = await list_counted_orders(self.orders, moved)
         others = [other for other in counted if other.id != order.id]

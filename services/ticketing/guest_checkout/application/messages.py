@@ -20,6 +20,7 @@ from services.ticketing.core.domain.events import is_visible
 from services.ticketing.core.domain.guest_links import GuestLink, GuestMessage
 from services.ticketing.core.storage.counters import MongoHourlyCounters
 from services.ticketing.core.storage.guest_links import MongoGuestLinks
+from services.ticketing.guest_checkout.application.authenticator import CHECKOUT_CLIENT
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
 from services.ticketing.guest_checkout.domain import HOUR, hour_of
 
@@ -59,7 +60,7 @@ class GuestMessages:
             NotFoundError: the event is unknown or hidden.
             TooManyRequestsError: the mailbox has sent too many messages in this hour.
         """
-        email = await self._confirmed_email(caller)
+        email = await self._confirmed_email(caller, event_id)
         name = texts.line("name", name, MAX_NAME)
         phishing.check_name("name", name)
         text = texts.paragraphs("text", text, MAX_TEXT)
@@ -95,17 +96,23 @@ class GuestMessages:
         GUEST_MESSAGES.inc()
         return self.secrets.link_token(link)
 
-    async def _confirmed_email(self, caller: Identity) -> str:
+    async def _confirmed_email(self, caller: Identity, event_id: str) -> str:
+        """Return the address that the caller has proved. An emailed link counts for its event only.
+
+        A checkout token does not prove a typed address. It may belong to another person, who then
+        confirms it by opening the email.
+        """
         if not is_guest_buyer(caller.as_user()):
             raise ForbiddenError("guest buyers only: an account uses the chat service")
         link_id = order_id_of(caller.as_user())
         email = caller.verified_email
         if email is None and is_order(link_id):
             order = await self.orders.get(link_id)
-            buyer = order.guest_buyer if order else None
-            email = buyer.email if buyer and not buyer.is_unconfirmed else None
+            buyer = order.guest_buyer if order and order.event_id == event_id else None
+            if buyer and not (buyer.was_typed and caller.client == CHECKOUT_CLIENT):
+                email = None if buyer.is_unconfirmed else buyer.email
         elif email is None and (link := await self.links.get(link_id)):
-            email = link.email
+            email = link.email if link.event_id == event_id else None
         if not email:
             message = "email: confirm your address, and send the guest token"
             raise ForbiddenError(message, code="email-not-verified", field="email")
