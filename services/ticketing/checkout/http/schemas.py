@@ -107,7 +107,12 @@ class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True
         about("Language of the payment page, emails and tickets. Defaults to the buyer's.", "en"),
     ] = None
     cart_token: Annotated[
-        str | None, about("Token of the cart that holds `items`. Empty means no cart.", "")
+        str | None,
+        about(
+            "Token of the cart that holds `items`. Its prices are final, so another `code` needs "
+            "a new cart. Empty means no cart.",
+            "",
+        ),
     ] = None
     email: Annotated[
         str | None, about("A guest buyer's address. Empty with an account or a guest token.", "")
