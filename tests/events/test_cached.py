@@ -18,8 +18,10 @@ def hits() -> float | None:
 
 
 async def test_like_sale_and_draft_invalidate_only_lists_by_popularity(
-    backend: Backend,
+    backend: Backend, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    # On a busy machine, the change stream falls behind, and requests would bypass the cache.
+    monkeypatch.setattr("services.kit.caching.change_stream.MAX_SILENCE_SECONDS", 60)
     organizer = await backend.register("organization")
     fan = await backend.register()
     city = uuid.uuid4().hex

@@ -123,7 +123,6 @@ async def _refund_all(scene: Scene, _: RouteCase) -> Call:
 @request("ticketing POST /orders/{order_id}/refund/retry")
 @request("ticketing POST /orders/{order_id}/resend")
 @request("ticketing GET /internal/orders/{order_id}/pdf")
-@request("ticketing GET /internal/orders/{order_id}/email")
 @request("ticketing GET /internal/orders/{order_id}/recipient")
 @request("ticketing GET /admin/orders/{order_id}")
 @request("ticketing GET /admin/orders/{order_id}/timeline")
@@ -177,7 +176,6 @@ async def _offered_ticket(scene: Scene, *, fresh: bool) -> dict[str, str]:
 @request("ticketing POST /tickets/{ticket_id}/transfer")
 @request("ticketing DELETE /transfers/{transfer_id}")
 @request("ticketing GET /internal/users/{user_id}/tickets/{ticket_id}/pdf")
-@request("ticketing GET /internal/users/{user_id}/tickets/{ticket_id}/email")
 async def _transfer_request(scene: Scene, route_case: RouteCase) -> Call:
     is_withdrawn = route_case.allowed and route_case.path.startswith("/transfers/")
     transfer = await _offered_ticket(scene, fresh=is_withdrawn)
@@ -185,6 +183,15 @@ async def _transfer_request(scene: Scene, route_case: RouteCase) -> Call:
         user_id=scene.owner.id, ticket_id=transfer["ticketId"], transfer_id=transfer["id"]
     )
     return Call(path)
+
+
+@request("ticketing GET /internal/orders/{order_id}/email")
+@request("ticketing GET /internal/users/{user_id}/tickets/{ticket_id}/email")
+async def _ticket_email(scene: Scene, route_case: RouteCase) -> Call:
+    # The response has the seller's address for replies, so the owner must be a seller.
+    (await scene.client.set_seller(scene.owner)).raise_for_status()
+    build = _order_request if "{order_id}" in route_case.path else _transfer_request
+    return await build(scene, route_case)
 
 
 @request("ticketing POST /transfer-preview")

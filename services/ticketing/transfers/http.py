@@ -60,7 +60,9 @@ class TransferAcceptanceInput(TransferTokenInput, frozen=True, forbid_unknown_fi
 class TransferOfferInput(Input, frozen=True, forbid_unknown_fields=True):
     """The recipient of an offer that is sent by email."""
 
-    email: Annotated[str, about("Email address of the recipient.", "grace@example.com")]
+    email: Annotated[str | None, about("Email address of the recipient.", "grace@example.com")] = (
+        None
+    )
     language: Annotated[str, about("Language of the email.", "en")] = "en"
 
 
@@ -147,7 +149,7 @@ class TicketTransferController(Controller):
         at the end of the event. With an `email`, the recipient gets a link with which they can
         accept without an account.
         """
-        invitee = Invitee(data.email, data.language) if data else None
+        invitee = Invitee(data.email, data.language) if data and data.email is not None else None
         return _view(await transfers.offer(caller, ticket_id, invitee), caller.as_user())
 
     @delete(
