@@ -184,7 +184,7 @@ class LifecycleSimulation(SellingSimulation):
         after_move = [right for right in rights if right[1].listing.moved_at]
         sale, holding = self.random.choice(after_move or rights)
         with rule(REFUND_RIGHT):
-            if holding.holder == sale.order.user_id:
+            if holding.holder == sale.order.buyer_id:
                 await self._return(sale, [holding.id])
             else:
                 await self._return_received(sale, holding.holder, holding.id)
@@ -209,7 +209,7 @@ class LifecycleSimulation(SellingSimulation):
         ticket_id = sale.order.tickets[0].id
         friend = f"friend-{self.platform.next_number()}"
         pod = self.platform.pod
-        offer = await pod.ticket_transfers.use_cases.offer(as_user(sale.order.user_id), ticket_id)
+        offer = await pod.ticket_transfers.use_cases.offer(as_user(sale.order.buyer_id), ticket_id)
         await pod.ticket_transfers.use_cases.accept(as_user(friend), offer.token or "", "Bea")
         set_policy = partial(
             pod.sale_settings.set_transfer_policy, as_user(listing.seller), listing.id

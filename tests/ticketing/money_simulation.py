@@ -351,7 +351,7 @@ class Simulation:
         return True
 
     async def _return(self, sale: Sale, ticket_ids: Collection[str]) -> None:
-        buyer = as_user(sale.order.user_id)
+        buyer = as_user(sale.order.buyer_id)
         refunds = self.platform.pod.refunds
         quote = await refunds.quote_return(buyer, sale.order.id, ticket_ids)
         expected = money.major(quote.amount, sale.listing.currency)
@@ -400,7 +400,7 @@ class Simulation:
 
     async def retry_refund(self) -> bool:
         _, order = await self._pick_failed_refund()
-        await self.platform.pod.refunds.retry(as_user(order.user_id), order.id)
+        await self.platform.pod.refunds.retry(as_user(order.buyer_id), order.id)
         return True
 
     async def refund_by_bank(self) -> bool:
@@ -410,7 +410,7 @@ class Simulation:
         reference = f"Transfer {self.platform.next_number()}"
         await self.platform.pod.accounting.bank_refunds.record(None, order.id, amount, reference)
         sale.paid_by_bank += order.owed
-        await self.platform.pod.refunds.retry(as_user(order.user_id), order.id)
+        await self.platform.pod.refunds.retry(as_user(order.buyer_id), order.id)
         return True
 
     async def open_dispute(self) -> bool:
@@ -654,7 +654,8 @@ class Simulation:
         await self.platform.deliver_webhooks()
         has_failed_refund = {"payment.failedRefunds": {"$exists": True}}
         async for row in self.platform.database["orders"].find(has_failed_refund):
-            await self.platform.pod.refunds.retry(as_user(row["userId"]), row["_id"])
+            order = await self.platform.order(row["_id"])
+            await self.platform.pod.refunds.retry(as_user(order.buyer_id), order.id)
         for seller in SELLERS:
             await self.platform.onboard(seller)
         self.platform.clock.now = max(self.platform.clock(), self.latest_start) + timedelta(days=4)

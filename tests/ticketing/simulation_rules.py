@@ -75,7 +75,10 @@ class Holding(NamedTuple):
 
     @property
     def holder(self) -> str:
-        return str(self.ticket.get("holderId", self.order["userId"]))
+        """The ID with which the holder authenticates. A guest buyer has one for each order."""
+        is_guest = self.order.get("guestBuyer", {}).get("email")
+        buyer_id = recipient_id(self.order["_id"]) if is_guest else self.order["userId"]
+        return str(self.ticket.get("holderId", buyer_id))
 
     @property
     def is_valid(self) -> bool:
@@ -419,7 +422,7 @@ class Rules:
             return
         refunds = self._platform.pod.refunds
         holder = as_user(holding.holder)
-        if holding.holder == sale.order.user_id:
+        if holding.holder == sale.order.buyer_id:
             quote = await refunds.quote_return(holder, sale.order.id, [holding.id])
         else:
             quote = await refunds.quote_held_ticket(holder, holding.id)
