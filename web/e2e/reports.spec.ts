@@ -221,7 +221,7 @@ test.describe.serial("an organizer and a buyer", () => {
     await decide("profile", (await session(buyer)).id, ["suspend"]);
     // The events service stops serving a hidden event to its buyers after some time.
     await page.route(`**/api/events/${eventId}`, (route) => route.fulfill({ status: 404 }));
-    await page.goto("/en/tickets");
+    await page.goto("/en/sign-in?next=/en/tickets");
     await page.getByLabel("Username").fill(`member-${runId}`);
     await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
     await page.keyboard.press("Enter");
