@@ -38,6 +38,16 @@ async def _type(scene: Scene, case: str = "", *, fresh: bool = False) -> tuple[s
     return event_id, scene.cached_ids[key]
 
 
+async def _guest_type(scene: Scene) -> tuple[str, str]:
+    """Like `_type`, for guest buyers. Their many unpaid orders would sell out the shared type."""
+    if "guest type" not in scene.cached_ids:
+        event_id = await scene.event("", fresh=True)
+        type_id = await scene.client.sell(scene.owner, event_id, quantity=1_000)
+        scene.cached_ids["guest type"] = f"{event_id} {type_id}"
+    event_id, _, type_id = scene.cached_ids["guest type"].partition(" ")
+    return event_id, type_id
+
+
 def _purchase(scene: Scene, type_id: str) -> dict[str, Any]:
     return {
         "userId": scene.owner.id,
@@ -62,6 +72,7 @@ async def _paid_order(scene: Scene, route_case: RouteCase) -> tuple[str, str]:
 async def _buy(scene: Scene, route_case: RouteCase) -> Call:
     _event_id, type_id = await _type(scene)
     if route_case.case == "with guest token":
+        _event_id, type_id = await _guest_type(scene)
         buyer = Buyer(scene.client)
         return Call(route_case.path, {"json": buyer.purchase(type_id)}, headers=await buyer.auth())
     return Call("/checkout-sessions", {"json": _purchase(scene, type_id)})
@@ -665,14 +676,14 @@ async def _guest_address_request(scene: Scene, route_case: RouteCase) -> Call:
     options = {"json": {"email": buyer.email}}
     if route_case.case == "without token":
         return Call(route_case.path, options)
-    _event_id, type_id = await _type(scene)
+    _event_id, type_id = await _guest_type(scene)
     return Call(route_case.path, options, headers=bearer((await buyer.buy(type_id)).token))
 
 
 @request("ticketing POST /events/{event_id}/guest-messages")
 async def _send_guest_message(scene: Scene, route_case: RouteCase) -> Call:
     """Build a request whose order token replaces the caller's token."""
-    event_id, type_id = await _type(scene)
+    event_id, type_id = await _guest_type(scene)
     headers = {}
     if route_case.case != "without token":
         headers = bearer((await Buyer(scene.client).buy(type_id)).token)
@@ -688,6 +699,6 @@ async def _guest_data_request(scene: Scene, route_case: RouteCase) -> Call:
     """Build a request whose order token replaces the caller's token."""
     if route_case.case == "without token":
         return Call(route_case.path)
-    _event_id, type_id = await _type(scene)
+    _event_id, type_id = await _guest_type(scene)
     link = await Buyer(scene.client).buy(type_id)
     return Call(route_case.path, headers=bearer(link.token))
