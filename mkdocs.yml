@@ -150,7 +150,7 @@ nav:
           - capability-levels.md
           - metrics.md
           - versions.md
-      - browsers.md
+          - browsers.md
           - ticket-codes.md
           - door-protocol.md
           - glossary.md
