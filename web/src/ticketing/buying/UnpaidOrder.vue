@@ -4,6 +4,7 @@
  */
 import { useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { computed, onScopeDispose, ref, useTemplateRef, watch } from "vue";
+import { serverNow } from "@/kit/clock";
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { formatTime } from "@/kit/time";
@@ -23,7 +24,7 @@ const { eventId } = defineProps<{ eventId: string }>();
 const WARN_MINUTES = 5;
 const purchase = loadPurchase(eventId);
 const hold = ref(purchase?.hold);
-const now = ref(Date.now());
+const now = ref(serverNow());
 const { data, refetch } = useQuery({
   key: () => ["ticketing", "orders", hold.value?.orderId ?? ""],
   query: async () => {
@@ -56,7 +57,7 @@ const { mutate: release } = useMutation({
   onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
 });
 
-const timer = setInterval(() => (now.value = Date.now()), 5_000);
+const timer = setInterval(() => (now.value = serverNow()), 5_000);
 // Refresh on `pageshow`, because going back from the payment page may restore a cached page.
 const refresh = () => {
   hold.value = loadPurchase(eventId)?.hold ?? hold.value;

@@ -8,6 +8,7 @@ import { shallowRef } from "vue";
 import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import type { components } from "@/api/types/ticketing";
+import { serverNow } from "@/kit/clock";
 import { language } from "@/kit/language";
 import { tabStorage } from "@/kit/storage";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
@@ -89,14 +90,14 @@ export function isUnordered(eventId: string, items: Item[]): boolean {
 /** Returns the tickets that are, or may be, on hold for the user. */
 export function heldItems(eventId: string): Item[] {
   const { hold, unconfirmed } = loadPurchase(eventId) ?? {};
-  return unconfirmed?.items ?? (hold && Date.now() < hold.until ? hold.items : []);
+  return unconfirmed?.items ?? (hold && serverNow() < hold.until ? hold.items : []);
 }
 
 /** Returns the user's hold unless it has expired. A computed value follows its changes. */
 export function currentHold(eventId: string): Hold | undefined {
   void revision.value;
   const hold = loadPurchase(eventId)?.hold;
-  return hold && Date.now() < hold.until ? hold : undefined;
+  return hold && serverNow() < hold.until ? hold : undefined;
 }
 
 /** Returns whether `buy` would return this hold for a selection, instead of replacing it. */
