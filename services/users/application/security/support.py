@@ -172,7 +172,7 @@ class Support:
         for factor in await self.accounts.second_factors(subject):
             if factor.created_at <= reset.starts_at:
                 await self.accounts.remove_credential(subject, factor.id)
-        # A session that began meanwhile would still claim a second factor.
+        # Revoke again: a session created during the removal has the factor in its `amr` claim.
         await self.accounts.revoke_sessions(subject)
 
     async def _account_to_reset(self, reset: FactorReset) -> AccountRecord | None:
