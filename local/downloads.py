@@ -28,10 +28,10 @@ def cache() -> Path:
 
 
 @contextmanager
-def cache_lock(report: Report) -> Iterator[None]:
+def cache_lock(report: Report, name: str = "lock") -> Iterator[None]:
     """Create and lock the download cache. The kernel releases the lock if the process is killed."""
     cache().mkdir(parents=True, exist_ok=True)
-    with (cache() / "lock").open("w") as lock:
+    with (cache() / name).open("w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
@@ -40,7 +40,11 @@ def cache_lock(report: Report) -> Iterator[None]:
         yield
 
 
-def run(command: Sequence[str], variables: Mapping[str, str] | None = None) -> str:
+def run(
+    command: Sequence[str],
+    variables: Mapping[str, str] | None = None,
+    seconds: int = DOWNLOAD_SECONDS,
+) -> str:
     """Run a command with additional environment variables and return its output.
 
     Raises:
@@ -53,13 +57,13 @@ def run(command: Sequence[str], variables: Mapping[str, str] | None = None) -> s
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
-            timeout=DOWNLOAD_SECONDS,
+            timeout=seconds,
             check=False,
         )
     except OSError as error:
         raise FetchError(f"{command[0]} could not be started: {error.strerror}") from error
     except subprocess.TimeoutExpired as error:
-        raise FetchError(f"{' '.join(command)} took more than {DOWNLOAD_SECONDS} s") from error
+        raise FetchError(f"{' '.join(command)} took more than {seconds} s") from error
     if result.returncode != 0:
         last = "\n".join((result.stdout + result.stderr).strip().splitlines()[-5:])
         raise FetchError(f"{' '.join(command)} failed:\n{last}")

@@ -16,6 +16,8 @@ class Program:
     conda: str = ""
     image: str = ""
     sha256: str = ""
+    module: str = ""
+    sum: str = ""
     source: str = ""
 
 
@@ -32,3 +34,5 @@ RUNTIMES = _load("runtimes")
 BACKUP_TOOLS = _load("backup")
 RELEASE_TOOLS = _load("release")
 BROWSER_TOOLS = _load("browser")
+COUNTERPARTS = _load("counterparts")
+GO = _load("toolchains")["go"]
