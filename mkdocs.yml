@@ -81,6 +81,7 @@ nav:
           - upgrade.md
           - guides/automatic-updates.md
           - scale.md
+          - small-site.md
           - high-availability.md
           - guides/external-autoscaler.md
           - guides/grow-volumes.md

@@ -1,4 +1,5 @@
-# Default values. See values-dev.yaml for one small node and values-ha.yaml for three or more.
+# Default values. See values-dev.yaml for a trial, values-small.yaml for production on one node, and
+# values-ha.yaml for three or more nodes.
 # Install the eventonight-operator chart in the same namespace first. Only one release fits in a
 # namespace, because objects have fixed names such as `mongodb`.
 
