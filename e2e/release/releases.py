@@ -49,6 +49,7 @@ def _values(checkout: Path) -> Object:
 def documented_commands() -> list[str]:
     """Return the commands of docs/install.md that verify and install a release."""
     text = (registry.ROOT / "docs/install.md").read_text().replace("\\\n", "")
+    text = text.partition("## Change the values")[0]
     verification = "crane export|cosign verify|jq |[A-Z]+_CHART="
     starts = f"{verification}|kubectl (?:create|label) namespace|helm install .*_CHART"
     commands = re.findall(rf"(?m)^ *((?:{starts}).*)", text)

@@ -5,6 +5,7 @@ import json
 import sys
 import time
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -24,13 +25,22 @@ def test_published_artifacts_are_signed_and_have_sboms() -> None:
     image = f"{CURRENT.prefix}/eventonight@{manifest['image']}"
     charts = [f"{CURRENT.prefix}/charts/{name}@{sha}" for name, sha in manifest["charts"].items()]
     assert len(charts) == 2
-    run(["cosign", "verify", *options, image, *charts])
+    plugin = f"{CURRENT.prefix}/kubectl-etn@{manifest['plugin']}"
+    run(["cosign", "verify", *options, image, plugin, *charts])
     envelopes = run(["cosign", "verify-attestation", *options, "--type=spdxjson", image])
     packages: set[str] = set()
     for line in envelopes.splitlines():
         statement = json.loads(base64.b64decode(json.loads(line)["payload"]))
         packages.update(package["name"] for package in statement["predicate"]["packages"])
     assert {"libc6", "litestar", "vue"} <= packages
+
+
+def test_documented_download_gives_working_plugin(tmp_path: Path) -> None:
+    guide = (ROOT / "docs/install.md").read_text().splitlines()
+    (download,) = (line for line in guide if "/kubectl-etn@" in line)
+    (tmp_path / "release.json").write_text(json.dumps(CURRENT.manifest()))
+    script = f"cd {tmp_path}; REGISTRY={CURRENT.prefix}; {download}; ./kubectl-etn --help"
+    assert "status" in run(["bash", "-euo", "pipefail", "-c", script])
 
 
 def test_published_version_cannot_be_overwritten() -> None:

@@ -2,6 +2,7 @@
 
 import re
 import textwrap
+from decimal import Decimal
 from pathlib import Path
 
 import pytest
@@ -10,6 +11,7 @@ import yaml
 from cluster import helm
 from cluster.helm import CHART, ROOT, Object
 from eventonight_operator import spec
+from eventonight_operator.spec import quantities
 
 pytestmark = pytest.mark.charts
 
@@ -42,6 +44,39 @@ def test_gitops_examples_use_documented_production_values() -> None:
     source = helm.get(objects, "Application", "etn")["spec"]["source"]
     assert source["helm"]["valuesObject"] == PRODUCTION
     assert helm.get(objects, "HelmRelease", "etn")["spec"]["values"] == PRODUCTION
+
+
+def requested_memory(objects: list[Object]) -> Decimal:
+    """Return the bytes that the servers, the services and the backup agent request."""
+    resource = helm.get(objects, "EvenToNight", "etn")["spec"]
+    workloads = [
+        (service.get("replicas", resource["defaults"]["replicas"]), resource["defaults"] | service)
+        for service in resource["services"]
+    ]
+    workloads.append((1, resource["backup"]))
+    members = resource["mongodb"]["replicaSets"][0]["members"]
+    for item in (*helm.find_all(objects, "Deployment"), *helm.find_all(objects, "StatefulSet")):
+        # The operator sets only MongoDB's replica count.
+        replicas = item["spec"].get("replicas", members)
+        workloads += [(replicas, each) for each in item["spec"]["template"]["spec"]["containers"]]
+    sizes = [(count, each["resources"]["requests"]["memory"]) for count, each in workloads]
+    return sum((count * quantities.amount(size) for count, size in sizes), Decimal())
+
+
+def test_small_profile_has_backups_and_monitoring_with_half_the_memory() -> None:
+    path = CHART / "values-small.yaml"
+    small = helm.render_chart(CHART, f"--values={path}")
+    assert yaml.safe_load(path.read_text())["production"] == {"enabled": True}
+    assert spec.decode(helm.get(small, "EvenToNight", "etn")).spec.backup
+    assert helm.find_all(small, "StatefulSet", "alertmanager")
+    assert requested_memory(small) <= requested_memory(helm.render(**PRODUCTION)) / 2
+
+
+def test_guides_select_images_and_charts_by_digest() -> None:
+    """Images and charts receive the site's secrets, and a registry can move a tag."""
+    pages = [page for page in (ROOT / "docs").rglob("*.md") if page.name != "release.md"]
+    by_tag = re.compile(r"\$REGISTRY/(?!release:)[\w/-]+(?![\w/@-]).*")
+    assert [line for page in pages for line in by_tag.findall(page.read_text())] == []
 
 
 def test_trial_values_do_not_override_released_image() -> None:
