@@ -21,6 +21,8 @@ Document = dict[str, Any]
 # Placeholders that the chart replaces with the installation's host and realm.
 HOST = "@HOST@"
 REALM = "@REALM@"
+# A stopping gateway finishes every request that the web app still waits for.
+GRACE_SECONDS = 20
 LISTEN = ":8000"
 EXTRA_HOSTS = {
     "auth": traefik.ExtraHost("http://keycloak:8080"),
@@ -68,7 +70,7 @@ def gateway(spec: Document) -> Document:
         for service in spec["services"]
     }
     return {
-        "arguments": list(traefik.static_arguments(listen=LISTEN)),
+        "arguments": list(traefik.static_arguments(listen=LISTEN, grace_seconds=GRACE_SECONDS)),
         "dynamic": traefik.dynamic(
             hosts=[HOST],
             services=services,

@@ -113,14 +113,19 @@ class ExtraHost:
     path: str = ""
 
 
-def static_arguments(*, listen: str) -> tuple[str, ...]:
-    """Return Traefik's command-line arguments, except those of the file provider."""
+def static_arguments(*, listen: str, grace_seconds: int = 5) -> tuple[str, ...]:
+    """Return Traefik's command-line arguments, except those of the file provider.
+
+    Args:
+        listen: The address of the entry point.
+        grace_seconds: How long open requests may continue after SIGTERM.
+    """
     return (
         f"--entrypoints.web.address={listen}",
         f"--entrypoints.web.http.maxheaderbytes={HEADER_BYTES}",
         "--entrypoints.web.transport.respondingtimeouts.readtimeout=60s",
         "--entrypoints.web.transport.respondingtimeouts.idletimeout=90s",
-        "--entrypoints.web.transport.lifecycle.gracetimeout=5s",
+        f"--entrypoints.web.transport.lifecycle.gracetimeout={grace_seconds}s",
         "--global.checknewversion=false",
         "--global.sendanonymoususage=false",
         "--log.level=WARN",

@@ -10,6 +10,7 @@ COLUMNS = (
     "Sales",
     "Messages",
     "Failed requests",
+    "Slow requests",
     "Write pause",
     "Sale pause",
     "Refresh pause",

@@ -154,6 +154,21 @@ def roll_stateful_sets(etn: Installation) -> Iterator[None]:
     yield
 
 
+@contextlib.contextmanager
+def start_pods(etn: Installation) -> Iterator[None]:
+    """Start the pods that a drain would replace, but stop none. This is the drain's control."""
+    scale = partial(etn.cluster.kubectl, "scale", "etn/etn", "deployment/keycloak")
+    try:
+        scale("--replicas=3")
+        wait_until(lambda: len(etn.cluster.uids("ticketing")) == 3, seconds=120, every=2)
+        wait_until_healthy(etn)
+        yield
+    finally:
+        scale("--replicas=2")
+
+
+# Planned maintenance must fail no request.
+PLANNED = frozenset({"surge", "roll", "drain"})
 # The drain is last, because Kubernetes does not move pods back to the drained node.
 SCENARIOS: dict[str, Callable[[Installation], AbstractContextManager[None]]] = {
     "mongodb": kill_primary,
@@ -162,6 +177,7 @@ SCENARIOS: dict[str, Callable[[Installation], AbstractContextManager[None]]] = {
     "redis": partial(kill_pod, "redis"),
     "gateway": partial(kill_pod, "gateway"),
     "operator": kill_operator_leader,
+    "surge": start_pods,
     "roll": roll_stateful_sets,
     "partition": partition_node,
     "drain": drain_node,

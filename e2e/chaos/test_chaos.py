@@ -54,6 +54,7 @@ async def test_fault_during_sale_loses_nothing(
     cells["Sales"] = str(len(history.paid_orders))
     cells["Messages"] = str(len(history.sent_messages))
     cells["Failed requests"] = f"{len(workload.failures)} of {workload.request_count}"
+    cells["Slow requests"] = str(workload.slow_count)
     cells["Healed after"] = f"{healed_after:.0f} s"
     for kind, times in workload.successes.items():
         cells[f"{kind} pause"] = f"{longest_pause(times):.1f} s"
@@ -62,6 +63,8 @@ async def test_fault_during_sale_loses_nothing(
         cells["Write pause"] += f" ({ratio:.1f}x the election timeout)"
         measurements.record("write pause over election timeout", ratio, 2, "x")
     assert findings == []
+    if scenario in scenarios.PLANNED:
+        assert workload.failures == []
 
 
 def inject(scenario: str, etn: Installation, workload: Workload) -> float:

@@ -16,7 +16,9 @@ from e2e.cluster import GatewayClient, Object, wait_until
 from e2e.release.sale import Sale, put_on_sale
 from realtime_client import RealtimeClient, connected_client
 
-REQUEST_SECONDS = 5
+# The web app's timeout.
+REQUEST_SECONDS = 20
+SLOW_SECONDS = 5
 RETRY_SECONDS = 240
 PAUSE_SECONDS = 0.5
 SOCKETS_PER_USER = 3
@@ -45,6 +47,11 @@ class Workload(Sale):
     @property
     def request_count(self) -> int:
         return len(self._durations)
+
+    @property
+    def slow_count(self) -> int:
+        """The number of attempts that were slow, whatever their result."""
+        return sum(seconds > SLOW_SECONDS for seconds in self._durations)
 
     def start_conversation(self, organizer_id: str) -> None:
         """Send the first message. Failures before the accounts are replicated do not count."""

@@ -4,7 +4,7 @@ arguments:
 - --entrypoints.web.http.maxheaderbytes=32768
 - --entrypoints.web.transport.respondingtimeouts.readtimeout=60s
 - --entrypoints.web.transport.respondingtimeouts.idletimeout=90s
-- --entrypoints.web.transport.lifecycle.gracetimeout=5s
+- --entrypoints.web.transport.lifecycle.gracetimeout=20s
 - --global.checknewversion=false
 - --global.sendanonymoususage=false
 - --log.level=WARN

@@ -48,15 +48,15 @@ resources:
 
 {{/*
 TCP probes. `command` replaces the readiness check. `delay` gives the other members of a cluster
-time to reconnect before a rollout continues.
+time to reconnect before a rollout continues. `period` is that of the startup probe, in seconds.
 minReadySeconds is not used: Kubernetes 1.34 was seen to wait for it forever when the StatefulSet
 was scaled down at the same time.
 */}}
 {{- define "etn.tcpProbes" -}}
 startupProbe:
   tcpSocket: {port: {{ .ready }}}
-  periodSeconds: 3
-  failureThreshold: 200
+  periodSeconds: {{ .period | default 3 }}
+  failureThreshold: {{ div 600 (.period | default 3) }}
 readinessProbe:
   {{- if .command }}
   exec:

@@ -99,11 +99,6 @@ spec:
         # Keycloak's event lines contain the typed username. See docs/security-logging.md.
         - --log-level=warn,org.keycloak.events:error
         {{- include "etn.env" (append $component "etn.keycloak.env") | nindent 8 }}
-        lifecycle:
-          preStop:
-            exec:
-              # Wait for endpoint removal.
-              command: [sleep, "5"]
         ports:
         - {name: http, containerPort: 8080}
         - {name: management, containerPort: 9000}
@@ -115,7 +110,9 @@ spec:
           failureThreshold: 200
         readinessProbe:
           httpGet: {path: /health/ready, port: management}
-          periodSeconds: 5
+          # Sign-ins wait for this probe after the database has restarted.
+          periodSeconds: 2
+          failureThreshold: 8
           timeoutSeconds: 5
         livenessProbe:
           # Keycloak creates its schema only at startup. If the database is re-created, it reports
@@ -203,6 +200,8 @@ binaryData:
 {{ include "etn.secretEnv" (list . "KC_DB_PASSWORD" "keycloakDatabase" "password") }}
 {{ include "etn.secretEnv" (list . "KC_BOOTSTRAP_ADMIN_USERNAME" "keycloakAdmin" "username") }}
 {{ include "etn.secretEnv" (list . "KC_BOOTSTRAP_ADMIN_PASSWORD" "keycloakAdmin" "password") }}
+# After SIGTERM, keep serving until the pod has left the Service and its connections have closed.
+- {name: KC_SHUTDOWN_DELAY, value: 10s}
 - {name: APPLICATION_URL, value: "{{ .Values.scheme }}://{{ .Values.host }}/"}
 - {name: JAVA_OPTS_KC_HEAP, value: {{ .Values.keycloak.heap | quote }}}
 - {name: JAVA_OPTS_GC, value: -XX:+UseSerialGC}

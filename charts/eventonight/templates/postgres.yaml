@@ -59,7 +59,13 @@ spec:
         {{- include "etn.env" $component | nindent 8 }}
         ports:
         - {name: postgres, containerPort: 5432}
-        {{- include "etn.tcpProbes" (dict "ready" "postgres") | nindent 8 }}
+        lifecycle:
+          preStop:
+            exec:
+              # After SIGTERM, PostgreSQL would wait for Keycloak's idle connections until it is
+              # killed. SIGINT closes them.
+              command: [sh, -c, kill -INT "$(head -n 1 /data/cluster/postmaster.pid)"]
+        {{- include "etn.tcpProbes" (dict "ready" "postgres" "period" 1) | nindent 8 }}
         resources:
           {{- toYaml $v.resources | nindent 10 }}
         volumeMounts:

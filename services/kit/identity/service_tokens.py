@@ -10,6 +10,8 @@ import httpx
 from services.contracts.errors import UnavailableError
 from services.kit.identity.confidential_client import ConfidentialClient
 
+# A token is renewed this long before it expires.
+MARGIN_SECONDS = 30.0
 FETCH_SECONDS = 5.0
 # Minimum age before a rejected token is replaced. The delay is short, because a token issued by a
 # misconfigured realm stays invalid after the realm is fixed.
@@ -71,7 +73,12 @@ class ServiceTokens(httpx.Auth):
         if time.monotonic() >= self._renew_at:
             if self._fetching is None or self._fetching.done():
                 self._fetching = asyncio.create_task(self._fetch())
-            await asyncio.shield(self._fetching)
+            try:
+                await asyncio.shield(self._fetching)
+            except UnavailableError:
+                # The old token is still valid, which bridges a restart of Keycloak's database.
+                if not self._renew_at or time.monotonic() >= self._renew_at + MARGIN_SECONDS:
+                    raise
         return self._token
 
     async def _fetch(self) -> None:
@@ -86,7 +93,7 @@ class ServiceTokens(httpx.Auth):
             raise UnavailableError("Keycloak did not issue a service token") from error
         self._token = str(fields["access_token"])
         self._fetched_at = time.monotonic()
-        self._renew_at = self._fetched_at + max(float(fields["expires_in"]) - 30.0, 1.0)
+        self._renew_at = self._fetched_at + max(float(fields["expires_in"]) - MARGIN_SECONDS, 1.0)
 
 
 def _with_token(request: httpx.Request, token: str) -> httpx.Request:

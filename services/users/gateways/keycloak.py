@@ -3,7 +3,6 @@
 import asyncio
 import base64
 import contextlib
-import copy
 import hashlib
 import itertools
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
@@ -52,6 +51,7 @@ from services.users.application.security.models import (
 )
 from services.users.domain import Registration, User, password_forms, sign_in_name
 from services.users.gateways import keycloak_export
+from services.users.gateways.restart_transport import RestartTransport
 
 T = TypeVar("T")
 CALL_SECONDS = 10
@@ -109,12 +109,16 @@ class Keycloak:
         # bundle. Passing the shared TLS context stops the unused clients from loading CAs.
         options: dict[str, Any] = {"timeout": CALL_SECONDS, "verify": default_ssl_context()}
         self._openid = KeycloakOpenID(url, realm, login.client_id, **options)
-        self._openid.connection.async_s = self._client = _authenticated(client, login)
+        transport = RestartTransport(client)
+        self._openid.connection.async_s = httpx.AsyncClient(transport=transport, auth=login)
+        # Health checks must not wait for a restart.
+        self._client = client
+        self._login = login
         self._tokens_url = f"{url}realms/{realm}/protocol/openid-connect/token"
         self._keys_url = f"{url}realms/{realm}/protocol/openid-connect/certs"
         self._no_realm_url = f"{url}realms/{realm}-ping"
         self._admin = KeycloakAdmin(url, realm_name=realm, **options)
-        self._admin.connection.async_s = _authenticated(client, tokens)
+        self._admin.connection.async_s = httpx.AsyncClient(transport=transport, auth=tokens)
         self._path = f"admin/realms/{realm}"
         self._sign_in_page = f"{issuer.rstrip('/')}/protocol/openid-connect/auth"
         self._redirect_uri = redirect_uri
@@ -373,7 +377,7 @@ class Keycloak:
         """Request tokens directly, since python-keycloak shares headers between all requests."""
         form = {"client_id": self._client_id, **fields}
         try:
-            response = await self._client.post(
+            response = await self._openid.connection.async_s.post(
                 self._tokens_url, data=form, headers=headers, timeout=CALL_SECONDS
             )
         except httpx.HTTPError as error:
@@ -566,18 +570,13 @@ class Keycloak:
         not cached, because it may lack roles.
         """
         form = {"grant_type": "client_credentials"}
-        response = await self._client.post(self._tokens_url, data=form, timeout=CALL_SECONDS)
+        response = await self._client.post(
+            self._tokens_url, data=form, auth=self._login, timeout=CALL_SECONDS
+        )
         grants = _payload(response.raise_for_status().json()["access_token"], _Grants)
         management = grants.resource_access.get("realm-management", _Roles())
         if SERVICE not in grants.realm_access.roles or MANAGEMENT_ROLES - management.roles:
             raise UnavailableError("the service's Keycloak client does not have its roles yet")
-
-
-def _authenticated(client: httpx.AsyncClient, auth: httpx.Auth) -> httpx.AsyncClient:
-    """Return a copy of an HTTP client that shares its connection pool but uses `auth`."""
-    authenticated = copy.copy(client)
-    authenticated.auth = auth
-    return authenticated
 
 
 async def _call(call: Awaitable[T], *expected_statuses: int) -> T:

@@ -11,6 +11,7 @@ import pytest
 from services.contracts.errors import InvalidError, UnauthenticatedError, UnavailableError
 from services.kit.identity.confidential_client import ConfidentialClient
 from services.kit.identity.service_tokens import ServiceTokens
+from services.users.gateways import restart_transport
 from services.users.gateways.keycloak import Keycloak
 
 # A dummy access token. These tests do not verify its signature.
@@ -91,8 +92,9 @@ async def test_rejected_client_secret_is_reported_as_outage(
 
 @pytest.mark.parametrize("admin_status", [200, 403, 503])
 async def test_rejected_password_or_refresh_token_is_reported_as_client_error(
-    realm: Realm, http: httpx.AsyncClient, admin_status: int
+    realm: Realm, http: httpx.AsyncClient, admin_status: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(restart_transport, "PAUSES", ())
     realm.admin_status = admin_status
     accounts = keycloak(http)
     with pytest.raises(UnauthenticatedError):

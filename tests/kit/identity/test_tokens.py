@@ -6,6 +6,7 @@ import hmac
 import json
 import time
 from collections.abc import AsyncIterator
+from types import SimpleNamespace
 from typing import Any
 
 import httpx
@@ -425,6 +426,21 @@ async def test_callers_share_one_fetch_of_a_service_token_and_its_failure(
     token_server.hangs = False
     assert set(await asyncio.gather(*(tokens.get() for _ in range(50)))) == {"t2"}
     assert token_server.token_requests == 2
+
+
+async def test_service_token_is_used_until_it_expires_if_renewal_fails(
+    token_server: TokenServer, tokens: ServiceTokens, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    clock = SimpleNamespace(monotonic=lambda: 1_000.0)
+    monkeypatch.setattr(service_tokens, "time", clock)
+    monkeypatch.setattr(service_tokens, "FETCH_SECONDS", 0.1)
+    assert await tokens.get() == "t1"
+    token_server.hangs = True
+    clock.monotonic = lambda: 4_599.0
+    assert await tokens.get() == "t1"
+    clock.monotonic = lambda: 4_600.0
+    with pytest.raises(UnavailableError):
+        await tokens.get()
 
 
 async def test_cancelled_caller_does_not_cancel_shared_token_fetch(tokens: ServiceTokens) -> None:
