@@ -189,7 +189,7 @@ short := $(smoke)
 service :=
 feature :=
 tests :=
-suites := lint test-coverage test-hostile test-faults test-browser test-cluster test-release
+suites := lint test-coverage test-hostile test-faults test-browser test-cluster test-release test-counterparts
 unexport PYTEST_ADDOPTS
 ifneq ($(filter-out 1,$(long) $(smoke) $(short)),)
 $(error long, smoke and short: expected 1 or no value)
@@ -265,10 +265,10 @@ test-charts: venv ## check the rendered charts (needs helm and kubeconform)
 test-apiserver: venv ## test the CRD, operator and plugin against an API server (needs KUBEBUILDER_ASSETS and helm) [smoke=1] [long=1]
 	@$(call pytest,apiserver,$(call with_smoke,apiserver))
 
-test-kind: venv web ## run e2e against a temporary kind cluster [smoke=1] [long=1]
+test-kind: venv web ## run e2e against a temporary kind cluster [smoke=1] [long=1] [policies=1]
 	@MONITORING=$(if $(smoke),,1) scripts/with-cluster make --no-print-directory e2e
 
-test-cluster: ## run test-charts, test-apiserver and test-kind [smoke=1] [long=1]
+test-cluster: ## run test-charts, test-apiserver and test-kind [smoke=1] [long=1] [policies=1]
 	@.ci/cluster smoke=$(smoke) long=$(long)
 
 test-coverage: PYTEST := $(BIN)/coverage run -m pytest
@@ -292,23 +292,36 @@ test-ids: venv web ## list the tests that .ci/run selects
 
 ##@ Kubernetes
 
+# With policies=1, every target that creates a cluster also makes it enforce NetworkPolicies.
+ifneq ($(policies),)
+export ENFORCE_POLICIES := 1
+endif
+
 plugin: ## build the kubectl plugin as a single file, dist/kubectl-etn
 	@$(PYTHON) scripts/plugin dist/kubectl-etn
 
 images: web ## build the image of the services, the web app and the operator
 	@scripts/kind images
 
-kind-up: web ## create a kind cluster and install the product, or deploy changes to it [monitoring=1]
+kind-up: web ## create a kind cluster and install the product, or deploy changes to it [monitoring=1] [policies=1: enforce NetworkPolicies]
 	@MONITORING=$(monitoring) scripts/kind up
 
 kind-down: ## delete the kind cluster
 	@scripts/kind down
 
 e2e: venv ## test the cluster named by KUBECONFIG and E2E_CONTEXT, by default that of kind-up [smoke=1] [long=1]
-	@KUBECONFIG=$(KUBECONFIG) $(call pytest,e2e,$(call with_smoke,e2e and not release and not chaos)) $(if $(filter e2e%,$(tests)),,e2e) --context $(E2E_CONTEXT)
+	@KUBECONFIG=$(KUBECONFIG) $(call pytest,e2e,$(call with_smoke,e2e and not release and not chaos and not counterparts)) $(if $(filter e2e%,$(tests)),,e2e) --context $(E2E_CONTEXT)
+
+e2e-counterparts: venv ## test the cluster of kind-up monitoring=1 against kube-router, Traefik and the other counterparts [tests=FILE]
+	@$(RELEASE_TOOLS) && KUBECONFIG=$(KUBECONFIG) $(call pytest,counterparts,counterparts) --verbose \
+		$(if $(filter e2e%,$(tests)),,e2e/counterparts) --context $(E2E_CONTEXT)
+e2e-counterparts: long := 1
+
+test-counterparts: venv web ## run e2e-counterparts against a temporary cluster (needs Go) [tests=FILE]
+	@.ci/counterpart-tests tests='$(tests)'
 
 scenario :=
-chaos: venv web ## inject faults during a sale on a temporary three-node kind cluster [scenario="redis drain": only those]
+chaos: venv web ## inject faults during a sale on a temporary three-node kind cluster [scenario="redis drain": only those] [policies=1]
 	@scripts/chaos all $(scenario)
 
 chaos-up: venv web ## create the three-node cluster for chaos-run; kind-down deletes it
@@ -337,7 +350,7 @@ e2e-release: venv ## test upgrades and automatic updates on the cluster of relea
 	@$(RELEASE_TOOLS) && KUBECONFIG=$(KUBECONFIG) $(call pytest,release,release) --verbose --randomly-dont-reorganize \
 		e2e/release/test_upgrade.py e2e/release/test_update.py --context $(E2E_CONTEXT)
 
-test-release: ## run e2e-release against a temporary cluster and registry [previous=COMMIT]
+test-release: ## run e2e-release against a temporary cluster and registry [previous=COMMIT] [policies=1]
 	@.ci/release-tests previous=$(previous)
 
 ##@ Browser tests against a running stack
@@ -390,6 +403,6 @@ mutants: venv .cache/mutmut/.stamp ## run mutation tests on the domain modules, 
 .PHONY: lint lint-style lint-types lint-generated lint-web format generated docs plugin images kind-up kind-down
 .PHONY: test test-tools test-vitest test-unit test-service test-feature test-storage test-integration test-system test-hostile
 .PHONY: test-faults test-browser test-charts test-apiserver test-kind test-cluster test-coverage
-.PHONY: chaos chaos-up chaos-run
+.PHONY: chaos chaos-up chaos-run e2e-counterparts test-counterparts
 .PHONY: release release-up release-down e2e-release test-release
 .PHONY: test-full test-ids e2e e2e-web web-screens emails web-speed bench mutants simulate

@@ -4,9 +4,11 @@ Neither `make up` nor `.ci/run` needs these programs. Each is built on first use
 20 minutes on two cores, and is then kept in the download cache.
 """
 
+import argparse
 import hashlib
 import json
 import shutil
+import sys
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
@@ -22,17 +24,20 @@ VARIABLES = {
     "CGO_ENABLED": "0",
     "GOFLAGS": "-buildvcs=false -trimpath -mod=mod",
 }
+PROMETHEUS = SERVERS["prometheus"]
 # The chart discovers its targets through DNS. The other mechanisms would slow the build down.
 PROMETHEUS_TAGS = "remove_all_sd,enable_dns_sd"
+PROMETHEUS_VERSION = f"-X github.com/prometheus/common/version.Version={PROMETHEUS.version}"
 
 
 @dataclass(frozen=True)
 class Build:
-    """A main package of a module, and its build tags."""
+    """A main package of a module, with its build tags and linker flags."""
 
     module: Program
     package: str
     tags: str = ""
+    ldflags: str = ""
 
 
 BUILDS = {
@@ -40,8 +45,8 @@ BUILDS = {
     "cloudnative-pg": Build(COUNTERPARTS["cloudnative-pg"], "./cmd/manager"),
     "helm-controller": Build(COUNTERPARTS["helm-controller"], "."),
     "source-controller": Build(COUNTERPARTS["source-controller"], "."),
-    "prometheus": Build(SERVERS["prometheus"], "./cmd/prometheus", PROMETHEUS_TAGS),
-    "promtool": Build(SERVERS["prometheus"], "./cmd/promtool", PROMETHEUS_TAGS),
+    "prometheus": Build(PROMETHEUS, "./cmd/prometheus", PROMETHEUS_TAGS, PROMETHEUS_VERSION),
+    "promtool": Build(PROMETHEUS, "./cmd/promtool", PROMETHEUS_TAGS, PROMETHEUS_VERSION),
 }
 
 
@@ -59,14 +64,18 @@ def source(module: Program) -> Path:
     return Path(download["Dir"])
 
 
-def program(name: str, report: Report) -> Path:
+def _report(line: str) -> None:
+    sys.stderr.write(f"{line}\n")
+
+
+def program(name: str, report: Report = _report) -> Path:
     """Return the path of a static program of `BUILDS`, and build it unless it is cached.
 
     Raises:
         FetchError: The module could not be downloaded or built.
     """
     build = BUILDS[name]
-    inputs = (build.module.module, build.module.sum, build.package, build.tags, VARIABLES)
+    inputs = (build.module.sum, build.package, build.tags, build.ldflags, VARIABLES)
     digest = hashlib.sha256(repr(inputs).encode()).hexdigest()
     path = downloads.cache() / f"go-{digest[:12]}" / name
     if path.exists():
@@ -93,7 +102,21 @@ def _compile(build: Build, target: Path) -> None:
                 drop = f"-dropreplace={rule['Old']['Path']}"
                 downloads.run([*go, "mod", "edit", drop], VARIABLES)
         output = Path(folder) / target.name
-        options = [f"-tags={build.tags}", "-ldflags=-s -w", f"-o={output}"]
+        options = [f"-tags={build.tags}", f"-ldflags=-s -w {build.ldflags}", f"-o={output}"]
         downloads.run([*go, "build", *options, build.package], VARIABLES, BUILD_SECONDS)
         target.parent.mkdir(exist_ok=True)
         output.replace(target)
+
+
+def main() -> None:
+    """Build a program if necessary, and print its path."""
+    parser = argparse.ArgumentParser(prog="python -m local.go", description=main.__doc__)
+    parser.add_argument("program", choices=BUILDS)
+    try:
+        sys.stdout.write(f"{program(parser.parse_args().program)}\n")
+    except FetchError as error:
+        sys.exit(str(error))
+
+
+if __name__ == "__main__":
+    main()

@@ -18,10 +18,11 @@ jobs:
         - test-browser
         - test-cluster
         - test-release
+        - test-counterparts
     steps:
     - uses: actions/checkout@v4
       with: {fetch-depth: 0} # The upgrade test builds the previous release.
     - uses: ./.github/actions/setup
-    - if: matrix.suites == 'test-release'
+    - if: matrix.suites == 'test-release' || matrix.suites == 'test-counterparts'
       run: sudo apt-get update && sudo apt-get install --yes docker-registry
     - run: make test-full suites="${{ matrix.suites }}"

@@ -2,7 +2,6 @@
 
 import os
 import shutil
-import sys
 import tempfile
 from pathlib import Path
 
@@ -11,10 +10,6 @@ from local import go
 from local.versions import RUNTIMES
 
 BUILD_SECONDS = 900
-
-
-def _report(line: str) -> None:
-    sys.stderr.write(f"{line}\n")
 
 
 def debian_base() -> str:
@@ -33,7 +28,7 @@ def load_program(cluster: Cluster, name: str, *, base: str = "scratch", steps: s
     """
     tag = f"counterpart/{name}:dev"
     with tempfile.TemporaryDirectory() as context:
-        shutil.copy(go.program(name, _report), context)
+        shutil.copy(go.program(name), context)
         path = f"/usr/local/bin/{name}"
         dockerfile = f'FROM {base}\n{steps}\nCOPY {name} {path}\nENTRYPOINT ["{path}"]\n'
         Path(context, "Dockerfile").write_text(dockerfile)
