@@ -181,7 +181,7 @@ postgres:
   cloudNativePG:
     enabled: false
     instances: 3
-    image: "" # defaults to CloudNativePG's image
+    image: "" # defaults to CloudNativePG's image of the version in docs/versions.md
     operatorNamespace: cnpg-system # allowed by the NetworkPolicy
   # Used if neither of the above is enabled.
   external:

@@ -55,6 +55,12 @@ def test_backup_includes_cloudnative_pg_database() -> None:
     assert database["secretRef"] == {"name": "keycloak-db-app"}
 
 
+def test_backup_of_newer_postgres_than_its_tools_is_rejected() -> None:
+    cluster = {"enabled": True, "image": "registry.example:5000/postgresql:99.1-minimal"}
+    result = helm.run_template(**BACKUP, postgres={"enabled": False, "cloudNativePG": cluster})
+    assert "postgres.cloudNativePG.image: backups need PostgreSQL" in result.stderr
+
+
 def test_drill_has_only_restore_alert() -> None:
     objects = helm.render(**DRILL, monitoring__enabled=True)
     assert valid_spec(objects)["restore"]["drill"] == DRILL["restore"]["drill"]

@@ -5,6 +5,7 @@ import pytest
 from cluster import helm
 from cluster.helm import CHART, ROOT, Object
 from eventonight_operator import spec
+from local.versions import SERVERS
 
 pytestmark = pytest.mark.charts
 
@@ -29,6 +30,11 @@ def test_keycloak_connects_to_cloudnativepg_primary(secret: str) -> None:
     clients = helm.get(objects, "NetworkPolicy", "keycloak-db")["spec"]["ingress"][0]["from"]
     labels = pod["metadata"]["labels"].items()
     assert any(client["podSelector"]["matchLabels"].items() <= labels for client in clients)
+
+
+def test_cloudnativepg_runs_the_version_of_the_backup_tools() -> None:
+    cluster = helm.get(helm.render(**CLOUD_NATIVE_PG), "Cluster", "keycloak-db")
+    assert f":{SERVERS['postgres'].version}-" in cluster["spec"]["imageName"]
 
 
 def test_chaos_values_have_quorum_checks_and_zone_spread() -> None:

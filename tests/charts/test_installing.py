@@ -323,6 +323,30 @@ def test_chart_rejects_fewer_rabbitmq_nodes_than_existing_volumes(
     install(api)
 
 
+def test_default_image_does_not_change_major_version_of_cloudnativepg(api: ApiServer) -> None:
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    definition = {
+        "group": "postgresql.cnpg.io",
+        "names": {"kind": "Cluster", "plural": "clusters"},
+        "scope": "Namespaced",
+        "versions": [{"name": "v1", "served": True, "storage": True, "schema": schema}],
+    }
+    api.create_crd({"metadata": {"name": "clusters.postgresql.cnpg.io"}, "spec": definition})
+    running = "registry.example:5000/postgresql:17.5"
+    cluster = {
+        "apiVersion": "postgresql.cnpg.io/v1",
+        "kind": "Cluster",
+        "metadata": {"name": "keycloak-db"},
+        "spec": {"imageName": running},
+    }
+    path = f"/apis/postgresql.cnpg.io/v1/namespaces/{NAMESPACE}/clusters"
+    api.http.post(path, json=cluster).raise_for_status()
+    command = ("template", "etn", str(CHART), "--dry-run=server", "--validate", "--take-ownership")
+    enabled = "--set=postgres.enabled=false,postgres.cloudNativePG.enabled=true"
+    assert f"than the running {running}" in run_helm(api, *command, enabled).stderr
+    run(api, *command, enabled, f"--set=postgres.cloudNativePG.image={running}")
+
+
 def test_keycloak_minor_upgrade_requires_scaling_to_zero_first(
     api: ApiServer, installed: dict[str, Object]
 ) -> None:

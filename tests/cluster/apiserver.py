@@ -137,11 +137,15 @@ class ApiServer:
     def install_crd(self) -> None:
         """Create the missing CRDs and wait until they are established."""
         for crd in yaml.safe_load_all((ROOT / "manifests/crd.yaml").read_text()):
-            response = self.http.post(CRDS, json=crd)
-            assert response.status_code in {201, 409}, response.text
-            deadline = time.monotonic() + 30
-            while not self._established(f"{CRDS}/{crd['metadata']['name']}"):
-                assert time.monotonic() < deadline, "the CRD is not established"
+            self.create_crd(crd)
+
+    def create_crd(self, crd: dict[str, Any]) -> None:
+        """Create a CRD unless it exists, and wait until it is established."""
+        response = self.http.post(CRDS, json=crd)
+        assert response.status_code in {201, 409}, response.text
+        deadline = time.monotonic() + 30
+        while not self._established(f"{CRDS}/{crd['metadata']['name']}"):
+            assert time.monotonic() < deadline, "the CRD is not established"
 
     def remove_crd(self) -> None:
         """Delete the CRDs and wait until the deletion completes."""

@@ -2,6 +2,23 @@
 {{- $v := .Values.postgres }}
 {{- $pod := include "etn.pod" (list . "postgres") | fromJson }}
 {{- $instances := dict "matchLabels" (dict "cnpg.io/cluster" "keycloak-db") }}
+{{- /*
+CloudNativePG's own default is the newest PostgreSQL, which the backup agent's pg_dump may reject.
+`make generated` sets the version of that pg_dump here.
+*/}}
+{{- $default := "ghcr.io/cloudnative-pg/postgresql:18.6-standard-trixie" }}
+{{- $image := $v.cloudNativePG.image | default $default }}
+{{- $supported := include "etn.majorVersion" $default }}
+{{- if and .Values.backup.enabled (gt (include "etn.majorVersion" $image | int) (int $supported)) }}
+{{- fail (printf "postgres.cloudNativePG.image: backups need PostgreSQL %s or older" $supported) }}
+{{- end }}
+{{- /* Another major version would start an offline upgrade, or be rejected as a downgrade. */}}
+{{- if and (not $v.cloudNativePG.image) (.Capabilities.APIVersions.Has "postgresql.cnpg.io/v1") }}
+{{- $running := lookup "postgresql.cnpg.io/v1" "Cluster" .Release.Namespace "keycloak-db" | dig "spec" "imageName" $default }}
+{{- if ne (include "etn.majorVersion" $running) $supported }}
+{{- fail (printf "postgres.cloudNativePG.image: the default has another major version than the running %s. Set one of the two images, as docs/upgrade.md describes" $running) }}
+{{- end }}
+{{- end }}
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata:
@@ -12,14 +29,14 @@ metadata:
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   instances: {{ $v.cloudNativePG.instances }}
-  {{- with $v.cloudNativePG.image }}
-  imageName: {{ quote . }}
-  {{- end }}
+  imageName: {{ quote $image }}
   imagePullPolicy: {{ .Values.imagePullPolicy }}
   {{- with .Values.imagePullSecrets }}
   imagePullSecrets: {{ toJson . }}
   {{- end }}
   primaryUpdateMethod: switchover
+  # Keycloak never closes its pooled connections, so waiting for them would only delay a failover.
+  smartShutdownTimeout: 0
   postgresql:
     # A commit waits for one standby, so it survives the loss of the primary.
     synchronous: {method: any, number: 1}
@@ -88,4 +105,9 @@ spec:
     from:
     - namespaceSelector: {{ toJson .Values.monitoring.namespaceSelector }}
 {{- end }}
+{{- end }}
+
+{{/* The number at the start of an image's tag. */}}
+{{- define "etn.majorVersion" -}}
+{{- splitList "@" . | first | base | regexFind ":[0-9]+" | trimPrefix ":" -}}
 {{- end }}
