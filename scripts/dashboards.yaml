@@ -172,7 +172,7 @@ operator:
     queries:
       "{{name}}: {{type}} is {{status}}": >-
         eventonight_operator_condition{@,type!~"Degraded|Paused|DriftDetected|DeletionBlocked|Updat.*",status!="True"} > 0
-        or eventonight_operator_condition{@,type=~"Degraded|Paused|DriftDetected|DeletionBlocked|UpdateFailed",status="True"} > 0
+        or eventonight_operator_condition{@,type=~"Degraded|Paused|DriftDetected|DeletionBlocked|UpdateFailed|UpdatesPaused",status="True"} > 0
         or on () vector(0)
     alert: EvenToNightNotReady
   - title: Time since last reconcile pass

@@ -5637,6 +5637,7 @@ spec:
                       - ServicesAvailable
                       - UpdateAvailable
                       - UpdateFailed
+                      - UpdatesPaused
                       - Updating
                       - VolumesReady
                       type: string
@@ -5671,6 +5672,7 @@ spec:
                       - NoUpgradePath
                       - ObjectRefused
                       - OutsideWindow
+                      - PausedAfterRestore
                       - Progressing
                       - QueueNotEmpty
                       - QuorumLost
@@ -5710,7 +5712,7 @@ spec:
                   - reason
                   - message
                   - lastTransitionTime
-                maxItems: 16
+                maxItems: 32
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - type
@@ -5871,6 +5873,7 @@ spec:
                     - InstallationNotReady
                     - NoUpgradePath
                     - OutsideWindow
+                    - PausedAfterRestore
                     - RegistryUnreachable
                     - ReleaseRejected
                     - RolledBack
@@ -5919,6 +5922,9 @@ spec:
                     type: integer
                   forced:
                     description: Whether an immediate update was requested.
+                    type: boolean
+                  paused:
+                    description: Whether a restore has paused updates until they are resumed.
                     type: boolean
                   settingsHash:
                     description: Hash of the policy, registry and key.
@@ -6042,6 +6048,9 @@ spec:
                   durationSeconds:
                     description: Time from start to completion.
                     type: integer
+                  attempt:
+                    description: Counts the attempts, which follow a change of the inputs.
+                    type: integer
                   restoredTo:
                     description: Point in time of the restored data.
                     type: string
@@ -6081,6 +6090,17 @@ spec:
                     - List
                     - Refund
                     type: string
+                  inputsHash:
+                    description: Hash of the spec and the Secrets that the latest attempt used.
+                    type: string
+                    maxLength: 512
+                  locationsHash:
+                    description: Hash of the repository's and the stores' locations.
+                    type: string
+                    maxLength: 512
+                  recoverOnly:
+                    description: Whether the latest attempt repeats only the recovery.
+                    type: boolean
                   keycloakReplicas:
                     description: Number of Keycloak pods that the operator must start again.
                     type: integer
@@ -6335,6 +6355,9 @@ spec:
                 type: string
               durationSeconds:
                 description: Time from start to completion.
+                type: integer
+              attempt:
+                description: Counts the attempts, which follow a change of the inputs.
                 type: integer
               restoredTo:
                 description: Point in time of the restored data.

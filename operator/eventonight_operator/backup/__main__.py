@@ -20,7 +20,12 @@ from eventonight_operator.backup.agent import Agent
 from eventonight_operator.backup.api import Status, api_token
 from eventonight_operator.backup.archivers import SECRETS
 from eventonight_operator.backup.catalogue import as_datetime
-from eventonight_operator.backup.errors import BackupError, RejectedError, describe
+from eventonight_operator.backup.errors import (
+    BackupError,
+    NewerReleaseError,
+    RejectedError,
+    describe,
+)
 from eventonight_operator.backup.repository import Repository
 from eventonight_operator.backup.restore import Restore, plan_restore
 from eventonight_operator.backup.stores import connect
@@ -75,8 +80,8 @@ async def _create(scratch: Path, name: str) -> Status:
 
 async def _restore(scratch: Path, *, check: bool) -> object:
     repository = Repository(os.environ, scratch)
-    target = settings.load(settings.TargetSettings, os.environ).restore_target
-    plan = await plan_restore(repository, target)
+    target = settings.load(settings.TargetSettings, os.environ)
+    plan = await plan_restore(repository, target.restore_target, target.restore_version)
     if check:
         return {"restoredTo": as_datetime(plan.target), "backup": plan.base.name}
     options = settings.load(settings.RestoreSettings, os.environ)
@@ -134,6 +139,9 @@ def main() -> int:
         if arguments.command != "agent":
             _report({"error": "interrupted"})
             return 1
+    except NewerReleaseError as error:
+        _report({"error": describe(error), "requiredVersion": error.required})
+        return 2
     except Exception as error:
         if not isinstance(error, BackupError):
             log.exception("command failed")

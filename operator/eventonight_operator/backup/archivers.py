@@ -15,6 +15,7 @@ from eventonight_operator.backup.postgres import Postgres
 from eventonight_operator.backup.repository import Repository
 from eventonight_operator.backup.stores import Stores
 from eventonight_operator.runtime import logs
+from eventonight_operator.spec.update import UpdateRecord
 
 log = logs.get(__name__)
 
@@ -32,12 +33,18 @@ class OplogArchiver:
     """
 
     def __init__(
-        self, repository: Repository, stores: Stores, directory: Path, mounted_secrets: Path | None
+        self,
+        repository: Repository,
+        stores: Stores,
+        directory: Path,
+        mounted_secrets: Path | None,
+        updates: UpdateRecord,
     ) -> None:
         self._repository = repository
         self._stores = stores
         self._directory = directory
         self._mounted_secrets = mounted_secrets
+        self._updates = updates
         self._segment_name = ""
         self._uploaded_id = ""
         self._erasures: erasures.ErasureLog = {}
@@ -64,6 +71,7 @@ class OplogArchiver:
             positions=positions,
             interval=interval,
             failing_stores=failing_stores,
+            updates=self._updates,
         )
         previous = catalogue.newest("oplog", timeline)
         if previous is None or previous.positions.keys() != positions.keys():

@@ -5,6 +5,7 @@ A *timeline* is the history of one installation, and each restore starts a new o
 part of a timeline whose oplog has no gap. A chain is stored as consecutive *segments*.
 """
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import UTC, datetime
@@ -15,6 +16,7 @@ import msgspec
 
 from eventonight_operator.backup.api import Status, Window
 from eventonight_operator.backup.errors import RejectedError
+from eventonight_operator.spec.update import MAX_SKIPPED, UpdateRecord
 
 HOUR = 3600
 DAY = 24 * HOUR
@@ -41,6 +43,7 @@ class Snapshot(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         interval: Seconds until the agent's next pass, or 0 if ``create`` wrote the segment.
         failing_stores: The stores whose archiving failed or lagged during a segment or base backup.
         version: The release that wrote the snapshot.
+        updates: The state of automatic updates during a segment.
     """
 
     id: str = ""
@@ -56,6 +59,12 @@ class Snapshot(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     interval: int = 0
     failing_stores: tuple[str, ...] = ()
     version: str = ""
+    updates: UpdateRecord = UpdateRecord()
+
+    @property
+    def release(self) -> tuple[int, ...]:
+        """The release that the installation ran, disregarding a rollout that was in progress."""
+        return release_numbers(self.updates.version or self.version)
 
 
 class Plan(msgspec.Struct, frozen=True, kw_only=True):
@@ -64,6 +73,8 @@ class Plan(msgspec.Struct, frozen=True, kw_only=True):
     The erasure log and the members' credentials always come from the newest snapshots.
     `credential_dumps` has the last dump of the target's timeline and of each later one, because
     an account can be missing from a timeline that was restored to before its registration.
+    `release` is the oldest release that is known to work with the data. `updates` has the
+    failures of the whole archive, including those after the target.
     """
 
     target: int
@@ -73,6 +84,8 @@ class Plan(msgspec.Struct, frozen=True, kw_only=True):
     images: Snapshot | None
     newest_oplog: Snapshot
     credential_dumps: list[Snapshot]
+    release: tuple[int, ...]
+    updates: UpdateRecord
 
     @property
     def warning(self) -> str:
@@ -81,6 +94,12 @@ class Plan(msgspec.Struct, frozen=True, kw_only=True):
         if not stores:
             return ""
         return f"{stores}: archiving failed or lagged at the target, so data may be older or newer"
+
+
+def release_numbers(version: str) -> tuple[int, ...]:
+    """Return the major, minor and patch numbers of a version, or nothing for other text."""
+    match = re.match(r"([0-9]{1,9})\.([0-9]{1,9})\.([0-9]{1,9})", version)
+    return tuple(map(int, match.groups())) if match else ()
 
 
 def as_datetime(seconds: float) -> datetime:
@@ -173,14 +192,18 @@ class Catalogue:
         if not bases:
             raise RejectedError(self._rejection_message(target))
         base = bases[-1]
+        segments = [segment for segment in self._segments_after(base) if segment.start < target]
         return Plan(
             target=target,
             base=base,
-            segments=[segment for segment in self._segments_after(base) if segment.start < target],
+            segments=segments,
             postgres=self._postgres_dump(base.timeline, target),
             images=self.newest("images", base.timeline),
             newest_oplog=self.select("oplog")[-1],
             credential_dumps=self._credential_dumps(base.timeline),
+            # If the installation later returned to an older release, that one works too.
+            release=min(segments[-1].release, self.select("oplog", base.timeline)[-1].release),
+            updates=self._failed_updates(),
         )
 
     def expired(self, now: int, retention_days: int) -> list[Snapshot]:
@@ -207,6 +230,22 @@ class Catalogue:
         raise RejectedError(
             "targetTime: is required, because no base backup has completed since the last gap or "
             f"restore. {self._describe_windows()}"
+        )
+
+    def _failed_updates(self) -> UpdateRecord:
+        """Merge all records, because a record omits the failures below its running release."""
+        skipped: list[str] = []
+        failed = UpdateRecord()
+        for snapshot in self.select("oplog"):
+            updates = snapshot.updates
+            # A version that ran later has passed a retry.
+            earlier = [other for other in skipped if release_numbers(other) != snapshot.release]
+            skipped = list(dict.fromkeys([*earlier, *updates.skipped_versions]))
+            failed = updates if updates.failed_version else failed
+        if failed.failed_version not in skipped:
+            failed = UpdateRecord()
+        return msgspec.structs.replace(
+            failed, version="", skipped_versions=tuple(skipped[-MAX_SKIPPED:])
         )
 
     def _credential_dumps(self, first_timeline: str) -> list[Snapshot]:

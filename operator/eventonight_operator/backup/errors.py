@@ -11,6 +11,16 @@ class RejectedError(BackupError):
     """A request or setting is invalid, so a retry cannot succeed. The message names the field."""
 
 
+class NewerReleaseError(RejectedError):
+    """A backup needs a newer release than the one that would run."""
+
+    def __init__(self, required: str, running: str) -> None:
+        super().__init__(
+            f"version: release {required} wrote this backup, but the installation runs {running}."
+        )
+        self.required = required
+
+
 def describe(error: BaseException) -> str:
     """Return a message that is short enough for a status field or a termination message."""
     if isinstance(error, BaseExceptionGroup):

@@ -1,7 +1,6 @@
 """Restores the stores of an empty installation. ``services recover`` runs afterwards."""
 
 import asyncio
-import re
 import time
 from dataclasses import dataclass
 from datetime import datetime
@@ -11,14 +10,15 @@ import msgspec
 
 from eventonight_operator.backup import erasures, oplog, revocations, timelines
 from eventonight_operator.backup.archivers import SLICES
-from eventonight_operator.backup.catalogue import Plan, Snapshot, as_datetime
-from eventonight_operator.backup.errors import BackupError, RejectedError
+from eventonight_operator.backup.catalogue import Plan, Snapshot, as_datetime, release_numbers
+from eventonight_operator.backup.errors import BackupError, NewerReleaseError, RejectedError
 from eventonight_operator.backup.oplog import RECOVERY
 from eventonight_operator.backup.repository import Repository
 from eventonight_operator.backup.settings import RestoreSettings
 from eventonight_operator.backup.stores import Database, Stores
 from eventonight_operator.runtime import logs
 from eventonight_operator.runtime.settings import product_version
+from eventonight_operator.spec.update import UpdateRecord
 from eventonight_operator.systems.mongodb.accounts import MARKER_COLLECTION
 
 log = logs.get(__name__)
@@ -40,27 +40,22 @@ class Result(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     images: int
     seconds: float
     warning: str
+    updates: UpdateRecord
 
 
-async def plan_restore(repository: Repository, target: datetime | None) -> Plan:
+async def plan_restore(repository: Repository, target: datetime | None, version: str = "") -> Plan:
     """Validate a target, rounded down to a whole second, and select its snapshots.
 
     Raises:
-        RejectedError: The target is not restorable, or a newer release wrote its data.
+        NewerReleaseError: The data needs a release that is newer than this code and `version`.
+        RejectedError: The target is not restorable.
     """
     catalogue = await repository.catalogue()
     plan = catalogue.plan(int(target.timestamp()) if target else None)
-    version = plan.segments[-1].version
-    if _release(version) > _release(product_version()):
-        raise RejectedError(
-            f"version: release {version} wrote this backup, but the installation runs "
-            f"{product_version()}. Install {version} or newer."
-        )
+    running = max(version, product_version(), key=release_numbers)
+    if plan.release > release_numbers(running):
+        raise NewerReleaseError(".".join(map(str, plan.release)), running)
     return plan
-
-
-def _release(version: str) -> list[int]:
-    return [int(number) for number in re.findall(r"\d+", version)[:3]]
 
 
 @dataclass(frozen=True)
@@ -109,6 +104,7 @@ class Restore:
             images=image_count,
             seconds=round(time.monotonic() - started, 1),
             warning=plan.warning,
+            updates=plan.updates,
         )
 
     def _check_stores(self) -> None:

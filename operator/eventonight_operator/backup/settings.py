@@ -51,6 +51,7 @@ class AgentSettings(msgspec.Struct, frozen=True, kw_only=True):
     oplog_interval_seconds: Annotated[int, Meta(ge=1, le=86_400)] = 60
     scratch_bytes: Annotated[float, Meta(ge=0)] = math.inf
     secrets_directory: str = ""
+    update_record: str = "{}"
     bind: str = "127.0.0.1"
     port: Annotated[int, Meta(ge=1, le=65_535)] = 9080
 
@@ -66,9 +67,10 @@ class AgentSettings(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class TargetSettings(msgspec.Struct, frozen=True, kw_only=True):
-    """The time to restore. ``None`` selects the latest state."""
+    """The time to restore, or ``None`` for the latest state, and the release that will run."""
 
     restore_target: Annotated[datetime, Meta(tz=True)] | None = None
+    restore_version: str = ""
 
 
 class RestoreSettings(msgspec.Struct, frozen=True, kw_only=True):

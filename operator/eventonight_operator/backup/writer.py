@@ -4,6 +4,8 @@ import asyncio
 import time
 from pathlib import Path
 
+import msgspec
+
 from eventonight_operator.backup import files, oplog, timelines
 from eventonight_operator.backup.archivers import ImageArchiver, OplogArchiver, PostgresArchiver
 from eventonight_operator.backup.catalogue import Catalogue, Snapshot
@@ -12,6 +14,7 @@ from eventonight_operator.backup.repository import MissingRepositoryError, Repos
 from eventonight_operator.backup.settings import AgentSettings
 from eventonight_operator.backup.stores import Stores
 from eventonight_operator.runtime import logs
+from eventonight_operator.spec.update import UpdateRecord
 
 log = logs.get(__name__)
 
@@ -44,7 +47,8 @@ class Writer:
         self._scratch = scratch
         self._interval = settings.oplog_interval_seconds if is_continuous else 0
         mounted_secrets = Path(settings.secrets_directory) if settings.secrets_directory else None
-        self._oplog = OplogArchiver(repository, stores, scratch / "oplog", mounted_secrets)
+        updates = msgspec.json.decode(settings.update_record, type=UpdateRecord)
+        self._oplog = OplogArchiver(repository, stores, scratch / "oplog", mounted_secrets, updates)
         self._archivers: dict[str, PostgresArchiver | ImageArchiver] = {}
         if stores.postgres is not None:
             self._archivers["PostgreSQL"] = PostgresArchiver(

@@ -40,7 +40,7 @@ LOG_LINES = "2000"
 UPDATE_HELP = (
     "check: query the registry; now: update without waiting for the window, events or sales; "
     "retry: allow skipped versions again; revert: cancel a waiting or running update, or else "
-    "return to the chart's version"
+    "return to the chart's version; resume: end the pause that follows a restore"
 )
 # The name, positional argument and help text of each action.
 PAYOUT_ACTIONS = (
@@ -283,8 +283,10 @@ def update(cluster: Cluster, args: argparse.Namespace) -> int:
     if args.action != "show":
         name = resource["metadata"]["name"]
         is_off = resource["spec"].get("update", {}).get("policy", "off") == "off"
-        if is_off and args.action != "revert":
+        if is_off and args.action not in {"revert", "resume"}:
             raise PluginError(f"update {args.action}: spec.update.policy is off")
+        if args.action == "now" and (resource.get("status") or {}).get("update", {}).get("paused"):
+            raise PluginError("update now: updates are paused. Run `kubectl etn update resume`.")
         change = f"{UPDATE}={args.action}"
         cluster.call("annotate", "eventonights.eventonight.io", name, "--overwrite", change)
         resource = _wait_for_update_request(cluster, name)

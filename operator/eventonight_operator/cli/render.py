@@ -6,7 +6,15 @@ from typing import Any
 
 # Condition types for which status False is the healthy state.
 NEGATIVE_CONDITIONS = frozenset(
-    {"Degraded", "Paused", "DriftDetected", "DeletionBlocked", "UpdateFailed", "Fenced"}
+    {
+        "Degraded",
+        "Paused",
+        "DriftDetected",
+        "DeletionBlocked",
+        "UpdateFailed",
+        "UpdatesPaused",
+        "Fenced",
+    }
 )
 # Condition types for which neither status is a problem.
 NEUTRAL_CONDITIONS = frozenset({"UpdateAvailable", "Updating"})
@@ -60,6 +68,7 @@ def format_update(resource: Document) -> str:
         "image": state.get("image"),
         "chart": spec.get("version"),
         "available": state.get("availableVersion"),
+        "paused": state.get("paused") and "since a restore",
         "phase": state.get("phase"),
         "reason": state.get("reason"),
         "message": state.get("message"),

@@ -80,7 +80,7 @@ class Installation:
     def follow_update(self, stored: UpdateStatus | None) -> bool:
         """Set the workloads' image from ``status.update``. Return whether it changed."""
         state = machine.current(self.resource, stored)
-        return self.workloads.use_image(machine.desired_image(state))
+        return self.workloads.use_release(machine.desired_image(state), machine.record(state))
 
     def others(self, system: System) -> list[System]:
         """Return all managed systems except the given one."""

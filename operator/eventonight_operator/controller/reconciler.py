@@ -48,6 +48,7 @@ class Reconciler:
         self.name = name
         self.last_pass_at = clock()
         self._kube = kube
+        self._version = version
         self._clock = clock
         self._events = EventRecorder(kube)
         self._runs = SystemRuns(clock, self._record_event)
@@ -127,7 +128,9 @@ class Reconciler:
             return MAX_DELAY_SECONDS
         await self._sync_finalizer(installation, document)
         await installation.volumes.reconcile()
-        restorer = Restorer(self._kube, installation, store, self._runs, self._record_event)
+        restorer = Restorer(
+            self._kube, installation, store, self._runs, self._record_event, self._version
+        )
         delay = await restorer.run()
         if not installation.matches(store.status.restore):
             return 0.0  # The next pass rebuilds the systems.

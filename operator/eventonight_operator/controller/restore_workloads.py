@@ -1,13 +1,14 @@
 """Runs the Jobs of a restore, and stops and starts Keycloak."""
 
 from contextlib import suppress
-from typing import Literal
+from typing import Annotated, Literal
 
 import msgspec
 
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.kube.client import MANAGER, Document, Kube
 from eventonight_operator.spec import EvenToNight
+from eventonight_operator.spec.update import UpdateRecord
 from eventonight_operator.systems.workloads import pod_failures, pods
 from eventonight_operator.systems.workloads.backup_manifests import (
     RECOVER,
@@ -23,6 +24,9 @@ class JobOutput(msgspec.Struct, frozen=True, rename="camel"):
     error: str | None = None
     restored_to: str = ""
     warning: str = ""
+    # The value comes from the backup, and becomes part of a URL and of a command to paste.
+    required_version: Annotated[str, msgspec.Meta(pattern=r"^[0-9]{1,9}(\.[0-9]{1,9}){2}\Z")] = ""
+    updates: UpdateRecord = UpdateRecord()
 
 
 class JobResult(msgspec.Struct, frozen=True):
@@ -31,8 +35,7 @@ class JobResult(msgspec.Struct, frozen=True):
     state: Literal["Running", "Succeeded", "Rejected", "Failed"]
     message: str = ""
     report: str = ""
-    restored_to: str = ""
-    warning: str = ""
+    output: JobOutput = JobOutput()
 
 
 async def run_job(kube: Kube, manifest: Document) -> JobResult:
@@ -54,16 +57,14 @@ async def run_job(kube: Kube, manifest: Document) -> JobResult:
     with suppress(msgspec.DecodeError):
         output = msgspec.json.decode(report, type=JobOutput)
     if "Complete" in conditions:
-        return JobResult(
-            "Succeeded", report=report, restored_to=output.restored_to, warning=output.warning
-        )
+        return JobResult("Succeeded", report=report, output=output)
     if "Failed" not in conditions:
         return JobResult("Running", f"Job {name}: {output.error or failure or 'in progress'}")
     is_rejected = (
         termination.get("exitCode") == REJECTED_EXIT_CODE and job["status"].get("failed", 0) <= 1
     )
     message = f"Job {name}: {output.error or failure or conditions['Failed']}"
-    return JobResult("Rejected" if is_rejected else "Failed", message, report)
+    return JobResult("Rejected" if is_rejected else "Failed", message, report, output)
 
 
 async def stop_jobs(kube: Kube, installation: str) -> bool:

@@ -10,9 +10,15 @@ import math
 import msgspec
 from msgspec.structs import replace
 
-from eventonight_operator.controller import drills
+from eventonight_operator.controller import drills, restore_inputs
 from eventonight_operator.controller.installation import Installation
-from eventonight_operator.controller.restore_workloads import KeycloakDeployment, run_job, stop_jobs
+from eventonight_operator.controller.restore_release import RestoreRelease
+from eventonight_operator.controller.restore_workloads import (
+    JobResult,
+    KeycloakDeployment,
+    run_job,
+    stop_jobs,
+)
 from eventonight_operator.controller.schedule import SOON_SECONDS
 from eventonight_operator.controller.status_reporter import RecordEvent
 from eventonight_operator.controller.system_runs import SystemRuns
@@ -62,10 +68,13 @@ class Restorer:
         store: StatusStore,
         runs: SystemRuns,
         record_event: RecordEvent,
+        version: str,
     ) -> None:
+        self._version = version
+        self._release = RestoreRelease(installation, store, version)
         self._kube = kube
         self._installation = installation
-        self._resource = installation.workloads.resource
+        self._resource = installation.resource
         self._name = installation.resource.metadata.name
         self._store = store
         self._runs = runs
@@ -91,7 +100,10 @@ class Restorer:
                 await self._reject(waiting[0], NOT_FENCED)
             return SOON_SECONDS if waiting else math.inf
         try:
-            if state.is_active:
+            if state.is_active and state.attempt > 1 and waiting:
+                # A sync changes the spec before it creates the restore with the corrected target.
+                state = _failed(state, f"cancelled: there is a newer {RESTORE_KIND}")
+            elif state.is_active:
                 state = await self._advance(state, current)
             else:
                 state = await self._start_next(state, waiting, requests)
@@ -124,7 +136,7 @@ class Restorer:
         waiting: list[Request[RestoreRequest]],
         requests: list[Request[RestoreRequest]],
     ) -> RestoreStatus:
-        """Clean up after the previous restore, then start the next request or drill."""
+        """Clean up after the previous restore, then start the next request, attempt or drill."""
         if not await stop_jobs(self._kube, self._name):
             return state
         if state.keycloak_replicas:
@@ -134,7 +146,8 @@ class Restorer:
         if settings is None:
             return replace(state, fenced=state.stores != "Unchanged")
         if not waiting:
-            if settings.drill:
+            state = await self._retry_if_corrected(state, requests)
+            if settings.drill and not state.is_active:
                 await drills.create_if_due(
                     self._kube, self._resource, settings.drill, state, requests
                 )
@@ -145,7 +158,36 @@ class Restorer:
                 request, "recoverOnly: needs stores that were restored, not by a drill"
             )
             return state
-        return _started(state, request)
+        return await self._start(state, request, recover_only=request.spec.recover_only)
+
+    async def _retry_if_corrected(
+        self, state: RestoreStatus, requests: list[Request[RestoreRequest]]
+    ) -> RestoreStatus:
+        """Start another attempt of a failed restore if the spec or a Secret has changed."""
+        request = next((item for item in requests if item.metadata.uid == state.uid), None)
+        if request is None or state.phase != "Failed":
+            return state
+        if await restore_inputs.inputs_hash(self._installation, self._version) == state.inputs_hash:
+            return state
+        # Restoring the stores again would discard an administrator's repairs.
+        has_moved = restore_inputs.locations_hash(self._resource) != state.locations_hash
+        recover_only = state.stores == "Restored" and not state.drill and not has_moved
+        if request.spec.recover_only and not recover_only:
+            return state
+        started = await self._start(state, request, recover_only=recover_only)
+        return replace(started, attempt=state.attempt + 1)
+
+    async def _start(
+        self, state: RestoreStatus, request: Request[RestoreRequest], *, recover_only: bool
+    ) -> RestoreStatus:
+        state = await self._with_inputs(_started(state, request, recover_only=recover_only))
+        if not recover_only:
+            self._release.reset()
+        return state
+
+    async def _with_inputs(self, state: RestoreStatus) -> RestoreStatus:
+        inputs_hash = await restore_inputs.inputs_hash(self._installation, self._version)
+        return replace(state, inputs_hash=inputs_hash)
 
     async def _advance(
         self, state: RestoreStatus, request: Request[RestoreRequest] | None
@@ -164,7 +206,7 @@ class Restorer:
             case "RestoringStores":
                 return await self._restore_stores(state, settings, request)
             case "Provisioning":
-                return await self._provision(state, request)
+                return await self._provision(state)
             case _:
                 return await self._recover(state, settings, request)
 
@@ -173,7 +215,13 @@ class Restorer:
         if message := self._unready_system():
             return replace(state, message=message)
         replicas = await self._keycloak.replicas()
-        return replace(state, phase="RestoringStores", message="", keycloak_replicas=replicas)
+        return replace(
+            await self._with_inputs(state),
+            phase="RestoringStores",
+            message="",
+            keycloak_replicas=replicas,
+            locations_hash=restore_inputs.locations_hash(self._resource),
+        )
 
     async def _restore_stores(
         self, state: RestoreStatus, settings: Restore, request: Request[RestoreRequest]
@@ -182,28 +230,39 @@ class Restorer:
         if not await self._keycloak.stop():
             return replace(state, message="waiting for Keycloak to stop")
         job = backup_manifests.restore_job(
-            self._resource, settings, request, state.orphaned_payments
+            self._release.resource, settings, request, state, self._release.version
         )
         result = await run_job(self._kube, job)
         match result.state:
             case "Running":
                 return replace(state, message=result.message)
             case "Rejected":
-                return replace(_failed(state, result.message), stores=state.stores)
+                return await self._handle_rejection(state, result)
             case "Failed":
                 return _failed(state, result.message)
+        self._release.pause_updates(result.output.updates)
         return replace(
             state,
             phase="Provisioning",
             message="",
             stores="Restored",
-            restored_to=result.restored_to,
-            warning=result.warning,
+            restored_to=result.output.restored_to,
+            warning=result.output.warning,
         )
 
-    async def _provision(
-        self, state: RestoreStatus, request: Request[RestoreRequest]
-    ) -> RestoreStatus:
+    async def _handle_rejection(self, state: RestoreStatus, result: JobResult) -> RestoreStatus:
+        """Repeat the Job with the release that the backup needs, or else fail the restore."""
+        message = result.message
+        if version := result.output.required_version:
+            obstacle = await self._release.try_install(version)
+            if not obstacle:
+                message = f"restoring with the verified release {version}, which wrote the backup"
+                await self._record_event("Normal", "RestoreReleaseSelected", message)
+                return replace(state, attempt=state.attempt + 1, message=message)
+            message = f"{message} {obstacle}"
+        return replace(_failed(state, message), stores=state.stores)
+
+    async def _provision(self, state: RestoreStatus) -> RestoreStatus:
         """Start Keycloak and wait until the current credentials are applied to all systems."""
         if state.keycloak_replicas:
             await self._keycloak.start(state.keycloak_replicas)
@@ -212,7 +271,7 @@ class Restorer:
             return replace(state, keycloak_replicas=0)
         if message := self._unready_system():
             return replace(state, message=message)
-        if not request.spec.recover_only:
+        if not state.recover_only:
             # Messages from an earlier attempt or drill refer to data that no longer exists.
             try:
                 await asyncio.wait_for(self._installation.broker.purge(), PURGE_SECONDS)
@@ -223,9 +282,7 @@ class Restorer:
     async def _recover(
         self, state: RestoreStatus, settings: Restore, request: Request[RestoreRequest]
     ) -> RestoreStatus:
-        job = backup_manifests.recover_job(
-            self._resource, settings, request, state.orphaned_payments
-        )
+        job = backup_manifests.recover_job(self._release.resource, settings, request, state)
         result = await run_job(self._kube, job)
         state = replace(state, message=result.message, report=result.report[:MAX_REPORT])
         if result.state == "Running":
@@ -272,13 +329,16 @@ class Restorer:
             await self._record_event(
                 "Warning" if state.phase == "Failed" else "Normal", reason, note
             )
-        if request and request.metadata.uid == state.uid and not request.is_finished:
+        if request is None or request.metadata.uid != state.uid:
+            return
+        if not request.is_finished or state.attempt > request.status.get("attempt", 1):
             progress = msgspec.convert(msgspec.to_builtins(state), RestoreProgress)
             await save_progress(self._kube, request, progress)
 
 
-def _started(previous: RestoreStatus, request: Request[RestoreRequest]) -> RestoreStatus:
-    recover_only = request.spec.recover_only
+def _started(
+    previous: RestoreStatus, request: Request[RestoreRequest], *, recover_only: bool
+) -> RestoreStatus:
     # The data of an earlier restore is abandoned, so that `recoverOnly` cannot open it later.
     is_abandoned = previous.stores == "Restored" and not recover_only
     return RestoreStatus(
@@ -287,6 +347,8 @@ def _started(previous: RestoreStatus, request: Request[RestoreRequest]) -> Resto
         uid=request.metadata.uid,
         phase="Provisioning" if recover_only else "Pending",
         start_time=timestamp(),
+        recover_only=recover_only,
+        locations_hash=previous.locations_hash,
         stores="Partial" if is_abandoned else previous.stores,
         # Refunds cannot be undone, so a retry that omits the field must not change List to Refund.
         orphaned_payments=request.spec.orphaned_payments or previous.orphaned_payments,

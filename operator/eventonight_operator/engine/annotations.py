@@ -6,6 +6,6 @@ ROTATE = "eventonight.io/rotate"
 # deleted, separated by commas. Their databases, realms and vhosts can then be taken over.
 OWNER_GONE = "eventonight.io/owner-gone"
 UPDATE = "eventonight.io/update"
-UPDATE_REQUESTS = ("check", "now", "retry", "revert")
+UPDATE_REQUESTS = ("check", "now", "retry", "revert", "resume")
 # Written by the operator: a copy of the running version, which is read if the status is lost.
 RUNNING_RELEASE = "eventonight.io/running-release"

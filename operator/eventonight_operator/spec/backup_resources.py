@@ -86,6 +86,9 @@ class RestoreProgress(Struct, frozen=True, kw_only=True, rename="camel"):
     duration_seconds: Annotated[int, Meta(description="Time from start to completion.")] | None = (
         None
     )
+    attempt: Annotated[
+        int, Meta(description="Counts the attempts, which follow a change of the inputs.")
+    ] = 1
     restored_to: Annotated[Text, Meta(description="Point in time of the restored data.")] = ""
     warning: Annotated[
         Message, Meta(description="Stores whose archiving failed or lagged at the restored time.")
@@ -112,6 +115,15 @@ class RestoreStatus(RestoreProgress, frozen=True, kw_only=True, rename="camel"):
         OrphanedPayments,
         Meta(description="How the latest restore handles payments whose orders are gone."),
     ] = "Refund"
+    inputs_hash: Annotated[
+        Text, Meta(description="Hash of the spec and the Secrets that the latest attempt used.")
+    ] = ""
+    locations_hash: Annotated[
+        Text, Meta(description="Hash of the repository's and the stores' locations.")
+    ] = ""
+    recover_only: Annotated[
+        bool, Meta(description="Whether the latest attempt repeats only the recovery.")
+    ] = False
     keycloak_replicas: Annotated[
         int, Meta(description="Number of Keycloak pods that the operator must start again.")
     ] = 0

@@ -55,9 +55,16 @@ ReconcileConditionType = Literal[
     "DeletionBlocked",
 ]
 # The update conditions exist only if the resource has a version, and VolumesReady only if it
-# declares volumes. Fenced exists only until a restore has opened the installation.
+# declares volumes. Fenced exists only until a restore has opened the installation, and
+# UpdatesPaused only while it is true.
 ConditionType = Literal[
-    ReconcileConditionType, "VolumesReady", "UpdateAvailable", "Updating", "UpdateFailed", "Fenced"
+    ReconcileConditionType,
+    "VolumesReady",
+    "UpdateAvailable",
+    "Updating",
+    "UpdateFailed",
+    "UpdatesPaused",
+    "Fenced",
 ]
 ConditionStatus = Literal["True", "False", "Unknown"]
 REASONS: tuple[str, ...] = get_args(Reason)
@@ -140,7 +147,7 @@ class Status(StatusStruct, frozen=True, kw_only=True, rename="camel"):
     replicas: Annotated[Count, Meta(description="Total number of service pods.")] = 0
     selector: Annotated[Label, Meta(description="Label selector of the service pods.")] = ""
     conditions: Annotated[
-        list[Condition], Meta(max_length=16, description="Standard Kubernetes status conditions.")
+        list[Condition], Meta(max_length=32, description="Standard Kubernetes status conditions.")
     ] = field(default_factory=list)
     summary: Annotated[Summary, Meta(description="Values for the columns of kubectl get.")] = (
         Summary()

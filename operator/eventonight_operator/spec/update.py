@@ -29,6 +29,7 @@ UpdateReason = Literal[
     "UpdateInconclusive",
     "UpdateCancelled",
     "RolledBack",
+    "PausedAfterRestore",
 ]
 TimeOfDay = Annotated[str, Meta(pattern=r"^([01][0-9]|2[0-3]):[0-5][0-9]$", max_length=5)]
 Message = Annotated[str, Meta(max_length=MAX_MESSAGE)]
@@ -164,6 +165,19 @@ class PreviousRelease(Struct, frozen=True, kw_only=True, rename="camel"):
     image: Annotated[Text, Meta(description="Image that ran with that spec.")] = ""
 
 
+class UpdateRecord(Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
+    """What a backup records about automatic updates. A restore does not trust it with an image.
+
+    Args:
+        version: The last release that passed its checks. Empty if the chart's image is running.
+    """
+
+    version: Text = ""
+    failed_version: Text = ""
+    failure: Message = ""
+    skipped_versions: Annotated[tuple[Text, ...], Meta(max_length=MAX_SKIPPED)] = ()
+
+
 class UpdateStatus(Struct, frozen=True, kw_only=True, rename="camel"):
     """The running version and the state of automatic updates."""
 
@@ -199,6 +213,9 @@ class UpdateStatus(Struct, frozen=True, kw_only=True, rename="camel"):
         int, Meta(description="Attempts of inconclusiveVersion that received user requests.")
     ] = 0
     forced: Annotated[bool, Meta(description="Whether an immediate update was requested.")] = False
+    paused: Annotated[
+        bool, Meta(description="Whether a restore has paused updates until they are resumed.")
+    ] = False
     settings_hash: Annotated[Text, Meta(description="Hash of the policy, registry and key.")] = ""
     last_check_time: (
         Annotated[Timestamp, Meta(description="Time of the last registry check.")] | None

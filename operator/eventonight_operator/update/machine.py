@@ -22,6 +22,7 @@ from eventonight_operator.spec.update import (
     PreviousRelease,
     Update,
     UpdateReason,
+    UpdateRecord,
     UpdateStatus,
 )
 from eventonight_operator.update import analysis, window
@@ -36,7 +37,8 @@ TESTING_SECONDS = 10
 RECHECK_SECONDS = 300
 RETRY_DELAY = timedelta(hours=1)
 MAX_INCONCLUSIVE_ATTEMPTS = 3
-BACKUP_FIELDS = ("version", "image", "specVersion", "specImage", "skippedVersions")
+BACKUP_FIELDS = ("version", "image", "specVersion", "specImage", "skippedVersions", "paused")
+PAUSE_MESSAGE = "updates are paused after a restore: run `kubectl etn update resume`"
 
 
 def desired_image(state: UpdateStatus) -> str:
@@ -44,12 +46,45 @@ def desired_image(state: UpdateStatus) -> str:
     return state.available_image if state.phase == "RollingOut" else state.image
 
 
+def image_of(settings: Update, result: CheckResult) -> str:
+    """Return the image of a verified release, or an empty string."""
+    return result.digest and f"{settings.registry}/eventonight@{result.digest}"
+
+
 def backup(state: UpdateStatus) -> str | None:
     """Return the annotation that restores a lost status, or ``None`` if the spec is sufficient."""
-    if state.image == state.spec_image and not state.skipped_versions:
+    if state.image == state.spec_image and not state.skipped_versions and not state.paused:
         return None
     fields = msgspec.to_builtins(state)
     return msgspec.json.encode({name: fields[name] for name in BACKUP_FIELDS}).decode()
+
+
+def record(state: UpdateStatus) -> UpdateRecord:
+    """Return what the backup agent stores with the data."""
+    # During a rollout, the agent already runs a release that may still fail.
+    runs_chart_image = state.image == state.spec_image and state.phase != "RollingOut"
+    return UpdateRecord(
+        version="" if runs_chart_image else state.version,
+        failed_version=state.failed_version,
+        failure=state.failure,
+        skipped_versions=tuple(state.skipped_versions),
+    )
+
+
+def restored(state: UpdateStatus, backed_up: UpdateRecord) -> UpdateStatus:
+    """Take over the failures that a backup records, and pause updates.
+
+    The pause covers a failure that was too recent to be backed up, and a release that caused the
+    damage without failing its checks.
+    """
+    state = replace(
+        _without_release(state),
+        paused=True,
+        failed_version=backed_up.failed_version,
+        failure=backed_up.failure,
+        skipped_versions=list(backed_up.skipped_versions),
+    )
+    return running(state, state.version, state.image)
 
 
 def current(resource: EvenToNight, stored: UpdateStatus | None) -> UpdateStatus:
@@ -89,8 +124,8 @@ def _follow_version(state: UpdateStatus, spec: Spec) -> UpdateStatus:
         state = _skip(state, state.version)
     is_rollback = after < before and image == previous.spec_image
     if is_rollback and after < precedence(previous.version) <= precedence(state.version):
-        return _running(state, previous.version, previous.image)
-    return _running(state, version, image)
+        return running(state, previous.version, previous.image)
+    return running(state, version, image)
 
 
 def _as_previous(state: UpdateStatus) -> PreviousRelease:
@@ -100,7 +135,7 @@ def _as_previous(state: UpdateStatus) -> PreviousRelease:
 
 
 def requested(state: UpdateStatus, request: str) -> UpdateStatus:
-    """Apply an administrator's request: check, now, retry or revert."""
+    """Apply an administrator's request: check, now, retry, revert or resume."""
     if request == "revert":
         if state.phase in ANALYSIS_PHASES or state.phase == "Waiting":
             return cancel(_skip(state, state.available_version), "reverted by an administrator")
@@ -108,13 +143,15 @@ def requested(state: UpdateStatus, request: str) -> UpdateStatus:
             is_inconclusive = state.reason == "UpdateInconclusive"
             return _skip(state, state.inconclusive_version) if is_inconclusive else state
         state = _without_release(_skip(state, state.version))
-        return _running(state, state.spec_version, state.spec_image)
+        return running(state, state.spec_version, state.spec_image)
     if state.phase in ANALYSIS_PHASES:
         return state
     if request == "retry":
         state = replace(
             state, failed_version="", failure="", skipped_versions=[], inconclusive_attempts=0
         )
+    if request == "resume":
+        state = replace(state, paused=False)
     forced = state.forced or request == "now"
     return replace(state, forced=forced, last_check_time=None, retry_time=None)
 
@@ -146,8 +183,11 @@ def checked(
         last_check_time=_timestamp(now),
         retry_time=None,
         available_version=result.version,
-        available_image=result.digest and f"{settings.registry}/eventonight@{result.digest}",
+        available_image=image_of(settings, result),
     )
+    if state.paused:
+        state = replace(state, forced=False, waiting_since=None)
+        return _enter(state, "Idle", "PausedAfterRestore", f"{PAUSE_MESSAGE} ({result.message})")
     if result.digest and (state.forced or settings.policy != "notify"):
         state = replace(state, waiting_since=state.waiting_since or _timestamp(now))
         return _enter(state, "Waiting", result.reason, result.message)
@@ -210,7 +250,7 @@ def observed(
         return _enter(state, state.phase, "UpdateInProgress", f"updating to {version}: {progress}")
     if state.phase in CANARY_PHASES:
         return _advance(state, "Canary" if state.phase == "Testing" else "RollingOut")
-    state = _running(replace(state, failed_version="", failure=""), version, state.available_image)
+    state = running(replace(state, failed_version="", failure=""), version, state.available_image)
     return _enter(_without_release(state), "Idle", "UpToDate", f"updated to {version}")
 
 
@@ -270,15 +310,16 @@ def _without_release(state: UpdateStatus) -> UpdateStatus:
     )
 
 
-def _running(state: UpdateStatus, version: str, image: str) -> UpdateStatus:
-    running = precedence(version)
-    if precedence(state.failed_version) <= running:
+def running(state: UpdateStatus, version: str, image: str) -> UpdateStatus:
+    """Set the running release, and forget the failures of the versions that it supersedes."""
+    floor = precedence(version)
+    if precedence(state.failed_version) <= floor:
         state = replace(state, failed_version="", failure="")
     return replace(
         state,
         version=version,
         image=image,
-        skipped_versions=[other for other in state.skipped_versions if precedence(other) > running],
+        skipped_versions=[other for other in state.skipped_versions if precedence(other) > floor],
         waiting_since=None,
         retry_time=None,
     )

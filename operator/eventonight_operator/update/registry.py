@@ -219,9 +219,9 @@ async def read_login(spec: Spec, secrets: SecretStore) -> str:
 
 
 async def check(
-    spec: Spec, state: UpdateStatus, secrets: SecretStore, operator_version: str
+    spec: Spec, state: UpdateStatus, secrets: SecretStore, operator_version: str, version: str = ""
 ) -> CheckResult:
-    """Search the configured registry for a newer release. Failures are returned as results."""
+    """Search the registry for a newer release, or for `version`. Failures become results."""
     settings = spec.update
     prefix = settings.registry or ""
     try:
@@ -233,6 +233,8 @@ async def check(
         client = httpx.AsyncClient(timeout=REQUEST_SECONDS, verify=context)
         async with client, asyncio.timeout(CHECK_SECONDS):
             registry = Registry(client, prefix, login, insecure=settings.insecure)
+            if version:
+                return await releases.find_exact(registry, version, state, keys, operator_version)
             return await releases.find(registry, state, settings.policy, keys, operator_version)
     except (SettingsError, SystemFaultError) as error:
         return CheckResult("UpdateMisconfigured", str(error))

@@ -74,6 +74,7 @@ class CheckResult(NamedTuple):
     message: str
     version: str = ""
     digest: str = ""
+    upgrades_from: str = ""
 
 
 def precedence(version: str) -> tuple[int, ...]:
@@ -139,6 +140,26 @@ def candidates(tags: Iterable[str], state: UpdateStatus, policy: Policy) -> list
     return list(dict.fromkeys([*ordered[:MAX_CANDIDATES], *ordered[-MAX_CANDIDATES:]]))
 
 
+async def find_exact(
+    source: Source,
+    version: str,
+    state: UpdateStatus,
+    keys: Sequence[ec.EllipticCurvePublicKey],
+    operator_version: str,
+) -> CheckResult:
+    """Return the release of one version if it is signed and works with the installed charts."""
+    try:
+        release = verify(await source.download(version), version, keys)
+    except RejectedError as error:
+        return CheckResult("ReleaseRejected", f"{version} was rejected: {error}")
+    charts = min(precedence(state.spec_version), precedence(operator_version))
+    if charts < precedence(release.minimum_chart_version):
+        message = f"{version} needs both charts at {release.minimum_chart_version} or newer"
+        return CheckResult("ChartUpgradeRequired", message, version)
+    message = f"{version} is available"
+    return CheckResult("UpdateAvailable", message, version, release.image, release.upgrades_from)
+
+
 async def find(
     source: Source,
     state: UpdateStatus,
@@ -147,22 +168,16 @@ async def find(
     operator_version: str,
 ) -> CheckResult:
     """Return the newest installable release, or else why the newest one cannot be installed."""
-    charts = min(precedence(state.spec_version), precedence(operator_version))
     obstacles = []
     for tag in candidates(await source.tags(), state, policy):
-        try:
-            release = verify(await source.download(tag), tag, keys)
-        except RejectedError as error:
-            obstacles.append(CheckResult("ReleaseRejected", f"{tag} was rejected: {error}"))
-            continue
-        if charts < precedence(release.minimum_chart_version):
-            message = f"{tag} needs both charts at {release.minimum_chart_version} or newer"
-            obstacles.append(CheckResult("ChartUpgradeRequired", message, tag))
-        elif precedence(state.version) < precedence(release.upgrades_from):
-            message = f"{tag} can replace only {release.upgrades_from} or newer"
+        result = await find_exact(source, tag, state, keys, operator_version)
+        if not result.digest:
+            obstacles.append(result)
+        elif precedence(state.version) < precedence(result.upgrades_from):
+            message = f"{tag} can replace only {result.upgrades_from} or newer"
             obstacles.append(CheckResult("NoUpgradePath", message, tag))
         else:
-            return CheckResult("UpdateAvailable", f"{tag} is available", tag, release.image)
+            return result
     if obstacles:
         return obstacles[0]
     skipped = f"; skipped: {', '.join(state.skipped_versions)}" if state.skipped_versions else ""

@@ -14,6 +14,7 @@ BLOCKED = CHECK_ERRORS | {
     "ChartUpgradeRequired",
     "NoUpgradePath",
     "UpdateInconclusive",
+    "PausedAfterRestore",
 }
 PHASE_EVENTS = {"Testing": "UpdateStarted", "RollingOut": "UpdatePromoted"}
 
@@ -24,7 +25,7 @@ def conditions(state: UpdateStatus | None, generation: int) -> list[ConditionDra
         return []
     is_active = state.phase in ACTIVE_PHASES
     has_failed = bool(state.failed_version) and state.reason != "UpdatesDisabled"
-    return [
+    drafts = [
         ConditionDraft(
             "UpdateAvailable",
             "True" if state.available_version else "False",
@@ -39,10 +40,16 @@ def conditions(state: UpdateStatus | None, generation: int) -> list[ConditionDra
         if has_failed
         else ConditionDraft("UpdateFailed", "False", generation=generation),
     ]
+    if state.reason == "PausedAfterRestore":
+        paused = ConditionDraft("UpdatesPaused", "True", state.reason, state.message, generation)
+        drafts.append(paused)
+    return drafts
 
 
 def events(old: UpdateStatus, new: UpdateStatus) -> Iterator[tuple[Kind, str, str]]:
     """Yield the type, reason and message of each Kubernetes event for a state change."""
+    if old.paused and not new.paused:
+        yield "Normal", "UpdatesResumed", "an administrator resumed automatic updates"
     if new.available_image and new.available_image != old.available_image:
         yield "Normal", "UpdateAvailable", f"{new.available_version} is available"
     if new.reason in BLOCKED and (new.reason, new.message) != (old.reason, old.message):
@@ -64,3 +71,5 @@ def record_metrics(name: str, state: UpdateStatus) -> None:
     metrics.UPDATE_INFO.remove_by_labels({"name": name})
     metrics.UPDATE_INFO.labels(name, state.version, state.phase).set(1)
     metrics.UPDATE_BLOCKED.labels(name).set(state.reason in BLOCKED)
+    if state.reason != "PausedAfterRestore":
+        metrics.CONDITION.remove_by_labels({"name": name, "type": "UpdatesPaused"})

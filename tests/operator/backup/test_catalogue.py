@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from eventonight_operator.backup.catalogue import DAY, HOUR, Catalogue, Kind, Snapshot
 from eventonight_operator.backup.errors import RejectedError
+from eventonight_operator.spec.update import UpdateRecord
 
 
 def snapshot(kind: Kind, start: int, end: int, **fields: Any) -> Snapshot:
@@ -143,3 +144,41 @@ def test_retention_retains_last_backup_with_all_stores() -> None:
     partial = snapshot("base", 2 * DAY, 2 * DAY + HOUR, failing_stores=("images",))
     catalogue = after_retention(Catalogue([*daily_history(18, {0, 1}), partial]), 18 * DAY)
     assert [base.start // DAY for base in catalogue.select("base")] == [1, 2]
+
+
+def failed(version: str, running: str = "") -> UpdateRecord:
+    return UpdateRecord(
+        version=running, failed_version=version, failure="crashed", skipped_versions=(version,)
+    )
+
+
+UPDATES = [
+    snapshot("base", 0, 10),
+    snapshot("oplog", 0, 100, version="1.0.0"),
+    snapshot("oplog", 100, 200, version="1.0.1", updates=UpdateRecord(version="1.0.0")),
+    snapshot("oplog", 200, 300, version="1.0.0", updates=failed("1.0.1")),
+    snapshot("oplog", 300, 400, version="1.0.2", updates=UpdateRecord(version="1.0.2")),
+]
+
+
+@pytest.mark.parametrize(
+    ("target", "release"), [(50, (1, 0, 0)), (150, (1, 0, 0)), (None, (1, 0, 2))]
+)
+def test_plan_has_promoted_release_of_target_and_failures_of_whole_archive(
+    target: int | None, release: tuple[int, ...]
+) -> None:
+    plan = Catalogue(UPDATES).plan(target)
+    assert (plan.release, plan.updates) == (release, failed("1.0.1"))
+
+
+@pytest.mark.parametrize(("timeline", "release"), [("1", (1, 0, 0)), ("2", (1, 0, 2))])
+def test_plan_uses_later_older_release_only_if_it_ran_on_the_same_data(
+    timeline: str, release: tuple[int, ...]
+) -> None:
+    older = snapshot("oplog", 400, 500, version="1.0.0", timeline=timeline, chain=timeline)
+    assert Catalogue([*UPDATES, older]).plan(350).release == release
+
+
+def test_plan_forgets_failure_of_release_that_passed_a_retry() -> None:
+    retried = snapshot("oplog", 300, 400, version="1.0.1")
+    assert Catalogue([*UPDATES[:-1], retried]).plan(50).updates == UpdateRecord()

@@ -56,7 +56,8 @@ class Site:
         return self.stores.databases[SALES]
 
     def writer(self) -> Writer:
-        return Writer(self.repository, self.stores, AgentSettings(), self.scratch)
+        settings = AgentSettings(update_record='{"skippedVersions": ["9.9.9"]}')
+        return Writer(self.repository, self.stores, settings, self.scratch)
 
     async def contents(self) -> Contents:
         names = set(await self.sales.list_collection_names()) - set(oplog.EXCLUDED_COLLECTIONS)
@@ -310,6 +311,11 @@ async def test_restore_with_older_release_is_rejected(destination: Site) -> None
         pytest.raises(RejectedError, match=r"^version: "),
     ):
         await destination.restore()
+
+
+async def test_plan_has_update_state_of_the_agent(destination: Site) -> None:
+    plan = await plan_restore(destination.repository, None)
+    assert plan.updates.skipped_versions == ("9.9.9",)
 
 
 async def test_archive_by_another_installation_is_rejected(destination: Site) -> None:

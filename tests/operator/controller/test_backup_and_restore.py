@@ -16,10 +16,12 @@ import pytest
 import yaml
 from aiohttp import web
 from aiohttp.test_utils import RawTestServer
+from cryptography.hazmat.primitives.asymmetric import ec
 from prometheus_client import REGISTRY
 
 from client import eventually
 from cluster.apiserver import TOKEN, ApiServer
+from cluster.fake_registry import FakeRegistry, digest, signed
 from cluster.installation import NAME, Installation
 from cluster.reconciling import attempt_in_cluster, create_namespace, create_provided_secrets
 from cluster.resource_samples import DOCUMENT, REPOSITORY, ROOT
@@ -109,7 +111,8 @@ class Site:
     async def job(self, component: str) -> Document:
         for _ in range(8):
             state = await self.step()
-            job = await self.admin.get("Job", f"{component}-{state['uid'][:8]}")
+            suffix = f"-{state['attempt']}" if state["attempt"] > 1 else ""
+            job = await self.admin.get("Job", f"{component}-{state['uid'][:8]}{suffix}")
             if job and not job["status"]:
                 return job
         raise AssertionError(state)
@@ -122,7 +125,7 @@ class Site:
         await self.admin.create(pod)
         await self.admin.merge("Pod", name, {"status": status}, "status")
 
-    async def finish(self, component: str, exit_code: int = 0, **output: str) -> Document:
+    async def finish(self, component: str, exit_code: int = 0, **output: object) -> Document:
         job = await self.job(component)
         terminated = {"exitCode": exit_code, "message": json.dumps(output)}
         container = {"name": component, "state": {"terminated": terminated}}
@@ -204,6 +207,97 @@ async def test_retry_inherits_orphaned_payments_unless_it_sets_them(
     await site.finish("restore")
     (container,) = (await site.job("recover"))["spec"]["template"]["spec"]["containers"]
     assert {"name": "RECOVERY_ORPHANED_PAYMENTS", "value": expected} in container["env"]
+
+
+def image_of(workload: Document) -> str:
+    return str(workload["spec"]["template"]["spec"]["containers"][0]["image"])
+
+
+def variable(workload: Document, name: str) -> str:
+    (container,) = workload["spec"]["template"]["spec"]["containers"]
+    return str(next(item["value"] for item in container["env"] if item["name"] == name))
+
+
+async def test_restore_with_older_charts_runs_verified_release_and_pauses_updates(
+    site: Site,
+) -> None:
+    failures = {"failedVersion": "0.1.3", "failure": "crashed", "skippedVersions": ["0.1.3"]}
+    async with FakeRegistry() as registry:
+        for version in ("0.1.1", "0.1.2", "0.1.3"):
+            registry.publish(version)
+        image = f"{registry.settings['registry']}/eventonight@{digest('0.1.1')}"
+        await site.install(version="0.1.0", update=registry.settings, restore=SOURCE, backup=SOURCE)
+        await site.request("latest")
+        await site.finish("restore", 2, requiredVersion="0.1.1")
+        job = await site.job("restore")
+        assert (image_of(job), variable(job, "RESTORE_VERSION")) == (image, "0.1.1")
+        await site.finish("restore", updates=failures)
+        assert image_of(await site.job("recover")) == image
+        await site.finish("recover")
+        await site.step()
+
+        assert image_of(await site.get("Deployment", "ticketing")) == image
+        record = variable(await site.get("Deployment", "backup"), "UPDATE_RECORD")
+        assert json.loads(record) == {"version": "0.1.1", **failures}
+        assert gauge("condition", type="UpdatesPaused", status="True") == 1
+        assert gauge("update_blocked") == 1
+        assert await site.plugin("update", "now") == 2
+
+        annotations = {"eventonight.io/update": "resume"}
+        await site.admin.merge(KIND, NAME, {"metadata": {"annotations": annotations}})
+        await site.step()
+    state = (await site.get())["status"]["update"]
+    assert (state["paused"], state["reason"], state["availableVersion"]) == (
+        False,
+        "RolledBack",
+        "",
+    )
+    assert gauge("condition", type="UpdatesPaused", status="True") is None
+
+
+async def test_release_with_wrong_signature_is_named_and_chart_upgrade_retries(site: Site) -> None:
+    async with FakeRegistry() as registry:
+        registry.publish("0.1.1", signed("0.1.1", ec.generate_private_key(ec.SECP256R1())))
+        await site.install(version="0.1.0", update=registry.settings, restore=SOURCE)
+        await site.request("latest")
+        state = await site.finish("restore", 2, requiredVersion="0.1.1")
+    assert (state["phase"], state["stores"]) == ("Failed", "Unchanged")
+    for text in ("signature does not match", "VERSION=0.1.1", f"helm upgrade {NAME} $SITE_CHART"):
+        assert text in state["message"]
+
+    upgraded = {"version": "0.1.1", "defaults": {"image": "chart:0.1.1"}}
+    await site.admin.merge(KIND, NAME, {"spec": upgraded})
+    assert image_of(await site.job("restore")) == "chart:0.1.1"
+    progress = (await site.get(RESTORE_KIND, "latest"))["status"]
+    assert (progress["phase"], progress["attempt"]) == ("RestoringStores", 2)
+
+
+async def test_corrected_secret_retries_restore_and_keeps_restored_stores(site: Site) -> None:
+    password = REPOSITORY["passwordSecretRef"]["name"]
+    await site.install(restore=SOURCE)
+    await site.request("latest")
+    await site.finish("restore", 2, error="repository: the password is wrong")
+    await site.step()
+    assert (await site.step())["phase"] == "Failed"
+
+    await site.admin.merge("Secret", password, {"stringData": {"password": "y" * 32}})
+    await site.finish("restore")
+    await site.finish("recover", 1, error="the API key is invalid")
+    await site.admin.merge("Secret", "postgres", {"stringData": {"password": "corrected"}})
+    assert (await site.finish("recover"))["phase"] == "Completed"
+    assert sum(name.startswith("restore") for name in await site.names("Job")) == 2
+
+
+async def test_newer_request_cancels_automatic_retry_and_returns_to_chart_image(site: Site) -> None:
+    async with FakeRegistry() as registry:
+        registry.publish("0.1.1")
+        await site.install(version="0.1.0", update=registry.settings, restore=SOURCE)
+        await site.request("latest")
+        assert (await site.finish("restore", 2, requiredVersion="0.1.1"))["attempt"] == 2
+    await site.request("earlier", targetTime=PAST)
+    await site.step()
+    job = await site.job("restore")
+    assert (variable(job, "RESTORE_TARGET"), image_of(job)) == (PAST, "eventonight:test")
 
 
 async def test_restore_of_running_installation_is_rejected_even_without_status(site: Site) -> None:

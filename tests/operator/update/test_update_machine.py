@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from cluster.resource_samples import DOCUMENT
 from eventonight_operator import spec
 from eventonight_operator.spec.services import Defaults
-from eventonight_operator.spec.update import Phase, Update, UpdateStatus, Window
+from eventonight_operator.spec.update import Phase, Update, UpdateRecord, UpdateStatus, Window
 from eventonight_operator.update import machine, window
 from eventonight_operator.update.analysis import Observation, Traffic
 from eventonight_operator.update.releases import CheckResult
@@ -213,3 +213,21 @@ def test_helm_rollback_restores_automatic_update() -> None:
 def test_helm_rollback_does_not_restore_reverted_update() -> None:
     state = with_spec(finish(in_phase("RollingOut")), "0.1.2", "other")
     assert with_spec(machine.requested(state, "revert")).image == "chart"
+
+
+@pytest.mark.parametrize(("phase", "version"), [("Canary", ""), ("RollingOut", "0.1.1")])
+def test_record_never_names_release_that_has_not_passed(phase: Phase, version: str) -> None:
+    assert machine.record(in_phase(phase)).version == version
+
+
+def test_pause_after_restore_lasts_until_resume() -> None:
+    state = machine.restored(with_spec(None), UpdateRecord(skipped_versions=("0.1.0", "0.1.2")))
+    assert state.skipped_versions == ["0.1.2"]
+    for request in ("check", "retry", "now"):
+        state = machine.checked(machine.requested(state, request), SETTINGS, RELEASE, NOW)
+        assert (state.phase, state.reason) == ("Idle", "PausedAfterRestore")
+    state = with_spec(with_spec(state, policy="off"), version="0.1.2", image="newer chart")
+    assert state.paused
+    assert '"paused":true' in str(machine.backup(state))
+    state = machine.checked(machine.requested(state, "resume"), SETTINGS, RELEASE, NOW)
+    assert (state.phase, state.forced) == ("Waiting", False)

@@ -24,6 +24,7 @@ from eventonight_operator.kube.client import (
     KubeError,
 )
 from eventonight_operator.spec import KIND, EvenToNight
+from eventonight_operator.spec.update import UpdateRecord
 from eventonight_operator.systems.workloads import (
     backup_manifests,
     dns_check,
@@ -62,6 +63,7 @@ class Workloads:
         self, resource: EvenToNight, kube: Kube, secrets: SecretStore, *, fenced: bool = False
     ) -> None:
         self._fenced = fenced
+        self._update_record = UpdateRecord()
         self._resource = resource
         self._name = f"{resource.metadata.namespace}/{resource.metadata.name}"
         self._kube = kube
@@ -82,12 +84,14 @@ class Workloads:
         """The resource, with the running image as ``defaults.image``."""
         return self._resource
 
-    def use_image(self, image: str) -> bool:
-        """Override ``defaults.image`` with the image of an update. Return whether it changed."""
+    def use_release(self, image: str, record: UpdateRecord) -> bool:
+        """Set the running image and the update state to back up. Return whether either changed."""
         spec = self._resource.spec
         defaults = replace(spec.defaults, image=image or None)
         self._resource = replace(self._resource, spec=replace(spec, defaults=defaults))
-        return defaults != spec.defaults
+        is_changed = defaults != spec.defaults or record != self._update_record
+        self._update_record = record
+        return is_changed
 
     async def desired(self) -> Objects:
         """Return the desired objects, omitting Deployments that lack an image or valid Secrets.
@@ -124,7 +128,9 @@ class Workloads:
         if backup is None:
             return []
         try:
-            return await backup_manifests.agent(self._resource, backup, self._secrets)
+            return await backup_manifests.agent(
+                self._resource, backup, self._secrets, self._update_record
+            )
         except KubeError:
             raise
         except SystemFaultError as error:

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+import msgspec
 from msgspec.structs import replace
 
 from eventonight_operator.engine.backup_environment import (
@@ -17,10 +18,11 @@ from eventonight_operator.spec import EvenToNight, ServiceSpec, Spec
 from eventonight_operator.spec.backup import Backup, RepositoryClient, Restore
 from eventonight_operator.spec.backup_resources import (
     RESTORE_KIND,
-    OrphanedPayments,
     RestoreRequest,
+    RestoreStatus,
 )
 from eventonight_operator.spec.quantities import amount
+from eventonight_operator.spec.update import UpdateRecord
 from eventonight_operator.systems.workloads import manifests, pod_credentials, pod_settings
 
 Document = dict[str, Any]
@@ -55,13 +57,18 @@ def label_selector(installation: str, *components: str) -> str:
     return ",".join([*labels, f"app.kubernetes.io/name in ({','.join(components)})"])
 
 
-async def agent(resource: EvenToNight, backup: Backup, secrets: SecretStore) -> list[Document]:
+async def agent(
+    resource: EvenToNight, backup: Backup, secrets: SecretStore, updates: UpdateRecord
+) -> list[Document]:
     """Return the Service and the Deployment of the backup agent.
 
     Raises:
         SystemFaultError: The resource has no default image, or a Secret is missing or invalid.
     """
     variables = [
+        # A change restarts the agent, which archives it immediately. The record precedes all
+        # credentials, so that the text of a failure cannot refer to one as $(NAME).
+        Variable("UPDATE_RECORD", msgspec.json.encode(updates).decode()),
         *agent_variables(resource.spec, namespace=resource.metadata.namespace, paths=PATHS),
         Variable("BIND", "0.0.0.0"),  # noqa: S104 - Listens inside the pod's network namespace.
         Variable("PORT", str(AGENT_PORT)),
@@ -109,39 +116,40 @@ def restore_job(
     resource: EvenToNight,
     restore: Restore,
     request: Request[RestoreRequest],
-    orphaned_payments: OrphanedPayments,
+    state: RestoreStatus,
+    version: str,
 ) -> Document:
-    """Return the Job that restores MongoDB, PostgreSQL and the images."""
+    """Return the Job that restores MongoDB, PostgreSQL and the images for a running `version`."""
     variables = restore_variables(
         resource.spec,
         namespace=resource.metadata.namespace,
         paths=PATHS,
         restore_id=request.metadata.uid,
         target=request.spec.target_time,
-        orphaned_payments=orphaned_payments,
+        orphaned_payments=state.orphaned_payments,
     )
-    command = [*BACKUP_COMMAND, "restore"]
-    template = _template(resource, RESTORE, restore, command, [*variables, RESULT_FILE])
+    variables += [RESULT_FILE, Variable("RESTORE_VERSION", version)]
+    template = _template(resource, RESTORE, restore, [*BACKUP_COMMAND, "restore"], variables)
     _mount_storage(template["spec"], restore, read_only=True)
-    return _job(resource, RESTORE, restore, request, template)
+    return _job(resource, RESTORE, restore, request, template, state.attempt)
 
 
 def recover_job(
     resource: EvenToNight,
     restore: Restore,
     request: Request[RestoreRequest],
-    orphaned_payments: OrphanedPayments,
+    state: RestoreStatus,
 ) -> Document:
     """Return the Job that makes the restored stores consistent and checks the invariants."""
     variables = recover_variables(
         resource.spec,
         namespace=resource.metadata.namespace,
-        orphaned_payments=orphaned_payments,
+        orphaned_payments=state.orphaned_payments,
     )
     variables += [RESULT_FILE, Variable("RECOVERY_TIMEOUT_SECONDS", str(restore.timeout_seconds))]
     command = ["python", "-m", "services", "recover"]
     template = _template(resource, RECOVER, restore, command, variables)
-    return _job(resource, RECOVER, restore, request, template)
+    return _job(resource, RECOVER, restore, request, template, state.attempt)
 
 
 def _job(
@@ -150,6 +158,7 @@ def _job(
     restore: Restore,
     request: Request[RestoreRequest],
     template: Document,
+    attempt: int,
 ) -> Document:
     template["spec"]["restartPolicy"] = "Never"
     rejection = {"containerName": name, "operator": "In", "values": [REJECTED_EXIT_CODE]}
@@ -166,7 +175,8 @@ def _job(
         "uid": request.metadata.uid,
     }
     job = manifests.owned_object("Job", resource, name, spec)
-    job["metadata"] |= {"name": f"{name}-{request.metadata.uid[:8]}", "ownerReferences": [owner]}
+    suffix = request.metadata.uid[:8] + (f"-{attempt}" if attempt > 1 else "")
+    job["metadata"] |= {"name": f"{name}-{suffix}", "ownerReferences": [owner]}
     return job
 
 
