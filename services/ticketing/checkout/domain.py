@@ -198,6 +198,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             created_at=now,
             held_until=now + (CART_DURATION if self.is_cart else HOLD_DURATION),
             is_cart=self.is_cart,
+            cart_code=self.code if self.is_cart else None,
             checkout=self._checkout(order_id, event, language, now),
             purchase_digest=self.digest,
             guest_buyer=self.guest_buyer,
@@ -216,7 +217,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         """
         if [item.type_id for item in self.items] != [item.type_id for item in cart.tickets]:
             raise InvalidError("items: expected the cart's tickets, in order", field="items")
-        if cart.code is not None and cart.code.text != self.code:
+        if cart.cart_code != self.code:
             raise InvalidError("code: expected the cart's promo code", field="code")
         tickets = tuple(
             replace(ticket, attendee_name=item.attendee_name)
@@ -229,6 +230,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         return replace(
             cart,
             is_cart=False,
+            cart_code=None,
             user_id=self.user_id,
             tickets=tickets,
             held_until=now + HOLD_DURATION,

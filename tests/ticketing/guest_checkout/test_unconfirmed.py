@@ -136,6 +136,17 @@ async def test_busy_network_and_scarce_tickets_fall_back_to_the_code(sale: Sale)
     await Buyer(backend, ip=wifi).buy(scarce_id, 3)
 
 
+async def test_promo_code_that_the_cart_lacks_is_rejected_instead_of_ignored(sale: Sale) -> None:
+    body = {"code": "LATE", "percentOff": 10}
+    await sale.as_club("POST", f"/events/{sale.event_id}/promo-codes", json=body)
+    buyer = Buyer(sale.backend)
+    response = await buyer.check_out(await buyer.cart(sale.type_id), sale.type_id, code="LATE")
+    assert response.status_code == 400
+    assert "promo code" in response.text
+    cart = await buyer.cart(sale.type_id, code="late")
+    assert (await buyer.check_out(cart, sale.type_id, code="LATE")).status_code == 201
+
+
 async def test_carts_cannot_take_a_whole_price_phase(sale: Sale) -> None:
     phases = [{"price": 5, "quantity": 10}]
     type_id = await sale.backend.sell(

@@ -491,6 +491,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         mailbox_id: the keyed hash of the buyer's confirmed address, which the limits count by.
             Without a confirmed address, it is the hash of the buyer's network.
         is_cart: whether the order only holds tickets until its buyer checks out (ADR 100).
+        cart_code: the promo code that a cart was priced with, even if it changed no price.
         ref: the `ref` of the link that the buyer followed. It may belong to no promoter.
         language: the language of the page on which the buyer ordered, if the client sent it. It
             takes precedence over the language of the buyer's profile.
@@ -528,6 +529,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     guest_buyer: GuestBuyer | None = None
     mailbox_id: str | None = None
     is_cart: bool = False
+    cart_code: str | None = None
     ref: str | None = None
     language: str | None = None
 
