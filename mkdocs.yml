@@ -154,6 +154,7 @@ nav:
           - browsers.md
           - ticket-codes.md
           - door-protocol.md
+          - synthetic-journey.md
           - glossary.md
       - Development:
           - code-conventions.md

@@ -35,6 +35,8 @@ spec:
     exchanges:
     - name: eventonight
       type: topic
+    - name: eventonight.journey
+      type: topic
     queues:
     - name: users_queue
       owner: users
@@ -100,6 +102,55 @@ spec:
         exchange: eventonight.dlx
         strategy: at-least-once
     - name: notifications_likes_queue
+      owner: notifications
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
+    - name: journey_users
+      owner: users
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
+    - name: journey_events
+      owner: events
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
+    - name: journey_media
+      owner: media
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
+    - name: journey_interactions
+      owner: interactions
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
+    - name: journey_chat
+      owner: chat
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
+    - name: journey_ticketing
+      owner: ticketing
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
+    - name: journey_notifications
       owner: notifications
       partitions: 1
       deliveryLimit: 10
@@ -506,54 +557,75 @@ spec:
     - exchange: eventonight
       queue: notifications_likes_queue
       routingKey: interactions.like.deleted
+    - exchange: eventonight.journey
+      queue: journey_users
+      routingKey: '#'
+    - exchange: eventonight.journey
+      queue: journey_events
+      routingKey: '#'
+    - exchange: eventonight.journey
+      queue: journey_media
+      routingKey: '#'
+    - exchange: eventonight.journey
+      queue: journey_interactions
+      routingKey: '#'
+    - exchange: eventonight.journey
+      queue: journey_chat
+      routingKey: '#'
+    - exchange: eventonight.journey
+      queue: journey_ticketing
+      routingKey: '#'
+    - exchange: eventonight.journey
+      queue: journey_notifications
+      routingKey: '#'
     users:
     - name: users
       permissions:
         configure: ^$
-        write: ^(eventonight|amq\.default|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?)$
-        read: ^((users_queue)(\.\d+)?|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$
+        write: ^(eventonight|amq\.default|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?)$|^eventonight\.journey$
+        read: ^((users_queue)(\.\d+)?|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$|^journey_users(\.dlq)?$
       secretRef:
         name: users-rabbitmq
     - name: events
       permissions:
         configure: ^$
-        write: ^(eventonight|(events\-service\-queue|events_popularity_queue)\.dlq)$
-        read: ^(events\-service\-queue|events_popularity_queue)(\.\d+)?$
+        write: ^(eventonight|(events\-service\-queue|events_popularity_queue)\.dlq)$|^eventonight\.journey$
+        read: ^(events\-service\-queue|events_popularity_queue)(\.\d+)?$|^journey_events(\.dlq)?$
       secretRef:
         name: events-rabbitmq
     - name: media
       permissions:
         configure: ^$
-        write: ^(eventonight|(media_queue)\.dlq)$
-        read: ^(media_queue)(\.\d+)?$
+        write: ^(eventonight|(media_queue)\.dlq)$|^eventonight\.journey$
+        read: ^(media_queue)(\.\d+)?$|^journey_media(\.dlq)?$
       secretRef:
         name: media-rabbitmq
     - name: interactions
       permissions:
         configure: ^$
-        write: ^(eventonight|(interactions_queue)\.dlq)$
-        read: ^(interactions_queue)(\.\d+)?$
+        write: ^(eventonight|(interactions_queue)\.dlq)$|^eventonight\.journey$
+        read: ^(interactions_queue)(\.\d+)?$|^journey_interactions(\.dlq)?$
       secretRef:
         name: interactions-rabbitmq
     - name: chat
       permissions:
         configure: ^$
-        write: ^(eventonight|(chat_queue)\.dlq)$
-        read: ^(chat_queue)(\.\d+)?$
+        write: ^(eventonight|(chat_queue)\.dlq)$|^eventonight\.journey$
+        read: ^(chat_queue)(\.\d+)?$|^journey_chat(\.dlq)?$
       secretRef:
         name: chat-rabbitmq
     - name: ticketing
       permissions:
         configure: ^$
-        write: ^(eventonight|(ticketing_queue)\.dlq)$
-        read: ^(ticketing_queue)(\.\d+)?$
+        write: ^(eventonight|(ticketing_queue)\.dlq)$|^eventonight\.journey$
+        read: ^(ticketing_queue)(\.\d+)?$|^journey_ticketing(\.dlq)?$
       secretRef:
         name: ticketing-rabbitmq
     - name: notifications
       permissions:
         configure: ^$
-        write: ^(eventonight|(notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$
-        read: ^(notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?$
+        write: ^(eventonight|(notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$|^eventonight\.journey$
+        read: ^(notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?$|^journey_notifications(\.dlq)?$
       secretRef:
         name: notifications-rabbitmq
     # END generated
@@ -601,6 +673,8 @@ spec:
     - clientId: notifications-service
       secretRef: {name: notifications-client}
       serviceAccountRoles: [service]
+    - clientId: synthetic-journey
+      secretRef: {name: synthetic-journey-client}
   mongodb:
     replicaSets:
     - name: rs0

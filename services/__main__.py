@@ -18,6 +18,7 @@ from services.kit.messaging import dlq
 from services.kit.messaging.broker import Broker
 from services.kit.runtime import http_client, logs
 from services.kit.runtime.settings import ServerSettings, SettingsError, load
+from services.kit.sandbox import with_sandbox
 from services.kit.service import Service, run
 
 CONTEXTS = catalogue.CONTEXTS
@@ -35,7 +36,7 @@ async def serve(args: argparse.Namespace) -> None:
         app = catalogue.app_module(name)
         environ = catalogue.environment(name, os.environ) if args.name == ALL else os.environ
         settings: ServerSettings = load(app.Settings, environ)
-        services.append((app.build(settings), settings))
+        services.append((with_sandbox(app.build, settings), settings))
     log_settings = services[0][1]
     logs.configure(service=args.name, level=log_settings.log_level, style=log_settings.log_format)
     await run(*services)

@@ -9,6 +9,7 @@ from typing import Any
 import msgspec
 import yaml
 
+from services.contracts import journey
 from services.contracts.topology import DEAD_LETTER_EXCHANGE, EXCHANGE, Queue
 from services.kit.http.api_docs import openapi as openapi_builder
 from services.kit.http.app import API_VERSION
@@ -71,6 +72,11 @@ def queues() -> list[Queue]:
     return [queue for module in modules for queue in module.subscriptions.queues]
 
 
+def sandbox_queues() -> list[Queue]:
+    """Return the queues of the synthetic journey, each of which receives all its messages."""
+    return [Queue(name=journey.queue_name(name), owner=name) for name in CONTEXTS]
+
+
 def openapi(name: str) -> str:
     """Return a service's OpenAPI 3.1 document as JSON text."""
     app = app_module(name)
@@ -92,15 +98,20 @@ def sockets_document(_: str = "") -> str:
 def topology(_: str = "") -> str:
     """Return the ``messaging`` lists of the EvenToNight resource as YAML text."""
     declared = queues()
+    bindings = [
+        {"exchange": EXCHANGE, "queue": queue.name, "routingKey": event.routing_key}
+        for queue in declared
+        for event in queue.messages
+    ]
+    sandbox_bindings = [
+        {"exchange": journey.EXCHANGE, "queue": queue.name, "routingKey": "#"}
+        for queue in sandbox_queues()
+    ]
     return yaml.safe_dump(
         {
-            "exchanges": [{"name": EXCHANGE, "type": "topic"}],
-            "queues": [_queue(queue) for queue in declared],
-            "bindings": [
-                {"exchange": EXCHANGE, "queue": queue.name, "routingKey": event.routing_key}
-                for queue in declared
-                for event in queue.messages
-            ],
+            "exchanges": [{"name": name, "type": "topic"} for name in (EXCHANGE, journey.EXCHANGE)],
+            "queues": [_queue(queue) for queue in (*declared, *sandbox_queues())],
+            "bindings": [*bindings, *sandbox_bindings],
             "users": [_broker_user(name, declared) for name in CONTEXTS],
         },
         sort_keys=False,
@@ -153,6 +164,8 @@ def _broker_user(name: str, declared: Sequence[Queue]) -> dict[str, object]:
         all_queues = "|".join(re.escape(queue.name) for queue in declared)
         write = rf"^({EXCHANGE}|amq\.default|({all_queues})(\.\d+)?)$"
         read = rf"^(({queue_pattern})(\.\d+)?|({all_queues})\.dlq)$"
+    write += f"|^{re.escape(journey.EXCHANGE)}$"
+    read += rf"|^{journey.queue_name(name)}(\.dlq)?$"
     return {
         "name": name,
         "permissions": {"configure": "^$", "write": write, "read": read},

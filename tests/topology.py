@@ -22,6 +22,7 @@ def messaging_of(servers: Servers, vhost: str, queues: list[Any]) -> Messaging:
     document |= {
         "vhost": vhost.rpartition("/")[2],
         "users": [],
+        "exchanges": document["exchanges"][:1],
         "queues": queues,
         "bindings": [
             {"exchange": "eventonight", "queue": queue["name"], "routingKey": "#"}

@@ -1,5 +1,7 @@
 """Builds the events service from its storage, gateways and use cases."""
 
+from dataclasses import replace
+
 import httpx
 
 from services.events import messaging
@@ -212,6 +214,7 @@ def build(settings: Settings) -> Service:
         rescheduling=context.chunked_job("rescheduling", feed.update_attendance_end),
         renaming=context.chunked_job("renaming", background.copy_creator_name),
     )
+    context.sandbox = replace(context.sandbox, jobs=list(events.jobs))
     return context.service(
         API,
         context.consumers(messaging.subscriptions, message_use_cases),

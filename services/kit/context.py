@@ -5,10 +5,13 @@ No connection is opened until the service runs.
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Never, TypeVar
+from functools import partial
+from typing import Never, TypeVar, cast
 
 from litestar import Litestar
 
+from services.contracts import journey
+from services.contracts.topology import EXCHANGE
 from services.kit.http.app import Api, build_app
 from services.kit.http.personal_data import ExportSource, personal_data_route
 from services.kit.http.status import get_service_status
@@ -18,10 +21,10 @@ from services.kit.identity.verifier import TokenVerifier
 from services.kit.messaging.broker import Broker
 from services.kit.messaging.consumer import Consumer
 from services.kit.messaging.subscriptions import Subscriptions
-from services.kit.runtime import http_client
+from services.kit.runtime import http_client, sandboxing
 from services.kit.runtime.health import Check, Health
 from services.kit.runtime.settings import Settings
-from services.kit.service import Job, Service
+from services.kit.service import Job, SandboxSupport, Service
 
 U = TypeVar("U")
 
@@ -36,21 +39,33 @@ class Context:
     Args:
         name: Service name.
         settings: The service's settings.
+
+    Attributes:
+        is_sandbox: Whether the service is being built for the synthetic journey (ADR 106).
+        sandbox: The support for that journey. Replace it before calling `service`.
+        state: Objects for guards and middleware, which become entries of ``app.state``.
     """
 
     def __init__(self, name: str, settings: Settings) -> None:
         self.name = name
-        self.broker = Broker(settings.amqp_url, service=name)
-        self.client = http_client.new_client(name, settings.keycloak_ca_file)
-        self.keys = SigningKeys(settings.realm_url, self.client)
-        self.verifier = TokenVerifier(
-            self.keys, issuer=settings.token_issuer, audience=settings.token_audience
+        self.is_sandbox = sandboxing.is_active()
+        exchange = journey.EXCHANGE if self.is_sandbox else EXCHANGE
+        self.broker = Broker(settings.amqp_url, service=name, exchange=exchange)
+        self.client = http_client.new_client(
+            name, settings.keycloak_ca_file, sandbox_url=settings.keycloak_url
         )
+        self.keys = SigningKeys(settings.realm_url, self.client)
+        verifier = partial(
+            TokenVerifier, self.keys, issuer=settings.token_issuer, audience=settings.token_audience
+        )
+        self.verifier = verifier(is_sandbox=self.is_sandbox)
         self.sessions = SessionCheck(settings.realm_url, self.client)
+        self.sandbox = SandboxSupport(verifier=verifier(is_sandbox=True))
+        self.state: dict[str, object] = {}
 
     def consumers(self, subscriptions: Subscriptions[U], use_cases: U) -> list[Consumer]:
         """Create the service's queue consumers, which do not deduplicate redelivered messages."""
-        return subscriptions.consumers(use_cases, self.broker)
+        return subscriptions.consumers(use_cases, self.broker, is_sandbox=self.is_sandbox)
 
     def service(
         self,
@@ -94,10 +109,16 @@ class Context:
             close=[self.broker.close, *close, self.client.aclose],
             broker=self.broker,
             consumers=consumers,
+            sandbox=self.sandbox,
         )
 
     def _app(self, api: Api, health: Health, dependencies: Mapping[str, object]) -> Litestar:
-        return build_app(
+        if sandbox := sandboxing.current.get():
+            # Building a second application would block the event loop for a second.
+            sandbox.dependencies.update(dependencies)
+            sandbox.state.update(self.state, verifier=self.verifier, sessions=self.sessions)
+            return cast("Litestar", sandbox.app)
+        app = build_app(
             self.name,
             api,
             verifier=self.verifier,
@@ -105,3 +126,5 @@ class Context:
             health=health,
             dependencies=dependencies,
         )
+        app.state.update(self.state)
+        return app

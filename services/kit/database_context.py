@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import TypeVar
 
+from services.contracts import journey
 from services.kit.caching.response_cache import InvalidationRule, ResponseCache
 from services.kit.chunked_job import ChunkedJob, Work
 from services.kit.context import EMPTY, Context
@@ -22,18 +23,21 @@ from services.kit.messaging.subscriptions import Subscriptions
 from services.kit.pictures import MediaClient
 from services.kit.restore_hooks import NO_HOOKS, RestoreHooks
 from services.kit.restored_database import RestoredDatabase
+from services.kit.runtime import sandboxing
 from services.kit.runtime.health import Check
 from services.kit.runtime.settings import MongoUrl, Url
-from services.kit.service import RELAY, Job, RealtimeServer, Service
+from services.kit.service import RELAY, Job, RealtimeServer, SandboxSupport, Service
 from services.kit.storage import intents, restrictions, tombstones
 from services.kit.storage.database_identity import DatabaseIdentity
 from services.kit.storage.intents import Intents, RecoveryHandler, Sweeper
+from services.kit.storage.leases import Lease
 from services.kit.storage.mongo import Indexes, Mongo
 from services.kit.storage.restrictions import MongoRestrictions
 from services.kit.storage.tombstones import Tombstones
 
 U = TypeVar("U")
 
+SANDBOX_LEASE = "synthetic journey"
 INDEXES: Indexes = {
     **outbox.INDEXES,
     **inbox.INDEXES,
@@ -59,7 +63,8 @@ class DatabaseContext(Context):
 
     def __init__(self, name: str, settings: DatabaseSettings) -> None:
         super().__init__(name, settings)
-        self.database = Mongo(settings.mongo_url, service=name)
+        prefix = journey.COLLECTION_PREFIX if self.is_sandbox else ""
+        self.database = Mongo(settings.mongo_url, service=name, prefix=prefix)
         self.login = settings.client()
         self.tokens = ServiceTokens(settings.realm_url, self.login, self.client)
         self.cache = ResponseCache(name, self.verifier)
@@ -112,6 +117,7 @@ class DatabaseContext(Context):
             inbox=Inbox(self.database),
             transaction=self.database.transaction,
             balancer=balancer,
+            is_sandbox=self.is_sandbox,
         )
 
     def service(  # noqa: PLR0913 - each component is a named argument
@@ -148,8 +154,18 @@ class DatabaseContext(Context):
             jobs = {**jobs, **sockets.jobs}
             close = [*close, sockets.close]
         identity = DatabaseIdentity(self.database)
-        indexes = {**INDEXES, **indexes}
+        sandbox = sandboxing.current.get()
+        indexes = {} if sandbox and sandbox.has_indexes else {**INDEXES, **indexes}
         handlers = {**self._recovery_handlers, **recovery_handlers}
+        self.state.update(
+            response_cache=self.cache,
+            memberships=memberships,
+            outbox=self.outbox,
+            transaction=self.database.transaction,
+            restrictions=self.restrictions,
+        )
+        if self.is_sandbox:
+            self.sandbox = self._sandbox_support(cached)
         service = super().service(
             api,
             consumers,
@@ -165,14 +181,19 @@ class DatabaseContext(Context):
             jobs={"identity": identity.watch, **self._jobs(handlers, cached), **jobs},
             close=[*close, self.database.close],
         )
-        service.app.state.response_cache = self.cache
-        service.app.state.memberships = memberships
-        service.app.state.outbox = self.outbox
-        service.app.state.transaction = self.database.transaction
-        service.app.state.restrictions = self.restrictions
         fenced_kinds = [*self._recovery_handlers, *restore_hooks.intents]
         restored = RestoredDatabase(self.database, {kind: handlers[kind] for kind in fenced_kinds})
         return replace(service, sockets=sockets, database=restored, restore_hooks=restore_hooks)
+
+    def _sandbox_support(self, cached: Mapping[str, InvalidationRule]) -> SandboxSupport:
+        lease = Lease(self.database, SANDBOX_LEASE)
+        return replace(
+            self.sandbox,
+            jobs=[RELAY, *(f"changes of {name}" for name in cached), *self.sandbox.jobs],
+            claim=lease.claim,
+            release=lease.release,
+            clear=lambda: self.database.clear_prefixed(except_id=SANDBOX_LEASE),
+        )
 
     def _jobs(
         self,

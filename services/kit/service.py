@@ -5,7 +5,7 @@ import contextlib
 import gc
 import resource
 import signal
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Protocol
 
@@ -27,6 +27,7 @@ from services.kit.runtime.health import Health
 from services.kit.runtime.settings import ServerSettings
 
 if TYPE_CHECKING:  # A service imports only the drivers that it uses.
+    from services.kit.identity.verifier import TokenVerifier
     from services.kit.messaging.broker import Broker
     from services.kit.messaging.consumer import Consumer
     from services.kit.restored_database import RestoredDatabase
@@ -81,6 +82,37 @@ class RealtimeServer(Protocol):
         ...
 
 
+async def _succeed() -> bool:
+    return True
+
+
+@dataclass(frozen=True, kw_only=True)
+class SandboxSupport:
+    """What `kit/sandbox.py` needs of a service to run the synthetic journey (ADR 106).
+
+    Args:
+        verifier: Accepts only the journey's tokens.
+        jobs: The names of the jobs that run in a sandbox, besides its consumer.
+        paths: The only paths that a sandbox serves, or ``None`` for all paths.
+        provision: Creates what the journey needs outside the database, from a request body.
+        claim: Acquires or renews the lease. Returns False if another replica's sandbox has it.
+        release: Releases the lease.
+        clear: Deletes the data of earlier runs.
+    """
+
+    verifier: "TokenVerifier"
+    jobs: Sequence[str] = ()
+    paths: Collection[str] | None = None
+    provision: Callable[[bytes], Awaitable[None]] | None = None
+    claim: Callable[[], Awaitable[bool]] = _succeed
+    release: Job = _succeed
+    clear: Job = _succeed
+
+    def allows(self, path: str) -> bool:
+        """Return whether a sandbox serves the path."""
+        return self.paths is None or path in self.paths
+
+
 @dataclass(frozen=True, kw_only=True)
 class Service:
     """A runnable service: its HTTP application, background jobs and lifecycle hooks.
@@ -98,6 +130,8 @@ class Service:
         consumers: The queue consumers, which are also among the `jobs`.
         database: The recovery state of the service's database, if it has one.
         restore_hooks: The service's steps in the recovery after a restore.
+        sandbox: The support for the synthetic journey, if the service takes part in it.
+        wrap: Wraps the application, outside all middleware.
     """
 
     name: str
@@ -112,6 +146,8 @@ class Service:
     consumers: "Sequence[Consumer]" = ()
     database: "RestoredDatabase | None" = None
     restore_hooks: RestoreHooks = NO_HOOKS
+    sandbox: SandboxSupport | None = None
+    wrap: Callable[[ASGIApp], ASGIApp] | None = None
 
 
 async def run(*services: tuple[Service, ServerSettings]) -> None:
@@ -214,12 +250,14 @@ async def supervise(name: str, job: Job, *, once: bool = False) -> None:
 def _server(service: Service, settings: ServerSettings) -> HttpServer:
     """Create the HTTP server. Socket services use Uvicorn, as open sockets block Granian's exit."""
     initialize_error_counters(service.name, service.app)
-    app = ServiceMiddleware(
+    app: ASGIApp = ServiceMiddleware(
         limit_url_caches(HeadAsGet(service.app), service.app),
         service=service.name,
         log_every=settings.log_every,
         is_draining=lambda: service.health.draining,
     )
+    if service.wrap is not None:
+        app = service.wrap(app)
     connections = _connection_limit(CONNECTIONS + (SOCKETS if service.sockets else 0))
     create_server = service.sockets.server if service.sockets else granian_server
     return create_server(app, address=settings.bind, port=settings.port, connections=connections)

@@ -38,6 +38,7 @@ def build(settings: Settings) -> Service:
         secret_key=settings.s3_secret_key,
         region=settings.s3_region,
         ca_file=settings.s3_ca_file,
+        is_in_memory=context.is_sandbox,
     )
     pool = ImageWorkerPool()
     pictures = PictureUseCases(store=store, processor=pool)

@@ -1,6 +1,9 @@
 """Wires the notifications service."""
 
 from dataclasses import dataclass
+from typing import Self
+
+import msgspec
 
 from services.kit.chunked_job import ChunkedJob
 from services.kit.database_context import DatabaseContext
@@ -50,6 +53,10 @@ class Settings(MailSettings, frozen=True, kw_only=True):
     ticketing_url: Url
     redis_url: RedisUrl = ""
     redis_ca_file: CaFile = ""
+
+    def for_sandbox(self, run_id: str) -> Self:  # noqa: ARG002 - overrides a method
+        """Return settings without an SMTP server and Redis."""
+        return msgspec.structs.replace(self, smtp_host="", smtp_encryption="None", redis_url="")
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -1,6 +1,6 @@
 """Assembles the ticketing service from its features."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from services.kit.caching.response_cache import BY_ID, by_id_and_parent
 from services.kit.database_context import DatabaseContext
@@ -77,6 +77,7 @@ def build(settings: Settings) -> Service:
         payout_guard=features.accounting.payout_guard,
         withdrawals=features.catalog.withdrawals,
     )
+    context.sandbox = replace(context.sandbox, jobs=["payments", "bookkeeping"])
     return context.service(
         API,
         context.consumers(messaging.subscriptions, consumer_use_cases),

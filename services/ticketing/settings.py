@@ -1,6 +1,6 @@
 """The environment settings of the ticketing service."""
 
-from typing import Annotated, Literal
+from typing import Annotated, Literal, Self
 
 import msgspec
 
@@ -46,6 +46,28 @@ class TicketingSettings(DatabaseSettings, frozen=True, kw_only=True):
     wallet_key: str = ""
     google_wallet_issuer_id: Annotated[str, msgspec.Meta(pattern="^[0-9]*$")] = ""
     google_wallet_key: str = ""
+
+    def for_sandbox(self, run_id: str) -> Self:
+        """Return settings that sell paid tickets in EUR, whatever the installation's provider.
+
+        The run's ID is the webhook secret, so that the operator can report a payment.
+        """
+        return msgspec.structs.replace(
+            self,
+            payments_provider="stripe",
+            payments_secret_key="sk_test_journey",  # noqa: S106 - never sent anywhere
+            payments_webhook_secret=run_id,
+            payout_mode="manual",
+            payout_require_second_factor=False,
+            platform_fee_percent=5,
+            platform_fee_fixed="EUR=0.5",
+            settlement_currencies="EUR",
+            require_seller_approval=False,
+            wallet_certificate="",
+            wallet_key="",
+            google_wallet_issuer_id="",
+            google_wallet_key="",
+        )
 
     @property
     def app_url(self) -> str:

@@ -1,5 +1,7 @@
 """Settings and dependency wiring of the users service."""
 
+from dataclasses import replace
+
 from services.kit.audit import ReadAudit
 from services.kit.caching.response_cache import BY_ID
 from services.kit.database_context import DatabaseContext, PictureContext, PictureSettings
@@ -55,6 +57,7 @@ from services.users.application.throttle import Throttle
 from services.users.application.use_cases import UseCases
 from services.users.gateways.content_sources import HttpContentSources
 from services.users.gateways.export_archive import ZipArchive
+from services.users.gateways.journey_accounts import SANDBOX_PATHS, JourneyKeycloak
 from services.users.gateways.keycloak import Keycloak
 from services.users.gateways.operations import BrokerQueues, HttpServiceProbes
 from services.users.gateways.personal_data_sources import HttpPeers
@@ -104,7 +107,7 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
 def build(settings: Settings) -> Service:
     """Build the users service without opening any connections."""
     context = PictureContext("users", settings)
-    keycloak = Keycloak.from_settings(context, settings)
+    keycloak = _build_keycloak(context, settings)
     teams = TeamUseCases(
         teams=MongoTeams(context.database),
         users=MongoUsers(context.database),
@@ -199,6 +202,15 @@ def build(settings: Settings) -> Service:
         cached={COLLECTION: BY_ID},
         restore_hooks=_build_restore_hooks(context, use_cases, keycloak),
     )
+
+
+def _build_keycloak(context: DatabaseContext, settings: Settings) -> Keycloak:
+    context.sandbox = replace(context.sandbox, paths=SANDBOX_PATHS)
+    if not context.is_sandbox:
+        return Keycloak.from_settings(context, settings)
+    keycloak = JourneyKeycloak.from_settings(context, settings)
+    context.sandbox = replace(context.sandbox, provision=keycloak.replace_account)
+    return keycloak
 
 
 def build_account_lifecycle(

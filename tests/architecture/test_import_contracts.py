@@ -51,6 +51,11 @@ VIOLATIONS = [
     (DRIVER, "admin.wiring", "pymongo"),
     (DRIVER, "catalog.gateways.rates", "pymongo"),
     (DRIVER, "personal_data", "pymongo"),
+    (
+        "services use the kit's metric classes, which ignore the synthetic journey",
+        "admin.application",
+        "prometheus_client",
+    ),
     ("only kit.messaging imports the AMQP client", "admin.storage", "aio_pika"),
     (
         "only the operator's kube package imports the Kubernetes client",

@@ -106,6 +106,7 @@ class ReplicaSet:
                 f"--out={directory / database}",
                 "--numParallelCollections=1",
                 *(f"--excludeCollection={name}" for name in oplog.EXCLUDED_COLLECTIONS),
+                f"--excludeCollectionsWithPrefix={oplog.SANDBOX_PREFIX}",
             )
         end = await self.checkpoint()
         if election != await self._election():  # The dump may contain rolled-back writes.

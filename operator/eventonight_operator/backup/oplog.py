@@ -25,6 +25,8 @@ EXCLUDED_COLLECTIONS = (
     RECOVERY_REVOCATIONS,
     "recovery_findings",
 )
+# The synthetic journey rewrites its collections in every run (ADR 106).
+SANDBOX_PREFIX = "journey."
 
 
 def to_position(timestamp: Timestamp) -> int:
@@ -54,7 +56,9 @@ def operations(entry: Mapping[str, Any], databases: Collection[str]) -> Iterator
         if database not in databases:
             continue
         collection = _collection(operation)
-        if not collection or collection in EXCLUDED_COLLECTIONS or collection.startswith("system."):
+        if not collection or collection in EXCLUDED_COLLECTIONS:
+            continue
+        if collection.startswith(("system.", SANDBOX_PREFIX)):
             continue
         fields = {key: operation[key] for key in ("op", "ns", "o", "o2") if key in operation}
         yield database, bson.encode({"ts": entry["ts"], "v": 2, **fields})

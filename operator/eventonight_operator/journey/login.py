@@ -1,13 +1,19 @@
-"""Reads the journey's Keycloak client from the resource and its Secrets."""
+"""Reads the credentials of the journey's Keycloak client, and requests its token."""
 
 import ssl
 from dataclasses import dataclass, field
+from urllib.parse import quote_plus
+
+import httpx
 
 from eventonight_operator.engine import secretstore
 from eventonight_operator.engine.secretstore import SecretStore
+from eventonight_operator.journey.outcome import StepError
 from eventonight_operator.spec import Spec
 
 CLIENT_ID = "synthetic-journey"
+KEYCLOAK = "keycloak"
+TIMEOUT_SECONDS = 10.0
 SECRET_KEY = "clientSecret"  # noqa: S105 - the name of a key
 
 
@@ -48,3 +54,23 @@ async def read_login(spec: Spec, store: SecretStore) -> Login | None:
         secrets=tuple(dict.fromkeys([secret, *accepted.values()])),
         tls=await secretstore.tls_context(store, identity.keycloak.ca_secret_ref),
     )
+
+
+async def fetch_token(login: Login) -> str:
+    """Return an access token of the journey's client.
+
+    Raises:
+        StepError: Keycloak is unreachable or rejects every secret.
+    """
+    form = {"grant_type": "client_credentials"}
+    async with httpx.AsyncClient(timeout=TIMEOUT_SECONDS, verify=login.tls) as client:
+        for secret in login.secrets:
+            auth = (login.client_id, quote_plus(secret))
+            try:
+                response = await client.post(login.token_url, data=form, auth=auth)
+            except httpx.HTTPError as error:
+                detail = f"the token request failed: {type(error).__name__}"
+                raise StepError(KEYCLOAK, detail) from error
+            if response.is_success:
+                return str(response.json()["access_token"])
+    raise StepError(KEYCLOAK, f"the token request returned {response.status_code}")

@@ -17,3 +17,16 @@ class Outcome(NamedTuple):
     step: str = ""
     service: str = ""
     detail: str = ""
+
+
+class StepError(Exception):
+    """A service did not do what the current step expects."""
+
+    def __init__(self, service: str, detail: str) -> None:
+        super().__init__(f"{service}: {detail}")
+        self.service = service
+        self.detail = detail
+
+
+class UnsupportedError(StepError):
+    """A service's release has no sandbox."""

@@ -9,10 +9,9 @@ from prometheus_client.parser import text_string_to_metric_families
 from prometheus_client.samples import Sample
 
 from eventonight_operator.kube.client import Document
-from eventonight_operator.runtime import ca_bundles
+from eventonight_operator.runtime import ca_bundles, downloads
 from eventonight_operator.spec import ServiceSpec
 from eventonight_operator.systems.workloads.manifests import METRICS_PATH
-from eventonight_operator.update import downloads
 from eventonight_operator.update.analysis import Traffic
 
 TIMEOUT_SECONDS = 8.0

@@ -18,10 +18,10 @@ from msgspec import Meta, Struct
 
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.secretstore import SecretStore, tls_context
-from eventonight_operator.runtime import connection_errors
+from eventonight_operator.runtime import connection_errors, downloads
 from eventonight_operator.spec import Spec
 from eventonight_operator.spec.update import UpdateStatus
-from eventonight_operator.update import downloads, releases, window
+from eventonight_operator.update import releases, window
 from eventonight_operator.update.releases import (
     CheckResult,
     RejectedError,

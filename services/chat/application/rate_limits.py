@@ -4,12 +4,11 @@ import math
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from prometheus_client import Counter
-
 from services.chat.application.ports import RateCounters
 from services.chat.domain import UNANSWERED_WINDOW, Conversation, Limits
 from services.contracts.errors import TooManyRequestsError
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 
 # The window and the error message of each limit, by error code.
 RULES = {

@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts import texts
 from services.contracts.distance import metres
@@ -30,6 +29,7 @@ from services.events.domain.venues import MAX_QUERY, MAX_VENUES, VENUE_ID, City,
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Transaction
 
 MAX_SUGGESTIONS = 5

@@ -3,9 +3,9 @@
 import asyncio
 
 import httpx
-from prometheus_client import Gauge
 
 from services.kit.runtime import logs
+from services.kit.runtime.metrics import Gauge
 
 PROBE_INTERVAL_SECONDS = 10.0
 PROBE_SECONDS = 5.0

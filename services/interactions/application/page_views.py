@@ -6,12 +6,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from prometheus_client import Counter
-
 from services.interactions.application.ports import PageViews
 from services.interactions.application.visibility import Visibility
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 
 # The User-Agent header distinguishes visitors who share an IP address. The header is easy to forge,
 # so it only selects one of a fixed number of buckets.

@@ -13,6 +13,7 @@ import msgspec
 from litestar import Litestar, MediaType, Request, Response, get
 from litestar._parsers import parse_url_encoded_form_data
 from litestar.connection import ASGIConnection
+from litestar.datastructures import State
 from litestar.di import NamedDependency, Provide
 from litestar.enums import RequestEncodingType
 from litestar.handlers import BaseRouteHandler, HTTPRouteHandler
@@ -45,7 +46,7 @@ from services.kit.http.error_responses import (
 from services.kit.http.validation_messages import invalid_error, shortened
 from services.kit.identity.session_check import ALIVE_SECONDS, FRESH_SECONDS, SessionCheck
 from services.kit.identity.verifier import Identity, TokenVerifier, bearer_token
-from services.kit.runtime import metrics
+from services.kit.runtime import metrics, sandboxing
 from services.kit.runtime.clock import instant_text, utc_now
 from services.kit.runtime.health import Health
 from services.kit.storage.ports import Restrictions
@@ -530,6 +531,30 @@ class Api:
     detailed_health: bool = False
 
 
+class _SandboxAwareState(State):
+    """The application's state. In a sandbox, it returns the sandbox's objects (ADR 106)."""
+
+    __slots__ = ()
+
+    def __getitem__(self, key: str) -> Any:
+        sandbox = sandboxing.current.get()
+        return sandbox.state[key] if sandbox and key in sandbox.state else super().__getitem__(key)
+
+    def __getattr__(self, key: str) -> Any:
+        sandbox = sandboxing.current.get()
+        return sandbox.state[key] if sandbox and key in sandbox.state else super().__getattr__(key)
+
+
+def _provided(name: str, dependencies: Mapping[str, object]) -> Provide:
+    """Provide one of the service's objects or, in a sandbox, its counterpart."""
+
+    def provide() -> object:
+        sandbox = sandboxing.current.get()
+        return (sandbox.dependencies if sandbox else dependencies)[name]
+
+    return Provide(provide, sync_to_thread=False)
+
+
 def build_app(
     service: str,
     api: Api,
@@ -551,7 +576,8 @@ def build_app(
     """
     app = Litestar(
         route_handlers=[*COMMON_ROUTES, _health_route(service, api), *api.routes],
-        dependencies={**CALLERS, **{name: provided(value) for name, value in dependencies.items()}},
+        dependencies={**CALLERS, **{name: _provided(name, dependencies) for name in dependencies}},
+        state=_SandboxAwareState({"verifier": verifier, "sessions": sessions}),
         guards=[check_caller],
         before_request=_before_request,
         exception_handlers={Exception: api_exception_handler(api.legacy_error_format)},
@@ -560,8 +586,6 @@ def build_app(
         request_max_body_size=JSON_BYTES,
         logging_config=None,
     )
-    app.state.verifier = verifier
-    app.state.sessions = sessions
     app.state.health = health
     app.state.legacy_error_format = api.legacy_error_format
     app.state.parameters = api.parameters

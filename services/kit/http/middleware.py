@@ -16,11 +16,11 @@ from litestar._parsers import parse_query_string
 from litestar.enums import ScopeType
 from litestar.exceptions import MethodNotAllowedException, NotFoundException
 from litestar.types import ASGIApp, HTTPScope, Message, Receive, Scope, Send
-from prometheus_client import Counter, Histogram
 
 from services.kit import tracing
 from services.kit.http.body_limits import BodyBudget, LimitedBody, RawHeaders
 from services.kit.runtime import logs, metrics
+from services.kit.runtime.metrics import Counter, Histogram
 
 CORS_HEADERS: list[tuple[bytes, bytes]] = [
     (b"access-control-allow-origin", b"*"),

@@ -9,13 +9,13 @@ from typing import Protocol
 
 import httpx
 import msgspec
-from prometheus_client import Counter
 
 from services.contracts import teams
 from services.contracts.errors import ForbiddenError, UnavailableError
 from services.contracts.roles import ORGANIZATION
 from services.contracts.teams import Grant
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.metrics import Counter
 
 # Counted from the start of a lookup, so that a removal takes effect within this time.
 CACHE_SECONDS = 3.0

@@ -11,6 +11,7 @@ import msgspec
 from joserfc import jws
 from joserfc.errors import JoseError
 
+from services.contracts import journey
 from services.contracts.errors import ForbiddenError, InvalidError, UnauthenticatedError
 from services.contracts.roles import ADMIN, SERVICE, STAFF
 from services.contracts.security import STEP_UP_HEADER, STEP_UP_SECONDS
@@ -217,6 +218,7 @@ class TokenVerifier:
         issuer: The required ``iss`` claim.
         audience: A value that the ``aud`` claim must contain.
         clock: Returns the time in epoch seconds.
+        is_sandbox: Accept only the tokens of the synthetic journey, instead of all others.
     """
 
     def __init__(
@@ -226,7 +228,9 @@ class TokenVerifier:
         issuer: str,
         audience: str,
         clock: Callable[[], float] = time.time,
+        is_sandbox: bool = False,
     ) -> None:
+        self._is_sandbox = is_sandbox
         self._keys = keys
         self._issuer = issuer
         self._audience = audience
@@ -325,6 +329,11 @@ class TokenVerifier:
             raise UnauthenticatedError("token: not an access token")
         if claims.exp <= now or claims.nbf > now + LEEWAY_SECONDS:
             raise UnauthenticatedError("token: expired or not yet valid")
+        is_synthetic = (
+            claims.azp == journey.CLIENT_ID or claims.user_id in journey.USER_IDS.values()
+        )
+        if is_synthetic != self._is_sandbox:
+            raise UnauthenticatedError("token: for another audience")
         return Identity(
             claims.sub,
             # A service account must never act as a user, even if its token has a user_id claim.

@@ -1,5 +1,6 @@
 """A service's RabbitMQ client. Queues and exchanges are created by the operator, not here."""
 
+import asyncio
 import ssl
 from urllib.parse import urlsplit
 
@@ -9,7 +10,9 @@ from aiormq.exceptions import AMQPConnectionError
 from pamqp.commands import Basic
 from pamqp.common import FieldTable
 
+from services.contracts.topology import EXCHANGE
 from services.kit import tracing
+from services.kit.messaging import publisher
 from services.kit.messaging.publisher import ConfirmedPublisher
 
 CONNECT_SECONDS = 5.0
@@ -24,13 +27,14 @@ class Broker:
     Args:
         url: AMQP URL with credentials and virtual host.
         service: Service name, shown as the connection name in the management UI.
+        exchange: The exchange to publish to.
     """
 
-    def __init__(self, url: str, *, service: str) -> None:
+    def __init__(self, url: str, *, service: str, exchange: str = EXCHANGE) -> None:
         self._url = url
         self._service = service
         self._tracer = tracing.tracer_of(service)
-        self._publisher = ConfirmedPublisher(self.connect)
+        self._publisher = ConfirmedPublisher(self.connect, exchange)
 
     async def connect(self) -> AbstractConnection:
         """Open a new AMQP connection.
@@ -72,6 +76,18 @@ class Broker:
         with self._tracer.publishing(routing_key, message_id) as trace:
             headers.update(trace)
             await self._publisher.publish(routing_key, body, properties)
+
+    async def purge(self, *queues: str) -> None:
+        """Delete the waiting messages of queues."""
+        with publisher.connection_loss_as_error():
+            connection = await self.connect()
+            try:
+                async with asyncio.timeout(CONNECT_SECONDS):
+                    channel = await connection.channel(publisher_confirms=False)
+                    for name in queues:
+                        await (await channel.get_queue(name, ensure=False)).purge()
+            finally:
+                await publisher.close(connection)
 
     async def ping(self) -> None:
         """Raise an exception unless the broker is reachable and accepts messages."""

@@ -95,6 +95,7 @@ class Consumer:
         self._broker = broker
         self._queue = queue
         self._logical_queue = dlq.queue_of(queue)
+        self._routing_keys = {message_type.routing_key for message_type in handlers}
         self._handlers = dict(handlers)
         if inbox is not None:
             self._handlers[DeferredMessage] = partial(self._defer, inbox)
@@ -234,7 +235,7 @@ class Consumer:
         try:
             counts = await deferred.count_by_type(queue)
             metrics.DEFERRED_MESSAGES.labels(self._service, queue).set(sum(counts.values()))
-            known = counts.keys() & {message_type.routing_key for message_type in self._handlers}
+            known = counts.keys() & self._routing_keys
             while known and (message := await deferred.claim(queue, known)):
                 if await self._attempt_deferred(message):
                     await deferred.remove(queue, message)

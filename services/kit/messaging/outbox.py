@@ -21,7 +21,6 @@ from contextlib import AbstractContextManager, suppress
 from datetime import timedelta
 from typing import Any, Protocol
 
-from prometheus_client import Counter
 from pymongo import ASCENDING, IndexModel
 from pymongo.errors import PyMongoError
 
@@ -31,6 +30,7 @@ from services.kit import tracing
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import Clock, instant_text, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage import mongo
 from services.kit.storage.leases import Lease
 from services.kit.storage.mongo import Document, Mongo

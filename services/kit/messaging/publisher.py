@@ -35,9 +35,13 @@ class ConfirmedPublisher:
 
     Args:
         connect: Opens a new connection.
+        exchange: The exchange to publish to.
     """
 
-    def __init__(self, connect: Callable[[], Awaitable[AbstractConnection]]) -> None:
+    def __init__(
+        self, connect: Callable[[], Awaitable[AbstractConnection]], exchange: str = EXCHANGE
+    ) -> None:
+        self._exchange = exchange
         self._connect = connect
         self._current: PublisherConnection | None = None
         self._lock = asyncio.Lock()
@@ -57,7 +61,7 @@ class ConfirmedPublisher:
                     await _wait_until_unblocked(current)
                     await current.raw_channel.basic_publish(
                         body,
-                        exchange=EXCHANGE,
+                        exchange=self._exchange,
                         routing_key=routing_key,
                         properties=properties,
                         wait=False,
@@ -72,7 +76,7 @@ class ConfirmedPublisher:
             current = await self._open()
             if await _is_blocked(current):
                 raise ConnectionError("the broker is blocking publishers: low on disk or memory")
-            await current.control_channel.get_exchange(EXCHANGE, ensure=True)
+            await current.control_channel.get_exchange(self._exchange, ensure=True)
 
     async def close(self) -> None:
         """Close the connection."""
@@ -93,7 +97,7 @@ class ConfirmedPublisher:
         try:
             async with asyncio.timeout(OPEN_SECONDS):
                 channel = await connection.channel(publisher_confirms=True)
-                await channel.get_exchange(EXCHANGE, ensure=True)
+                await channel.get_exchange(self._exchange, ensure=True)
                 raw_channel = cast("Channel", await channel.get_underlay_channel())
                 return PublisherConnection(
                     connection, channel, raw_channel, await connection.channel()

@@ -7,8 +7,12 @@ import functools
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
+from aio_pika.abc import AbstractIncomingMessage
+
+from services.contracts import journey
 from services.contracts.messages import Message
 from services.contracts.topology import Queue
+from services.kit.messaging.backlog import Backlog
 from services.kit.messaging.broker import Broker
 from services.kit.messaging.consumer import Batch, BatchHandler, Consumer, Delivery, Handler
 from services.kit.storage.ports import Transaction
@@ -21,6 +25,16 @@ U = TypeVar("U")
 M = TypeVar("M", bound=Message)
 Subscriber = Callable[[U, M, Delivery], Awaitable[None]]
 BatchSubscriber = Callable[[U, Batch[Any]], Awaitable[None]]
+
+
+class _SandboxConsumer(Consumer):
+    """Consumes a queue that is bound to all message types, so that no release needs a binding."""
+
+    async def receive(self, backlog: Backlog, message: AbstractIncomingMessage) -> None:
+        if message.routing_key in self._routing_keys:
+            await super().receive(backlog, message)
+        else:
+            await message.ack()
 
 
 class Subscriptions(Generic[U]):
@@ -145,10 +159,15 @@ class Subscriptions(Generic[U]):
         inbox: "Inbox | None" = None,
         transaction: Transaction | None = None,
         balancer: "PartitionBalancer | None" = None,
+        is_sandbox: bool = False,
     ) -> list[Consumer]:
-        """Create one consumer per queue or partition. See `Consumer` for the arguments."""
+        """Create one consumer per queue or partition. See `Consumer` for the arguments.
+
+        A sandbox has one queue for all message types (ADR 106).
+        """
+        sandbox_queue = Queue(name=journey.queue_name(self._owner), owner=self._owner)
         return [
-            Consumer(
+            (_SandboxConsumer if is_sandbox else Consumer)(
                 broker,
                 name,
                 self.handlers(use_cases),
@@ -159,6 +178,6 @@ class Subscriptions(Generic[U]):
                 idempotent=self._idempotent,
                 balancer=balancer if queue.partitions > 1 else None,
             )
-            for queue in self.queues
+            for queue in ([sandbox_queue] if is_sandbox else self.queues)
             for name in queue.physical_names
         ]

@@ -15,6 +15,7 @@ from typing import cast
 import httpx
 
 from services.kit import tracing
+from services.kit.runtime import sandboxing
 
 # The same connection limits as httpx's defaults.
 MAX_CONNECTIONS = 100
@@ -25,12 +26,13 @@ _Origin = tuple[str, bytes]
 _Connection = httpx.AsyncHTTPTransport
 
 
-def new_client(service: str, ca_file: str = "") -> httpx.AsyncClient:
+def new_client(service: str, ca_file: str = "", *, sandbox_url: str = "") -> httpx.AsyncClient:
     """Create an HTTP client. If tracing is enabled, its requests join the current trace.
 
     Args:
         service: Name of the calling service.
         ca_file: Path of a PEM bundle of trusted CAs. Defaults to the public CAs.
+        sandbox_url: The only server that the client reaches if a sandbox creates it (ADR 106).
     """
     verify = ssl.create_default_context(cafile=ca_file) if ca_file else default_ssl_context()
     tracer = tracing.tracer_of(service)
@@ -41,7 +43,14 @@ def new_client(service: str, ca_file: str = "") -> httpx.AsyncClient:
 
         client = TracedClient(tracer, verify=verify)
     client._transport = ConnectionPool(verify)  # noqa: SLF001 - transport= would disable HTTPS_PROXY
+    if sandboxing.is_active():
+        client.event_hooks["request"].append(partial(_check_origin, httpx.URL(sandbox_url)))
     return client
+
+
+async def _check_origin(allowed: httpx.URL, request: httpx.Request) -> None:
+    if request.url.netloc != allowed.netloc:
+        raise httpx.ConnectError("a sandbox cannot reach this server", request=request)
 
 
 @cache

@@ -3,14 +3,11 @@
 import platform
 from importlib.metadata import version
 
-from prometheus_client import (
-    REGISTRY,
-    Counter,
-    Gauge,
-    Histogram,
-    disable_created_metrics,
-)
+import prometheus_client
+from prometheus_client import REGISTRY, disable_created_metrics
 from prometheus_client.exposition import choose_encoder
+
+from services.kit.runtime import sandboxing
 
 # The possible values of each label, for estimating cardinality in docs/metrics.md.
 LABELS = {
@@ -34,6 +31,44 @@ LABELS = {
 
 # Omit the extra `_created` series of every counter and histogram.
 disable_created_metrics()  # type: ignore[no-untyped-call]
+
+
+class Counter(prometheus_client.Counter):
+    """A counter that ignores the synthetic journey, so that it describes only real traffic."""
+
+    def inc(self, amount: float = 1, exemplar: dict[str, str] | None = None) -> None:
+        """Add to the counter."""
+        if not sandboxing.is_active():
+            super().inc(amount, exemplar)
+
+
+class Gauge(prometheus_client.Gauge):
+    """A gauge that ignores the synthetic journey."""
+
+    def set(self, value: float) -> None:
+        """Replace the value."""
+        if not sandboxing.is_active():
+            super().set(value)
+
+    def inc(self, amount: float = 1) -> None:
+        """Add to the value."""
+        if not sandboxing.is_active():
+            super().inc(amount)
+
+    def dec(self, amount: float = 1) -> None:
+        """Subtract from the value."""
+        if not sandboxing.is_active():
+            super().dec(amount)
+
+
+class Histogram(prometheus_client.Histogram):
+    """A histogram that ignores the synthetic journey."""
+
+    def observe(self, amount: float, exemplar: dict[str, str] | None = None) -> None:
+        """Record a value."""
+        if not sandboxing.is_active():
+            super().observe(amount, exemplar)
+
 
 BUILD = Gauge(
     "eventonight_build_info",

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from datetime import timedelta
-from typing import Annotated, Literal, TypeVar, get_type_hints
+from typing import Annotated, Literal, Self, TypeVar, get_type_hints
 
 import msgspec
 
@@ -59,6 +59,10 @@ class ServerSettings(msgspec.Struct, frozen=True, kw_only=True):
     def public_url(self, service: str) -> str:
         """Return a service's public URL, without a trailing slash."""
         return f"{self.public_scheme}://{service}.{self.host}"
+
+    def for_sandbox(self, run_id: str) -> Self:  # noqa: ARG002 - subclasses use it
+        """Return the settings of a sandbox, which must name no external system (ADR 106)."""
+        return self
 
 
 class CallerSettings(ServerSettings, frozen=True, kw_only=True):

@@ -349,10 +349,12 @@ class Mongo:
     Args:
         url: Connection string, including the credentials and the database name.
         service: Application name shown in the server's logs.
+        prefix: Precedes the name of each collection. A sandbox uses it (ADR 106).
     """
 
-    def __init__(self, url: str, *, service: str) -> None:
+    def __init__(self, url: str, *, service: str, prefix: str = "") -> None:
         self._url = url
+        self._prefix = prefix
         self._client: AsyncMongoClient[Document] = AsyncMongoClient(
             url,
             appname=service,
@@ -369,7 +371,7 @@ class Mongo:
         self.database: AsyncDatabase[Document] = self._client.get_default_database()
 
     def __getitem__(self, collection: str) -> Collection:
-        return self.database[collection]
+        return self.database[self._prefix + collection]
 
     async def transaction(self, work: Callable[[], Awaitable[T]]) -> T:
         """Run the work in a transaction, or join the current one. See `ports.Transaction`.
@@ -408,7 +410,19 @@ class Mongo:
         """Create missing indexes. This can take minutes on a large collection."""
         with pymongo.timeout(INDEXING_SECONDS):
             for name, models in indexes.items():
-                await self.database[name].create_indexes(list(models))
+                await self[name].create_indexes(list(models))
+
+    async def clear_prefixed(self, *, except_id: str) -> None:
+        """Delete the documents of all collections with this client's prefix, except for one ID.
+
+        Raises:
+            ValueError: The client has no prefix.
+        """
+        if not self._prefix:
+            raise ValueError("only a client with a prefix can clear its collections")
+        for name in await self.database.list_collection_names():
+            if name.startswith(self._prefix):
+                await self.database[name].delete_many({"_id": {"$ne": except_id}})
 
     async def watch_disk(self) -> None:
         """Update the free disk space metric every 30 seconds, if MongoDB reports disk usage."""
@@ -422,7 +436,7 @@ class Mongo:
 
     def reopened(self) -> "Mongo":
         """Return a new client for the same database, with no cached replica set state."""
-        return Mongo(self._url, service=self.service)
+        return Mongo(self._url, service=self.service, prefix=self._prefix)
 
     async def ping(self) -> None:
         """Raise an exception unless the primary is reachable."""

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import obstore
 from obstore.exceptions import BaseError, NotFoundError, PreconditionError
-from obstore.store import S3Store
+from obstore.store import MemoryStore, S3Store
 
 from services.contracts.errors import UnavailableError
 from services.kit.runtime import logs
@@ -37,6 +37,7 @@ class ObjectStore:
         secret_key: S3 secret access key.
         region: S3 region. Most self-hosted servers accept any value.
         ca_file: path of a CA bundle to trust in addition to the public CAs.
+        is_in_memory: ignore the bucket and start empty, as a sandbox does (ADR 106).
     """
 
     def __init__(
@@ -47,7 +48,13 @@ class ObjectStore:
         secret_key: str,
         region: str,
         ca_file: str = "",
+        *,
+        is_in_memory: bool = False,
     ) -> None:
+        self._store: S3Store | MemoryStore
+        if is_in_memory:
+            self._store = MemoryStore()
+            return
         options: ClientConfig = {
             "allow_http": True,
             "timeout": timedelta(seconds=CALL_SECONDS),

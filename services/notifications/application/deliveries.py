@@ -9,11 +9,10 @@ from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
 
-from prometheus_client import Counter
-
 from services.contracts.errors import UnavailableError
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Blocks
 from services.notifications.application.ports import (
     ChannelSender,

@@ -15,12 +15,12 @@ import msgspec
 from joserfc import jwt
 from joserfc.errors import JoseError
 from joserfc.jwk import RSAKey
-from prometheus_client import Counter
 
 from services.contracts.errors import UnavailableError
 from services.contracts.languages import DEFAULT_LANGUAGE, LANGUAGES, language_or_default
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.runtime.settings import SettingsError
 from services.ticketing.core.domain.events import Event, end_time, start_time
 from services.ticketing.core.domain.orders import Order

@@ -8,7 +8,6 @@ from datetime import datetime
 from functools import partial
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts import idempotency
 from services.contracts.errors import ConflictError, ForbiddenError, KeyReusedError, NotFoundError
@@ -19,6 +18,7 @@ from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application import outgoing_messages

@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from datetime import datetime
 
 import msgspec
-from prometheus_client import Counter
 
 from services.contracts.errors import ForbiddenError, NotFoundError
 from services.contracts.messages import ActionAudited
@@ -16,6 +15,7 @@ from services.contracts.teams import Grant, Permission, TeamRole
 from services.kit import audit, security_notices
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import instant_text
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Transaction
 from services.users.application.ports import Teams, Users
 from services.users.application.team_models import PRIVILEGED_ROLES, Access, Invitation, Member

@@ -22,6 +22,7 @@ from keycloak.exceptions import (
     raise_error_from_response,
 )
 
+from services.contracts import journey
 from services.contracts.errors import (
     ForbiddenError,
     InvalidError,
@@ -162,12 +163,12 @@ class Keycloak:
         await self.grant_role(await _submit(self._admin.a_create_user(body)), user.role)
 
     async def all_accounts(self) -> AsyncIterator[AccountRecord]:
-        """Yield every account that has a user ID. Do not add or delete accounts meanwhile."""
+        """Yield the account of every real user. Do not add or delete accounts meanwhile."""
         for first in itertools.count(step=PAGE_SIZE):
             query = {"first": first, "max": PAGE_SIZE, "briefRepresentation": False}
             rows = await _call(self._admin.a_get_users(query))
             for record in map(_account_record, rows):
-                if record.user_id:
+                if record.user_id and record.user_id not in journey.USER_IDS.values():
                     yield record
             if not rows:
                 return

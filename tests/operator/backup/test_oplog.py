@@ -10,6 +10,7 @@ from eventonight_operator.backup import oplog
 
 def test_transaction_retains_only_operations_on_service_data() -> None:
     namespaces = ["admin.system.users", "other.rows", "app.recovery", "app.eventonight.io", "app.a"]
+    namespaces.append("app.journey.orders")
     inserts = [{"op": "i", "ns": name, "ui": "uuid", "o": {"_id": 1}} for name in namespaces]
     entry = {"ts": Timestamp(5, 1), "op": "c", "ns": "admin.$cmd", "o": {"applyOps": inserts}}
     assert [bson.decode(operation) for _, operation in oplog.operations(entry, ["app"])] == [

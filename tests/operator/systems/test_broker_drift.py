@@ -210,7 +210,7 @@ def _declared(queue: Queue) -> dict[str, Any]:
     }
 
 
-QUEUES = catalogue.queues()
+QUEUES = [*catalogue.queues(), *catalogue.sandbox_queues()]
 DECLARED = {name: _declared(queue) for queue in QUEUES for name in queue.physical_names}
 DECLARED |= {f"{queue.name}.dlq": {"delivery-limit": topology.UNLIMITED} for queue in QUEUES}
 DROPS = {"max-length": 1, "overflow": "drop-head"}

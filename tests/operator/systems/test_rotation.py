@@ -40,7 +40,7 @@ class Store:
 
     async def create(self, name: str, data: Mapping[str, str], account: str) -> None:
         client = account.removeprefix("keycloak/client/")
-        assert name == accepted_secret(client.replace("-service", "-client"))
+        assert name == accepted_secret(f"{client.removesuffix('-service')}-client")
         self.own[name] = data
 
     async def list_managed(self) -> Mapping[str, ManagedSecret]:

@@ -12,8 +12,9 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cluster.fake_registry import PUBLIC_KEY, FakeRegistry, digest, signed
 from cluster.resource_samples import changed
 from eventonight_operator import spec
+from eventonight_operator.runtime import downloads
 from eventonight_operator.spec.update import Policy, UpdateStatus
-from eventonight_operator.update import downloads, releases
+from eventonight_operator.update import releases
 from eventonight_operator.update.registry import Registry, RegistryError, check
 from eventonight_operator.update.releases import CheckResult, RejectedError, SignedManifest
 

@@ -413,7 +413,7 @@ async def test_only_objects_with_matching_owner_reference_are_deleted(sandbox: S
     queues = sandbox.document["spec"]["messaging"]
     queues["queues"] = [queue for queue in queues["queues"] if queue["owner"] != "media"]
     queues["bindings"] = [
-        binding for binding in queues["bindings"] if binding["queue"] != "media_queue"
+        binding for binding in queues["bindings"] if "media" not in binding["queue"]
     ]
     sandbox.system = sandbox.systems()
     outcome = await sandbox.attempt()

@@ -7,10 +7,10 @@ the settlement, which all sales of a seller share.
 from dataclasses import dataclass
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Replica, Transaction
 from services.ticketing.accounting.application.settlement_writer import SettlementWriter
 from services.ticketing.accounting.domain import receipts, settlements

@@ -4,9 +4,8 @@ import asyncio
 from dataclasses import dataclass
 from datetime import timedelta
 
-from prometheus_client import Gauge
-
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Gauge
 from services.ticketing.accounting.domain.reconciliation import ALERT_AFTER
 from services.ticketing.accounting.domain.settlements import State
 from services.ticketing.accounting.storage.debts import MongoDebts

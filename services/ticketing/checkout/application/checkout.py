@@ -6,7 +6,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts import idempotency
 from services.contracts.errors import (
@@ -20,6 +19,7 @@ from services.contracts.errors import (
 from services.contracts.guest_buyers import is_guest_buyer, recipient_id
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.ticketing.checkout.application.ports import BuyerSecrets
 from services.ticketing.checkout.application.reservations import Reservations
 from services.ticketing.checkout.domain import Item, Purchase, is_open_cart

@@ -5,8 +5,6 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 
-from prometheus_client import Counter
-
 from services.contracts.errors import (
     ConflictError,
     InvalidError,
@@ -15,6 +13,7 @@ from services.contracts.errors import (
     TooManyRequestsError,
 )
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Replica, Restrictions, Transaction
 from services.ticketing.checkout.domain import Purchase, is_open_cart, leaves_enough
 from services.ticketing.core.application import outgoing_messages

@@ -4,9 +4,8 @@ import asyncio
 from dataclasses import dataclass
 from datetime import timedelta
 
-from prometheus_client import Gauge
-
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Gauge
 from services.ticketing.consistency.storage.activity import MongoActivity
 
 INTERVAL_SECONDS = 60.0

@@ -4,11 +4,10 @@ import asyncio
 from dataclasses import dataclass, field
 from datetime import timedelta
 
-from prometheus_client import Gauge
-
 from services.contracts.messages import GuestOrderConfirmed, OrderConfirmed
 from services.kit.runtime import logs, metrics
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Gauge
 from services.kit.runtime.outages import is_outage
 from services.ticketing.consistency.application.check import ConsistencyCheck, ConsistencyReport
 from services.ticketing.core.application.ports import Ledger, Orders, TicketTypes

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
+from services.kit.runtime.metrics import Counter
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.domain.orders import Order, Ticket, door_state, has_entered
 from services.ticketing.door.application.ports import ScanLog

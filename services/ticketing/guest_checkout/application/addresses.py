@@ -5,12 +5,12 @@ from dataclasses import dataclass
 from functools import partial
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError
 from services.contracts.messages import OrderResendRequested
 from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.buyer_orders import list_counted_orders

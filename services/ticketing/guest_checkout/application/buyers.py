@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from functools import partial
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts.errors import ForbiddenError
 from services.contracts.guest_buyers import GuestBuyerContact, order_id_of
@@ -14,6 +13,7 @@ from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Replica, Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.order_writer import OrderWriter

@@ -6,13 +6,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
-from prometheus_client import Counter
-
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.contracts.guest_buyers import CodeEmail
 from services.contracts.messages import GuestCodeRequested
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.ticketing.core.application.ports import Events
 from services.ticketing.core.domain import emails

@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from typing import Final
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts import phishing, texts
 from services.contracts.errors import ForbiddenError, NotFoundError, TooManyRequestsError
@@ -13,6 +12,7 @@ from services.contracts.guest_buyers import is_guest_buyer, is_order, order_id_o
 from services.contracts.messages import GuestMessageSent
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.ticketing.core.application.ports import Events, Orders
 from services.ticketing.core.domain import emails

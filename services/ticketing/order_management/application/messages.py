@@ -5,8 +5,6 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import NamedTuple
 
-from prometheus_client import Counter
-
 from services.contracts import idempotency, texts
 from services.contracts.errors import ConflictError, KeyReusedError
 from services.contracts.messages import OrganizerMessageCreated
@@ -14,6 +12,7 @@ from services.kit import audit
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events

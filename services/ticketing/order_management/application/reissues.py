@@ -4,7 +4,6 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.guest_buyers import is_guest_buyer, order_id_of
@@ -12,6 +11,7 @@ from services.contracts.messages import DELETED_USER_ID, Message, OrderTicketRei
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.event_replica import get_event

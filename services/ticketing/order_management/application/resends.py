@@ -4,13 +4,13 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import DELETED_USER_ID, OrderResendRequested
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.order_writer import OrderWriter

@@ -12,11 +12,11 @@ from datetime import timedelta
 from typing import NamedTuple
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, NotFoundError, UnavailableError
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.ticketing.core.application.ports import Orders
 from services.ticketing.core.domain.buyer_limits import too_many_unpaid_error
 from services.ticketing.core.domain.orders import (

@@ -5,10 +5,9 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 
-from prometheus_client import Counter
-
 from services.contracts.errors import InvalidError
 from services.kit.runtime import logs
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Transaction
 from services.ticketing.core.application.ports import Orders
 from services.ticketing.core.domain.orders import Order, WebhookEvent

@@ -14,13 +14,13 @@ from urllib.request import getproxies, proxy_bypass
 import msgspec
 import stripe
 from msgspec.structs import replace
-from prometheus_client import Counter as Metric
 
 from services.contracts.errors import ConflictError, InvalidError, UnavailableError
 from services.contracts.languages import LANGUAGES
 from services.contracts.translations import Catalog
-from services.kit.runtime import logs
+from services.kit.runtime import logs, sandboxing
 from services.kit.runtime.clock import utc_now
+from services.kit.runtime.metrics import Counter as Metric
 from services.ticketing.core.domain.orders import (
     Checkout,
     Dispute,
@@ -150,14 +150,16 @@ class StripePayments:
         self._url = url
         self._exit_stack = contextlib.AsyncExitStack()
         self._has_failed = False
+        self._is_sandbox = sandboxing.is_active()
 
     @cached_property
     def client(self) -> "stripe.StripeClient":
         """The client of the Stripe library, created on first use."""
-        from services.ticketing.payments.gateways.stripe_http import HttpClient  # noqa: PLC0415 - 9 MiB
+        from services.ticketing.payments.gateways import stripe_http  # noqa: PLC0415 - 9 MiB
 
         proxy = None if self._url else proxy_to_stripe()
-        http = HttpClient(TIMEOUT_SECONDS, proxy, self._are_buyers_waiting)
+        transport = stripe_http.SandboxClient if self._is_sandbox else stripe_http.HttpClient
+        http = transport(TIMEOUT_SECONDS, proxy, self._are_buyers_waiting)
         self._exit_stack.push_async_callback(http.close_async)
         return stripe.StripeClient(
             self._secret_key,

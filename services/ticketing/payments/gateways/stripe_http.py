@@ -2,12 +2,14 @@
 
 import asyncio
 import random
+import uuid
 from collections.abc import Awaitable, Callable, Mapping
 from http import HTTPStatus
 from typing import Any, Final
 from urllib.parse import urlsplit
 
 import aiohttp
+import msgspec
 import stripe
 
 SESSIONS_PATH: Final = "/v1/checkout/sessions"
@@ -77,3 +79,24 @@ class HttpClient(stripe.AIOHTTPClient):
             return await super().request_async(method, url, headers, post_data)
         except (aiohttp.ClientError, TimeoutError) as error:
             raise stripe.APIConnectionError(repr(error), should_retry=True) from error  # type: ignore[no-untyped-call]
+
+
+class SandboxClient(HttpClient):
+    """A transport that opens no connection, and can only create Checkout Sessions (ADR 106).
+
+    A session's URL contains the request, so that the journey can check what Stripe would charge.
+    """
+
+    async def _send(
+        self, method: str, url: str, headers: Mapping[str, str], post_data: Any
+    ) -> Response:
+        if (method.upper(), urlsplit(url).path) != ("POST", SESSIONS_PATH):
+            error = {"type": "invalid_request_error", "message": "not available in a sandbox"}
+            return msgspec.json.encode({"error": error}), HTTPStatus.NOT_FOUND, {}
+        session_id = f"cs_journey_{uuid.uuid4().hex}"
+        query = f"id={session_id}&api_version={headers['Stripe-Version']}&{post_data}"
+        session = {"id": session_id, "url": f"https://checkout.invalid/?{query}"}
+        return msgspec.json.encode(session), HTTPStatus.OK, {}
+
+    async def close_async(self) -> None:
+        """Do nothing, because there is no connection."""

@@ -7,11 +7,10 @@ from datetime import timedelta
 from typing import NamedTuple
 from weakref import WeakValueDictionary
 
-from prometheus_client import Counter
-
 from services.contracts.errors import TooManyRequestsError
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.ticketing.promo_codes.domain import PromoCode, invalid_code_error, normalized
 from services.ticketing.promo_codes.storage import MongoFailedGuesses, MongoPromoCodes
 

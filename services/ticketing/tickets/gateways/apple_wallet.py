@@ -15,10 +15,10 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key, pkcs7
 from cryptography.x509.oid import NameOID
 from PIL import Image, ImageDraw
-from prometheus_client import Gauge
 
 from services.contracts.errors import UnavailableError
 from services.contracts.languages import language_or_default
+from services.kit.runtime.metrics import Gauge
 from services.kit.runtime.settings import SettingsError
 from services.ticketing.core.domain.events import start_time
 from services.ticketing.tickets.domain import PrintableTicket

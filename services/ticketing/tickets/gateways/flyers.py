@@ -5,10 +5,10 @@ import time
 from dataclasses import dataclass
 
 import httpx
-from prometheus_client import Counter
 
 from services.contracts import pictures
 from services.kit.runtime import logs
+from services.kit.runtime.metrics import Counter
 
 TIMEOUT_SECONDS = 2.0
 # Flyers are skipped for a while after this many timeouts in a row, or each email of a sale would

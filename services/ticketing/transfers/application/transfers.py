@@ -6,7 +6,6 @@ from functools import partial
 from typing import NamedTuple
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, ForbiddenError, InvalidError, NotFoundError
@@ -20,6 +19,7 @@ from services.kit.http.cursors import Cursors
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.core.application.buyer_orders import list_counted_orders
 from services.ticketing.core.application.holder_messages import Change, holder_updated

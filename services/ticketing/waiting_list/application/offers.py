@@ -11,10 +11,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
-from prometheus_client import Counter, Gauge
-
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter, Gauge
 from services.kit.storage.ports import Replica, Restrictions, Transaction
 from services.ticketing.core.application.ports import Events, Orders, SellerApprovals, TicketTypes
 from services.ticketing.core.domain import buyer_limits

@@ -5,13 +5,13 @@ from functools import partial
 from typing import Final, Literal
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.messages import Message, ResaleUpdated
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Restrictions, Transaction
 from services.ticketing.core.application import outgoing_messages
 from services.ticketing.core.application.order_writer import OrderWriter

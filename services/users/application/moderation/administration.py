@@ -4,7 +4,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts import texts
 from services.contracts.errors import ForbiddenError, NotFoundError
@@ -14,6 +13,7 @@ from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.pictures import Picture
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Transaction
 from services.users import domain
 from services.users.application.moderation.case_writer import CaseWriter

@@ -3,10 +3,9 @@
 import asyncio
 from dataclasses import dataclass
 
-from prometheus_client import Gauge
-
 from services.kit.http.paging import Window
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Gauge
 from services.kit.storage.ports import Transaction
 from services.users.application.moderation.case_writer import CaseWriter
 from services.users.application.moderation.models import WAITING, CaseFilter

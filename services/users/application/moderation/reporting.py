@@ -3,14 +3,13 @@
 import hmac
 from dataclasses import dataclass
 
-from prometheus_client import Counter
-
 from services.contracts import texts
 from services.contracts.errors import InvalidError, NotFoundError, UnauthenticatedError
 from services.contracts.moderation import TargetType
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.metrics import Counter
 from services.users import domain
 from services.users.application.moderation.digests import Digests
 from services.users.application.moderation.intake import Intake, Snapshots

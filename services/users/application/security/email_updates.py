@@ -10,7 +10,6 @@ from datetime import datetime
 from typing import Any
 
 from msgspec.structs import replace
-from prometheus_client import Counter
 
 from services.contracts.errors import InvalidError
 from services.contracts.messages import SecurityNoticeRequested
@@ -18,6 +17,7 @@ from services.contracts.security import NoticeKind
 from services.kit.restore_hooks import Finding, Report
 from services.kit.runtime import security_log
 from services.kit.runtime.clock import instant_text
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Intents, Transaction
 from services.users.application.models import EMAIL, PASSWORD, AlreadyRegisteredError
 from services.users.application.ports import (

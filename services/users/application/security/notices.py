@@ -8,8 +8,6 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from prometheus_client import Counter
-
 from services.contracts.errors import ConflictError, NotFoundError
 from services.contracts.languages import first_language
 from services.contracts.messages import (
@@ -29,6 +27,7 @@ from services.contracts.translations import Catalog
 from services.kit import audit
 from services.kit.restore_hooks import Finding, Report, Restore
 from services.kit.runtime.clock import Clock, instant_text, parse_instant, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Transaction
 from services.users.application.mail_recipients import Contacts
 from services.users.application.moderation.digests import Digests

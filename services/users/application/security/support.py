@@ -5,8 +5,6 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Final
 
-from prometheus_client import Counter
-
 from services.contracts.errors import ConflictError, ForbiddenError, NotFoundError
 from services.contracts.messages import ActionAudited, SecurityNoticeRequested
 from services.contracts.roles import STAFF
@@ -15,6 +13,7 @@ from services.kit import audit, security_notices
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import security_log
 from services.kit.runtime.clock import Clock, instant_text, utc_now
+from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Outbox, Restrictions, Transaction
 from services.users.application.models import AccountRecord
 from services.users.application.ports import Accounts, FactorResets, Teams, Users
