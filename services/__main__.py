@@ -155,6 +155,27 @@ async def rehearse(args: argparse.Namespace) -> None:
         raise SystemExit(1)
 
 
+async def replace_keys(args: argparse.Namespace) -> None:
+    """Replace the keys in the database at ``MONGO_URL``, and print their names.
+
+    Raises:
+        SettingsError: ``MONGO_URL`` is not set.
+    """
+    from services.kit.storage import mongo, shared_key  # noqa: PLC0415 - loads PyMongo
+
+    if "MONGO_URL" not in os.environ:
+        raise SettingsError("MONGO_URL: set the URL of the service's database")
+    replace = shared_key.replace_all
+    if args.kind == "tickets":
+        replace = importlib.import_module("services.ticketing.__main__").replace_ticket_keys
+    database = mongo.Mongo(os.environ["MONGO_URL"], service="replace-keys")
+    try:
+        names = await replace(database)
+    finally:
+        await database.close()
+    sys.stdout.write(f"replaced keys: {', '.join(names) or 'none'}\n")
+
+
 def _ticketing_url() -> str:
     if "MONGO_URL" not in os.environ:
         raise SettingsError("MONGO_URL: set the ticketing database URL")
@@ -287,6 +308,9 @@ def _parser() -> argparse.ArgumentParser:
     _add_rehearsal_options(
         commands.add_parser("rehearse", help="try each Stripe call (needs PAYMENTS_SECRET_KEY)")
     )
+    keys_parser = commands.add_parser("replace-keys", help="replace a service's leaked keys")
+    keys_parser.add_argument("kind", choices=("shared", "tickets"))
+    keys_parser.set_defaults(handler=replace_keys)
     tonight_parser = commands.add_parser(
         "tonight", help="print sales health (needs frontend settings)"
     )

@@ -82,8 +82,9 @@ class RestoredDatabase:
         await self._findings.delete_many({"$or": outdated})
         await self._findings.create_index("expiresAt", expireAfterSeconds=0)
         await database[leases.COLLECTION].delete_many({})
-        key_names = [database_identity.NAME, *replaced_keys]
+        key_names = [shared_key.IDENTITY, *replaced_keys]
         await database[shared_key.COLLECTION].delete_many({"_id": {"$in": key_names}})
+        await shared_key.replace_revoked(database)
         with pymongo.timeout(BULK_UPDATE_SECONDS):
             for name, field in TTL_FIELDS.items():
                 await database[name].update_many({}, {"$currentDate": {field: True}})

@@ -37,6 +37,7 @@ from services.ticketing.payments.storage.lost_orders import MongoLostOrders
 from services.ticketing.rehearsal import wiring as rehearsal_wiring
 from services.ticketing.rehearsal.domain import Plan, Result
 from services.ticketing.settings import TicketingSettings
+from services.ticketing.tickets.storage.keys import TicketKeys
 from services.ticketing.waiting_list.storage import MongoWaitingList
 
 
@@ -55,6 +56,11 @@ async def statement(mongo_url: str, event_id: str) -> ConsistencyReport:
         return await check.build(event_id)
     finally:
         await database.close()
+
+
+async def replace_ticket_keys(database: Mongo) -> list[str]:
+    """Replace the keys that sign tickets, and return their IDs."""
+    return await TicketKeys(database).replace_all()
 
 
 async def print_orphaned_payments(mongo_url: str, *, refund: bool) -> None:

@@ -220,7 +220,7 @@ def build_account_lifecycle(
     database = context.database
     users = MongoUsers(database)
     cases = MongoCases(database)
-    digests = Digests(key)
+    digests = Digests(key, key.original)
     writer = CaseWriter(
         cases=cases,
         queue_items=MongoQueueItems(database),

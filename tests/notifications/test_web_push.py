@@ -159,10 +159,10 @@ async def harness(database: Mongo) -> PushHarness:
 async def test_each_device_gets_one_push_and_expired_subscriptions_are_deleted(
     harness: PushHarness,
 ) -> None:
-    await harness.subscribe("well", "busy", "gone", "lost")
-    harness.devices.statuses = {"busy": 500, "gone": 410, "lost": 404}
+    await harness.subscribe("well", "busy", "gone", "lost", "rekeyed")
+    harness.devices.statuses = {"busy": 500, "gone": 410, "lost": 404, "rekeyed": 403}
     await harness.notify("e")
-    assert await harness.push() == ["busy", "gone", "lost", "well"]
+    assert await harness.push() == ["busy", "gone", "lost", "rekeyed", "well"]
     assert await harness.push(minutes=16) == ["busy"]
     harness.devices.statuses = {}
     assert await harness.push(minutes=16) == ["busy"]

@@ -10,7 +10,9 @@ from msgspec.structs import replace
 from eventonight_operator.backup import revocations
 from services.events.storage.calendar_secrets import MongoCalendarSecrets
 from services.kit.restore_hooks import Hook, Restore
+from services.kit.restored_database import RestoredDatabase
 from services.kit.runtime.clock import utc_now
+from services.kit.storage import shared_key
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.revocations import RESTORED
 from services.ticketing.tickets.storage.keys import TicketKeys
@@ -60,6 +62,21 @@ async def test_only_replaced_signing_key_gets_a_new_seed(database: Mongo) -> Non
         await TicketKeys(database).prepare()
     assert keys.public_keys()["1"] != before["1"]
     assert keys.public_keys()["2"] == before["2"]
+
+
+async def test_replaced_shared_key_stays_invalid(database: Mongo) -> None:
+    key = shared_key.SharedKey(database, "links")
+    await key.prepare()
+    leaked = key()
+
+    async def begin_recovery(restore: Restore, _: object) -> None:
+        await RestoredDatabase(database, {}).begin_attempt(restore.id, ())
+
+    async with after_target(database, shared_key.COLLECTION, begin_recovery):
+        await shared_key.replace_all(database)
+    await key.prepare()
+    assert key() != leaked
+    assert key.original() == leaked
 
 
 async def test_only_newest_reissued_code_is_accepted(ticket: test_reissues.SoldTicket) -> None:

@@ -10,10 +10,9 @@ from collections.abc import Callable
 
 from services.kit.runtime import logs
 from services.kit.storage.mongo import FAILURES, Mongo
-from services.kit.storage.shared_key import SharedKey
+from services.kit.storage.shared_key import IDENTITY, SharedKey
 
 CHECK_SECONDS = 5.0
-NAME = "identity"
 
 log = logs.get(__name__)
 
@@ -34,7 +33,7 @@ class DatabaseIdentity:
     def __init__(self, database: Mongo, end: Callable[[], None] = end_process) -> None:
         self._database = database
         self._end = end
-        self._expected_id = SharedKey(database, NAME)
+        self._expected_id = SharedKey(database, IDENTITY)
 
     async def prepare(self) -> None:
         """Read the database's ID, creating the ID if it is missing."""
@@ -69,6 +68,6 @@ class DatabaseIdentity:
 async def _read_id(database: Mongo) -> str | None:
     """Return the database's ID, an empty string if it has none, or ``None`` if unreachable."""
     try:
-        return await SharedKey(database, NAME).stored()
+        return await SharedKey(database, IDENTITY).stored()
     except FAILURES:
         return None

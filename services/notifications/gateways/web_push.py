@@ -36,7 +36,10 @@ SEND_SECONDS = 10.0
 # How long a push service stores a message for an offline device.
 MESSAGE_TTL_SECONDS = 86_400
 VAPID_LIFETIME_SECONDS = 43_200
-GONE = frozenset({httpx.codes.NOT_FOUND, httpx.codes.GONE})
+# Push services respond with 401 or 403 for a subscription of a replaced VAPID key.
+GONE = frozenset(
+    {httpx.codes.UNAUTHORIZED, httpx.codes.FORBIDDEN, httpx.codes.NOT_FOUND, httpx.codes.GONE}
+)
 # Allowlist of push hosts. It prevents request forgery (SSRF) against hosts in the cluster.
 ALLOWED_HOSTS = (
     "fcm.googleapis.com",

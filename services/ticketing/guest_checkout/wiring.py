@@ -46,7 +46,7 @@ class GuestCheckout:
 def build_key(core: Core) -> GuestKey:
     """Build the key. `checkout` needs its mailbox IDs before guest checkout can be built."""
     key = SharedKey(core.database, "guest-buyers")
-    return GuestKey(key=key, secrets=GuestSecrets(key))
+    return GuestKey(key=key, secrets=GuestSecrets(key, key.original))
 
 
 def build(

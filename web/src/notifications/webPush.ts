@@ -36,6 +36,9 @@ async function subscribe(): Promise<void> {
   await navigator.serviceWorker.register("/sw.js");
   const { pushManager } = await navigator.serviceWorker.ready;
   const { publicKey } = await body(notifications.GET("/v2/notifications/devices/key"));
+  const existing = await pushManager.getSubscription();
+  // A subscription is bound to one key of the server, which is replaced after a leak.
+  if (existing && !hasKey(existing, publicKey)) await existing.unsubscribe();
   const subscription = await pushManager.subscribe({
     userVisibleOnly: true,
     applicationServerKey: publicKey,
@@ -43,12 +46,16 @@ async function subscribe(): Promise<void> {
   await registerSubscription(subscription);
 }
 
+function hasKey(subscription: PushSubscription, publicKey: string): boolean {
+  const key = subscription.options.applicationServerKey;
+  const expected = atob(publicKey.replaceAll("-", "+").replaceAll("_", "/"));
+  return !key || String.fromCharCode(...new Uint8Array(key)) === expected;
+}
+
 /** Re-registers the subscription when the user who enabled Web Push signs in again. */
 export async function resumeWebPush(): Promise<void> {
   if (deviceStorage.getItem(SUBSCRIBER_KEY) !== userId.value) return;
-  const subscription = await getSubscription();
-  if (subscription) await registerSubscription(subscription);
-  else if (Notification.permission === "granted") await subscribe();
+  if (Notification.permission === "granted") await subscribe();
 }
 
 /** Closes visible notifications and unsubscribes locally, in case the user signed out offline. */

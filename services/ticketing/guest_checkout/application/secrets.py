@@ -27,15 +27,21 @@ RETURN = "guest-return"
 
 
 class GuestSecrets:
-    """Signs and hashes with a key that all pods share, so no code or token has to be stored."""
+    """Signs and hashes with a key that all pods share, so no code or token has to be stored.
 
-    def __init__(self, key: Callable[[], str]) -> None:
+    Args:
+        key: Returns the key of codes and tokens, which is replaced after a leak.
+        hash_key: Returns the key of stored hashes, which never changes. Defaults to `key`.
+    """
+
+    def __init__(self, key: Callable[[], str], hash_key: Callable[[], str] | None = None) -> None:
         self._key = key
+        self._hash_key = hash_key or key
         self._signer = Cursors(key)
 
     def digest(self, purpose: str, value: str) -> str:
         """Return a keyed hash of 128 bits in hexadecimal. Each purpose has different hashes."""
-        return hmac.digest(self._key().encode(), f"{purpose}:{value}".encode(), "sha256").hex()[:32]
+        return _digest(self._hash_key(), purpose, value)
 
     def mailbox_id(self, email: str) -> str:
         """Return the buyer ID of a lower-case address. Dots and a "+tag" do not change it."""
@@ -47,7 +53,7 @@ class GuestSecrets:
 
     def code(self, confirmation_id: str) -> str:
         """Return the six-digit code of a confirmation."""
-        number = int(self.digest("code", confirmation_id), 16) % 10**CODE_DIGITS
+        number = int(_digest(self._key(), "code", confirmation_id), 16) % 10**CODE_DIGITS
         return str(number).zfill(CODE_DIGITS)
 
     def guest_token(self, address: ConfirmedAddress) -> str:
@@ -118,3 +124,7 @@ class GuestSecrets:
         with suppress(InvalidError):
             return order_id, int(self._signer.decode(f"{kind}:{order_id}".encode(), signed))
         return None
+
+
+def _digest(key: str, purpose: str, value: str) -> str:
+    return hmac.digest(key.encode(), f"{purpose}:{value}".encode(), "sha256").hex()[:32]

@@ -69,6 +69,17 @@ class TicketKeys:
         unchanged = {"_id": row["_id"], "seed": row["seed"]}
         await self._rows.update_one(unchanged, {"$set": {"publicKey": public_key}})
 
+    async def replace_all(self) -> list[str]:
+        """Generate a new seed for every key, and return the key IDs. All issued codes fail."""
+        if await self._rows.find_one() is None:
+            return []
+        await self.prepare()
+        for key_id in self._keys:
+            change = {"$set": {"seed": secrets.token_hex(SEED_BYTES)}}
+            await self._rows.update_one({"_id": key_id}, change)
+        await self.prepare()
+        return list(self._keys)
+
     async def replace_revoked(self, report: Report) -> None:
         """Generate a new seed for each restored key that was replaced after the target."""
         revoked = {subject async for subject in self._revocations.restored()}
