@@ -34,6 +34,12 @@ def replay(args: argparse.Namespace) -> None:
     inspect_pod.replay(args.name, args.queue, args.limit)
 
 
+def replace_realm_keys(args: argparse.Namespace) -> None:
+    """Replace Keycloak's token signing keys, which signs out all users."""
+    lines = asyncio.run(inspect_pod.replace_realm_keys(args.name))
+    sys.stdout.writelines(f"{line}\n" for line in lines)
+
+
 def create_secrets(args: argparse.Namespace) -> None:
     """Generate the missing credentials of the chart's servers."""
     plan = msgspec.json.decode(args.plan, type=server_secrets.Plan)
@@ -60,6 +66,9 @@ def _parser() -> argparse.ArgumentParser:
         "--limit", type=int, default=100, choices=range(1, MAX_DEAD_LETTERS + 1)
     )
     replay_parser.set_defaults(handler=replay)
+    keys_parser = commands.add_parser("replace-realm-keys", help=replace_realm_keys.__doc__)
+    keys_parser.add_argument("name")
+    keys_parser.set_defaults(handler=replace_realm_keys)
     secrets_parser = commands.add_parser("create-secrets", help=create_secrets.__doc__)
     secrets_parser.add_argument("plan", help="JSON, as rendered by the chart's secrets.yaml")
     secrets_parser.set_defaults(handler=create_secrets)

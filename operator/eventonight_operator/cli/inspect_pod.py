@@ -1,4 +1,4 @@
-"""Commands that the kubectl plugin runs in the operator pod: dry run and dead-letter replay."""
+"""Commands that run in the operator pod: dry run, dead-letter replay and new realm keys."""
 
 import asyncio
 import json
@@ -116,6 +116,13 @@ def replay(name: str, queue: str, limit: int) -> None:
     url = asyncio.run(broker_url(name))
     command = [sys.executable, "-m", "services", "dlq", "replay", queue, "--limit", str(limit)]
     os.execve(command[0], command, {**os.environ, "AMQP_URL": url})  # noqa: S606 - The executable is fixed.
+
+
+async def replace_realm_keys(name: str) -> list[str]:
+    """Replace Keycloak's token signing keys, and return one line of report for each."""
+    async with Kube(await find()) as kube:
+        installation, _ = await _installation(kube, name)
+        return await installation.keycloak.replace_keys()
 
 
 def show(snapshot: Snapshot) -> None:

@@ -17,12 +17,20 @@ from pathlib import Path
 from typing import Any
 
 from eventonight_operator.cli import render, support_bundle
-from eventonight_operator.engine.annotations import PAUSED, ROTATE, UPDATE, UPDATE_REQUESTS
+from eventonight_operator.engine.annotations import (
+    PAUSED,
+    ROTATE,
+    ROTATION_GROUPS,
+    ROTATION_RESULT,
+    UPDATE,
+    UPDATE_REQUESTS,
+)
+from eventonight_operator.engine.manual_credentials import MANUAL_CREDENTIALS, OWN_SECRETS, RUNBOOK
 
 MAX_DEAD_LETTERS = 1_000
 
 TIMEOUT_SECONDS = 20
-ROTATION_POLLS = 20
+ROTATION_POLLS = 120
 UPDATE_POLLS = 80
 POLL_SECONDS = 0.5
 BACKUP_POLLS = 1_800
@@ -240,41 +248,66 @@ def report(cluster: Cluster, args: argparse.Namespace) -> int:
     return 0
 
 
-def annotate(cluster: Cluster, args: argparse.Namespace) -> int:
-    """Annotate the resource to pause or resume reconciliation, or to rotate credentials."""
-    metadata = cluster.resource(args.name)["metadata"]
-    name = metadata["name"]
-    pending = metadata.get("annotations", {}).get(ROTATE)
-    if args.command == "rotate" and pending not in {None, args.group}:
-        raise PluginError(
-            f"rotate: the rotation of {pending} is still pending; try again when it is done"
-        )
-    value = {"pause": f"{PAUSED}=true", "resume": f"{PAUSED}-"}.get(args.command)
-    change = value or f"{ROTATE}={args.group}"
-    command = ("annotate", "eventonights.eventonight.io", name, "--overwrite", change)
+def pause_or_resume(cluster: Cluster, args: argparse.Namespace) -> int:
+    """Annotate the resource to pause or resume reconciliation."""
+    name = cluster.resource(args.name)["metadata"]["name"]
+    _request(cluster, name, f"{PAUSED}=true" if args.command == "pause" else f"{PAUSED}-")
+    return 0
+
+
+def _request(cluster: Cluster, name: str, *changes: str) -> bool:
+    """Change annotations of the resource. Return whether an operator is running."""
+    command = ("annotate", "eventonights.eventonight.io", name, "--overwrite", *changes)
     _print(cluster.call(*command).strip())
     try:
         cluster.operator()
     except PluginError as error:
         sys.stderr.write(f"{error}; the request takes effect when the operator starts\n")
-        return 0
-    if args.command == "rotate" and not _wait_for_rotation_start(cluster, name):
-        sys.stderr.write(
-            "rotation is pending: reconciliation may be paused or another rotation in progress\n"
+        return False
+    return True
+
+
+def rotate(cluster: Cluster, args: argparse.Namespace) -> int:
+    """Request a rotation. Print the rotated Secrets and every credential that is left out."""
+    metadata = cluster.resource(args.name)["metadata"]
+    name = metadata["name"]
+    pending = metadata.get("annotations", {}).get(ROTATE)
+    if pending not in {None, args.group}:
+        raise PluginError(
+            f"rotate: the rotation of {pending} is still pending; try again when it is done"
         )
+    is_running = _request(cluster, name, f"{ROTATE}={args.group}", f"{ROTATION_RESULT}-")
+    result = _wait_for_rotation_start(cluster, name) if is_running else {}
+    if result.get("new"):
+        _print("Rotated. The old values stop working by the time the resource is Ready:")
+        _print("\n".join(f"  secret {secret}" for secret in result["new"]))
+    _print(f"Not rotated. Follow these sections of {RUNBOOK}:")
+    rows = [(OWN_SECRETS, message) for message in result.get("skipped", ())]
+    if args.group != "all":
+        rows.append(("rotate-all", f"the groups other than {args.group}"))
+    rows += [(manual.section, manual.description) for manual in MANUAL_CREDENTIALS]
+    width = max(len(section) for section, _ in rows)
+    _print("\n".join(f"  #{section:{width}}  {text}" for section, text in rows))
     return 0
 
 
-def _wait_for_rotation_start(cluster: Cluster, name: str) -> bool:
-    """Wait for the operator to remove the rotate annotation. Return False on timeout.
+def _wait_for_rotation_start(cluster: Cluster, name: str) -> Document:
+    """Wait for the operator to remove the rotate annotation, and return its result, if any.
 
     Until the annotation is removed, the Ready condition still describes the old credentials.
     """
     for _ in range(ROTATION_POLLS):
-        if ROTATE not in cluster.resource(name)["metadata"].get("annotations", {}):
-            return True
+        annotations = cluster.resource(name)["metadata"].get("annotations", {})
+        if ROTATE not in annotations:
+            return dict(json.loads(annotations.get(ROTATION_RESULT, "{}")))
+        if annotations.get(PAUSED, "false").lower() != "false":
+            break
         time.sleep(POLL_SECONDS)
-    return False
+    sys.stderr.write(
+        "rotation is pending: reconciliation may be paused or another rotation in progress. "
+        f"The annotation {ROTATION_RESULT} will list the rotated and skipped Secrets\n"
+    )
+    return {}
 
 
 def update(cluster: Cluster, args: argparse.Namespace) -> int:
@@ -433,9 +466,9 @@ def _parser() -> argparse.ArgumentParser:
         ("status", "show the installation's status (exit status 0 only if Ready)", status),
         ("diff", "show the changes the operator would apply (read-only)", diff),
         ("report", "write a support bundle with credentials redacted", report),
-        ("pause", "pause reconciliation", annotate),
-        ("resume", "resume reconciliation", annotate),
-        ("rotate", "rotate the credentials of the services", annotate),
+        ("pause", "pause reconciliation", pause_or_resume),
+        ("resume", "resume reconciliation", pause_or_resume),
+        ("rotate", "rotate passwords, and list the credentials that are left out", rotate),
         ("update", "show or control automatic updates", update),
         ("backup", "show the restorable windows, or create a backup", backup),
         ("dlq", "list or replay dead-lettered messages", dead_letters),
@@ -445,7 +478,7 @@ def _parser() -> argparse.ArgumentParser:
         # Accept kubectl options after the subcommand too. SUPPRESS preserves earlier values.
         _add_kubectl_options(subparser, default=argparse.SUPPRESS)
         if name == "rotate":
-            subparser.add_argument("group", choices=("messaging", "identity", "mongodb", "all"))
+            subparser.add_argument("group", choices=ROTATION_GROUPS)
         if name == "dlq":
             subparser.add_argument("action", choices=("list", "replay"))
             subparser.add_argument("queue", nargs="?", default="")

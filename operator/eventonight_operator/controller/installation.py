@@ -21,6 +21,7 @@ from eventonight_operator.systems.keycloak import Keycloak
 from eventonight_operator.systems.keycloak.client_secrets import ClientSecrets
 from eventonight_operator.systems.mongodb import Mongo
 from eventonight_operator.systems.rabbitmq import RabbitMQ
+from eventonight_operator.systems.server_administrators import ServerAdministrators
 from eventonight_operator.systems.volumes import VolumeClaims
 from eventonight_operator.systems.workloads import Workloads
 from eventonight_operator.systems.workloads.manifests import selector
@@ -49,7 +50,6 @@ class Installation:
         self.servers = declared.servers(self._declared)
         self._lister = KubeInstallationLister(kube)
         pods = PodCredentials(resource, kube, self.secrets)
-        self.credentials = Credentials(spec, self.secrets, pods)
         self.workloads = Workloads(resource, kube, self.secrets, fenced=self.is_fenced)
         self.database = Mongo(
             spec.mongodb,
@@ -60,12 +60,17 @@ class Installation:
         )
         self.volumes = VolumeClaims(spec.volumes, kube)
         self.broker = RabbitMQ(spec.messaging, spec.unsafe, self.secrets, pods=pods)
+        self.keycloak = Keycloak(
+            spec.identity, self.secrets, ClientSecrets(self.secrets, self.secrets, pods)
+        )
+        self._administrators = ServerAdministrators(
+            spec, self.secrets, database=self.database, broker=self.broker, keycloak=self.keycloak
+        )
+        self.credentials = Credentials(spec, self.secrets, pods, self._administrators)
         self.outside: dict[str, System] = {
             "mongodb": self.database,
             "rabbitmq": self.broker,
-            "keycloak": Keycloak(
-                spec.identity, self.secrets, ClientSecrets(self.secrets, self.secrets, pods)
-            ),
+            "keycloak": self.keycloak,
         }
         self.systems: dict[str, System] = {
             self.credentials.name: self.credentials,
@@ -135,11 +140,11 @@ class Installation:
         ]
 
     async def credentials_hash(self) -> str:
-        """Return a SHA-256 hash of all service credentials, used to detect changes."""
-        data_by_secret = {
-            account.secret: dict(await self.secrets.get(account.secret) or {})
-            for account in accounts(self.resource.spec)
-        }
+        """Return a SHA-256 hash of the credentials that servers store, to detect changes."""
+        spec = self.resource.spec
+        names = [account.secret for account in accounts(spec)]
+        names += [*self._administrators, *references(spec.identity.realm.mail)]
+        data_by_secret = {name: dict(await self.secrets.get(name) or {}) for name in names}
         return hashlib.sha256(json.dumps(data_by_secret, sort_keys=True).encode()).hexdigest()
 
 

@@ -1,6 +1,7 @@
 """The reconcile loop of one resource: read it, reconcile each system, and update the status."""
 
 import asyncio
+import json
 import time
 from collections.abc import Callable, Collection
 from typing import Any
@@ -14,7 +15,7 @@ from eventonight_operator.controller.status_reporter import StatusReporter
 from eventonight_operator.controller.system_runs import SystemRuns
 from eventonight_operator.controller.updater import Updater
 from eventonight_operator.engine import metrics
-from eventonight_operator.engine.annotations import ROTATE
+from eventonight_operator.engine.annotations import ROTATE, ROTATION_RESULT
 from eventonight_operator.kube.client import CONFLICT, Kube, KubeError
 from eventonight_operator.kube.events import EventRecorder, Kind
 from eventonight_operator.runtime import logs
@@ -214,6 +215,7 @@ class Reconciler:
         if group is None or installation.credentials.is_rotating(await store.entries()):
             return
         await self._runs.collect_soon(installation, store)
+        result = None
         try:
             rotation = await installation.credentials.rotate(
                 group, await store.adopted(), await store.entries()
@@ -221,6 +223,7 @@ class Reconciler:
         except ValueError as error:
             await self._record_event("Warning", "InvalidReference", f"{ROTATE}: {error}")
         else:
+            result = json.dumps(rotation._asdict())
             if rotation.new:
                 # Reset Ready before removing the annotation, so `kubectl wait` covers the rotation.
                 await self._runs.invalidate()
@@ -231,7 +234,8 @@ class Reconciler:
             if rotation.skipped:
                 message = f"{ROTATE}: not rotated: {'; '.join(rotation.skipped)}"
                 await self._record_event("Warning", "ObjectRefused", message)
-        await self._kube.merge(KIND, self.name, {"metadata": {"annotations": {ROTATE: None}}})
+        annotations = {ROTATE: None, ROTATION_RESULT: result}
+        await self._kube.merge(KIND, self.name, {"metadata": {"annotations": annotations}})
 
     async def _delete(
         self, installation: Installation, store: StatusStore, document: Document

@@ -2,6 +2,9 @@
 
 PAUSED = "eventonight.io/paused"
 ROTATE = "eventonight.io/rotate"
+ROTATION_GROUPS = ("messaging", "identity", "mongodb", "administrators", "all")
+# Written by the operator when it removes `ROTATE`: JSON with the lists `new` and `skipped`.
+ROTATION_RESULT = "eventonight.io/rotation-result"
 # Annotation listing the UIDs or names of EvenToNight resources that an administrator confirms are
 # deleted, separated by commas. Their databases, realms and vhosts can then be taken over.
 OWNER_GONE = "eventonight.io/owner-gone"

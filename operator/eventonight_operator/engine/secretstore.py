@@ -172,7 +172,7 @@ class Account(msgspec.Struct, frozen=True):
 
     def fresh(self) -> dict[str, str]:
         """Return the Secret's content with a new random password."""
-        return {self.identity[0]: self.identity[1], self.password_key: _password()}
+        return {self.identity[0]: self.identity[1], self.password_key: new_password()}
 
     def rotated(self, data: Mapping[str, str]) -> dict[str, str]:
         """Return the Secret's data for a credential rotation, with a new random password.
@@ -304,5 +304,6 @@ async def ensure_secrets(spec: Spec, store: SecretStore) -> list[str]:
     return created
 
 
-def _password() -> str:
+def new_password() -> str:
+    """Return a random, URL-safe password."""
     return secrets.token_urlsafe(PASSWORD_BYTES)

@@ -7,7 +7,8 @@ from contextlib import suppress
 
 from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultError
 from eventonight_operator.engine.secretstore import ManagedSecret
-from eventonight_operator.kube.client import MANAGER, Document, Kube, KubeError
+from eventonight_operator.kube import server_secrets
+from eventonight_operator.kube.client import CONFLICT, MANAGER, Document, Kube, KubeError
 from eventonight_operator.runtime import logs
 from eventonight_operator.spec import KIND
 
@@ -61,19 +62,43 @@ class KubeSecrets:
             return
         if not await self._is_managed(secret):
             raise SystemFaultError("SecretInvalid", f"secret {name} is not managed by the operator")
+        await self._write(secret, _encoded(data), self._labels)
+        self._cache[name] = dict(data)
+
+    async def update_generated(self, name: str, change: Mapping[str, str | None]) -> bool:
+        """Change keys of a Secret that the ``create-secrets`` Job generated. ``None`` removes one.
+
+        Returns:
+            False, without writing, if the Secret is missing or was provided by the user.
+
+        Raises:
+            KubeError: An API request failed, or the Secret has changed since `get` read it.
+            ObjectRejectedError: The update was rejected, for example for an immutable Secret.
+        """
+        known = await self.get(name)
+        secret = await self._kube.get("Secret", name)
+        if secret is None or not _is_written_with(secret, server_secrets.LABELS):
+            return False
+        if decoded(secret) != known:
+            raise KubeError(CONFLICT, f"secret {name} was changed during the rotation")
+        values = {key: value for key, value in change.items() if value is not None}
+        await self._write(secret, {**dict.fromkeys(change), **_encoded(values)}, {})
+        self._cache.pop(name, None)
+        return True
+
+    async def _write(
+        self, secret: Document, data: Mapping[str, str | None], labels: Mapping[str, str]
+    ) -> None:
+        name = secret["metadata"]["name"]
         # Lock on resourceVersion, in case the Secret was replaced after the ownership check.
-        metadata = {
-            "resourceVersion": secret["metadata"]["resourceVersion"],
-            "labels": self._labels,
-        }
+        metadata = {"resourceVersion": secret["metadata"]["resourceVersion"], "labels": labels}
         try:
-            await self._kube.merge("Secret", name, {"metadata": metadata, "data": _encoded(data)})
+            await self._kube.merge("Secret", name, {"metadata": metadata, "data": data})
         except KubeError as error:
             if error.status not in REJECTED_STATUSES:
                 raise
             raise ObjectRejectedError("ObjectRefused", f"secret {name}: {error.message}") from error
         log.info("Secret written", secret=name)
-        self._cache[name] = dict(data)
 
     async def create(self, name: str, data: Mapping[str, str], account: str) -> None:
         """Create a Secret for an account, unless one with that name already exists."""
@@ -118,19 +143,23 @@ class KubeSecrets:
         self._cache.pop(name, None)
 
     async def _is_managed(self, secret: Document) -> bool:
-        """Return whether the operator created the Secret for this resource or a deleted one.
-
-        Labels are easily copied, so ``managedFields`` must also name the operator.
-        """
-        metadata = secret["metadata"]
-        writers = {field_set.get("manager") for field_set in metadata.get("managedFields") or []}
-        labels = metadata.get("labels") or {}
-        if MANAGER not in writers or not self._shared.items() <= labels.items():
+        """Return whether the operator created the Secret for this resource or a deleted one."""
+        if not _is_written_with(secret, self._shared):
             return False
-        instance = labels.get(INSTANCE, "")
+        instance = secret["metadata"]["labels"].get(INSTANCE, "")
         if instance == self._labels[INSTANCE]:
             return True
         return bool(instance) and await self._kube.get(KIND, instance) is None
+
+
+def _is_written_with(secret: Document, labels: Mapping[str, str]) -> bool:
+    """Return whether the operator's code wrote a Secret with these labels.
+
+    Labels are easily copied, so ``managedFields`` must also name the operator.
+    """
+    metadata = secret["metadata"]
+    writers = {field_set.get("manager") for field_set in metadata.get("managedFields") or []}
+    return MANAGER in writers and labels.items() <= (metadata.get("labels") or {}).items()
 
 
 def _encoded(data: Mapping[str, str]) -> dict[str, str]:

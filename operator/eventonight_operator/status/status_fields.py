@@ -15,13 +15,14 @@ from eventonight_operator.spec.status import (
     Summary,
 )
 from eventonight_operator.status.conditions import LastResult
+from eventonight_operator.systems.keycloak.realm import MAIL_DIGEST, MAIL_USER
 
 UNKNOWN = "unknown"
 APPLIED_HASH = "metadata.annotations.eventonight.io/applied"
 # Actions of these kinds are scaling steps, not drift corrections.
 SCALING_KINDS = frozenset({"pods", "member", "vote", "primary", "group"})
 # Updating owner markers and completing a rotation are not drift corrections either.
-NON_DRIFT_KINDS = SCALING_KINDS | {"owner", "client-rotation"}
+NON_DRIFT_KINDS = SCALING_KINDS | {"owner", "client-rotation", "administrator-rotation"}
 # Kinds of objects that a credential rotation creates.
 ACCOUNTS = frozenset({"user", "permission"})
 Document = dict[str, Any]
@@ -105,7 +106,11 @@ def is_repair(action: Action, *, secret_changed: bool) -> bool:
     """
     if action.kind in NON_DRIFT_KINDS or ROTATED in action.changes:
         return False
-    if action.secret_only or (action.verb == "create" and action.kind in ACCOUNTS):
+    # The digest of the SMTP login also changes with the password of Keycloak's administrator.
+    is_mail_login = bool(action.changes) and all(
+        change.startswith((MAIL_USER, MAIL_DIGEST)) for change in action.changes
+    )
+    if action.secret_only or is_mail_login or (action.verb == "create" and action.kind in ACCOUNTS):
         return not secret_changed
     return not any(change.startswith((APPLIED_HASH, RETIRED)) for change in action.changes)
 

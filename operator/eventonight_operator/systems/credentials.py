@@ -7,6 +7,7 @@ from typing import NamedTuple
 import msgspec
 
 from eventonight_operator.engine import ownership
+from eventonight_operator.engine.annotations import ROTATION_GROUPS
 from eventonight_operator.engine.errors import ObjectRejectedError
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry
@@ -28,6 +29,8 @@ from eventonight_operator.runtime.ca_bundles import CA_KEY
 from eventonight_operator.spec import Spec
 from eventonight_operator.spec.status import Reason
 from eventonight_operator.spec.value_types import SecretRef
+from eventonight_operator.systems import server_administrators
+from eventonight_operator.systems.server_administrators import ServerAdministrators
 
 NAME = "secrets"
 KIND = "secret"
@@ -54,12 +57,19 @@ class Credentials:
         spec: The resource spec.
         secrets: The secret store.
         pods: Checks which credentials the running pods use.
+        administrators: Rotates the servers' administrators. If unset, they are left out.
     """
 
     name = NAME
     uses_markers = False
 
-    def __init__(self, spec: Spec, secrets: ManagedSecretStore, pods: CredentialUsage) -> None:
+    def __init__(
+        self,
+        spec: Spec,
+        secrets: ManagedSecretStore,
+        pods: CredentialUsage,
+        administrators: ServerAdministrators | None = None,
+    ) -> None:
         self._accounts = {account.secret: account for account in accounts(spec)}
         self._provided = provided_secrets(spec)
         self._broker_admin = spec.messaging.connection.admin_secret_ref.name
@@ -68,6 +78,7 @@ class Credentials:
         self._used_in_url = {cache.name} if cache else set[str]()
         self._secrets = secrets
         self._pods = pods
+        self._administrators = administrators
 
     async def desired(self) -> Objects:
         """Return all Secrets that should exist.
@@ -104,6 +115,8 @@ class Credentials:
                 "whole": _account_state(data, account) == USABLE,
                 "used": not await self._pods.are_current(account.secret),
             }
+        for name in await self._administrators.pending() if self._administrators else ():
+            observed[server_administrators.KIND, name] = {}
         return observed
 
     def _former(self, managed: Mapping[str, ManagedSecret]) -> dict[str, Account]:
@@ -137,6 +150,9 @@ class Credentials:
             Action(NAME, "delete", KIND, name)
             for name, fields in former.items()
             if (KIND, fields["successor"]) in observed and not fields["used"]
+        ]
+        steps += [
+            Action(NAME, "update", *key) for key in observed if key[0] == server_administrators.KIND
         ]
         return [*steps, *self._annotation_updates(observed), *self._immutable_notices(observed)]
 
@@ -194,7 +210,10 @@ class Credentials:
         """Do nothing, because actions on Secrets need no dry-run validation."""
 
     async def apply(self, action: Action) -> None:
-        """Create, annotate or delete a Secret."""
+        """Create, annotate or delete a Secret, or complete an administrator's rotation."""
+        if self._administrators and action.kind == server_administrators.KIND:
+            await self._administrators.complete(action.name)
+            return
         if action.verb == "delete":
             await self._secrets.remove(action.name)
             return
@@ -242,7 +261,7 @@ class Credentials:
         """Write new passwords to the Secrets of a group of accounts.
 
         Args:
-            group: ``messaging``, ``identity``, ``mongodb`` or ``all``.
+            group: One of `ROTATION_GROUPS`.
             adopted: Inventory entries of adopted accounts. These are never deleted, so their
                 password is changed in place.
             owned: All inventory entries. A Secret that already names the alternate account was
@@ -253,8 +272,8 @@ class Credentials:
             ValueError: The group is unknown.
             SystemFaultError: The secret store is unavailable.
         """
-        if group not in {*GROUPS, "all"}:
-            raise ValueError(f"expected one of {', '.join(GROUPS)} or all, got {group!r}")
+        if group not in ROTATION_GROUPS:
+            raise ValueError(f"expected one of {', '.join(ROTATION_GROUPS)}, got {group!r}")
         managed = await self._secrets.list_managed()
         rotation = Rotation([], [])
         for name in self.secret_names(GROUPS if group == "all" else (group,)):
@@ -275,7 +294,19 @@ class Credentials:
                 rotation.skipped.append(error.message)
             else:
                 rotation.new.append(name)
+        if self._administrators and group in {"administrators", "all"}:
+            await _start_rotations(self._administrators, rotation)
         return rotation
+
+
+async def _start_rotations(administrators: ServerAdministrators, rotation: Rotation) -> None:
+    for name in administrators:
+        try:
+            await administrators.start(name)
+        except ObjectRejectedError as error:
+            rotation.skipped.append(error.message)
+        else:
+            rotation.new.append(name)
 
 
 def provided_secrets(spec: Spec) -> dict[str, tuple[str, ...]]:

@@ -15,6 +15,7 @@ import pytest
 from cluster.installation import NAME, Installation
 from eventonight_operator.cli import plugin as plugin_module
 from eventonight_operator.cli import render, support_bundle
+from eventonight_operator.engine.manual_credentials import MANUAL_CREDENTIALS
 
 KUBECTL = """#!/bin/sh
 # There is no kubelet, so run `kubectl exec` commands locally.
@@ -109,6 +110,12 @@ async def test_plugin_commands_inspect_and_control_installation(
     assert "messaging is still pending" in (await call("rotate", "identity")).stderr
     assert (await call("resume")).returncode == 0
     await installation.wait_for_event("CredentialsRotated")
+    await installation.wait_for_condition("Ready", "True")
+    rotated, _, left_out = (await call("rotate", "all")).stdout.partition("Not rotated")
+    assert "secret users-mongodb" in rotated
+    assert "secret rabbitmq-admin is not managed by the operator" in left_out
+    assert all(f"#{manual.section} " in left_out for manual in MANUAL_CREDENTIALS)
+    await installation.wait_for_condition("Ready", "True")
     result = await call("dlq", "list")
     assert result.stdout.split()[:2] == ["users_queue", "0"]
     assert (await call("dlq", "replay")).returncode == 2

@@ -167,3 +167,42 @@ async def test_renamed_client_is_retained_while_secret_has_old_client_id(servers
     finally:
         removed = await declare()
     assert [action.name for action in removed.done if action.kind == "client"] == ["old"]
+
+
+@pytest.mark.long
+async def test_replacing_realm_keys_invalidates_tokens_and_keeps_algorithms(tmp_path: Path) -> None:
+    # Other tests hold tokens of the shared Keycloak's realms.
+    servers = Servers(tmp_path)
+    try:
+        await servers.need("keycloak")
+        await servers.provision("keycloak")
+        identity = servers.setup.resource.spec.identity
+        identity = replace(identity, keycloak=replace(identity.keycloak, deployment="keycloak"))
+        system = Keycloak(identity, Store(servers))
+        login = {"grant_type": "password", "client_id": "admin-cli"}
+        login |= servers.setup.paths.secret("keycloak-admin")
+        async with httpx.AsyncClient(base_url=identity.keycloak.url, timeout=30) as http:
+
+            async def sign_in() -> None:
+                path = "/realms/master/protocol/openid-connect/token"
+                token = (await http.post(path, data=login)).json()["access_token"]
+                http.headers["Authorization"] = f"Bearer {token}"
+
+            async def algorithms_by_key() -> dict[str, str]:
+                return {
+                    key["kid"]: f"{realm} {key['algorithm']} {key['use']}"
+                    for realm in ("master", identity.realm.name)
+                    for key in (await http.get(f"/admin/realms/{realm}/keys")).json()["keys"]
+                }
+
+            await sign_in()
+            leaked = await algorithms_by_key()
+            await system.replace_keys()
+            assert (await http.get("/admin/realms")).status_code == 401
+            await sign_in()
+            replaced = await algorithms_by_key()
+        assert not leaked.keys() & replaced.keys()
+        assert sorted(leaked.values()) == sorted(replaced.values())
+        assert (await run_pass(system)).settled
+    finally:
+        await servers.stop()

@@ -9,7 +9,11 @@ from urllib.parse import quote
 import msgspec
 
 from eventonight_operator.engine import adoption, ownership
-from eventonight_operator.engine.errors import ObjectRejectedError, rejecting_object
+from eventonight_operator.engine.errors import (
+    ObjectRejectedError,
+    SystemFaultError,
+    rejecting_object,
+)
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry, names
 from eventonight_operator.engine.ownership import OwnerMarker
@@ -22,6 +26,7 @@ from eventonight_operator.systems.keycloak import (
     client_secrets,
     mappers,
     realm,
+    realm_keys,
     role_holders,
     second_factor,
     service_tokens,
@@ -222,6 +227,39 @@ class Keycloak:
             with rejecting_object(action):
                 await Changes(admin, self._spec, self._client_secrets).apply(action)
 
+    async def change_admin_password(self, previous: str) -> None:
+        """Give the administrator the password in its Secret, and end its sessions.
+
+        Raises:
+            SystemFaultError: Keycloak is unreachable or accepts neither password.
+        """
+        username, password = await self._login()
+        try:
+            async with self._admin((username, previous)) as admin:
+                credential = {"type": "password", "value": password, "temporary": False}
+                await _call_for_user(admin, username, "PUT", "reset-password", credential)
+        except SystemFaultError as error:
+            # An interrupted attempt may already have changed the password.
+            if error.reason != "KeycloakUnauthorized":
+                raise
+        async with self._admin() as admin:
+            await _call_for_user(admin, username, "POST", "logout")
+
+    async def replace_keys(self) -> list[str]:
+        """Replace the realm's keys, and those of a bundled Keycloak's master realm.
+
+        Returns:
+            One line of report for each key.
+
+        Raises:
+            SystemFaultError: Keycloak is unreachable or rejected a request.
+        """
+        async with self._admin() as admin:
+            lines = await realm_keys.replace(admin)
+            if self._spec.keycloak.deployment:
+                lines += await realm_keys.replace(admin.for_realm(reserved.REALM))
+        return lines
+
     async def _observe_scopes(
         self, admin: Admin, clients: Mapping[str, Mapping[str, Any]]
     ) -> dict[Key, Fields]:
@@ -328,9 +366,9 @@ class Keycloak:
         return username, password
 
     @asynccontextmanager
-    async def _admin(self) -> AsyncIterator[Admin]:
+    async def _admin(self, login: tuple[str, str] | None = None) -> AsyncIterator[Admin]:
         server = self._spec.keycloak
-        login = await self._login()
+        login = login or await self._login()
         connection = Connection(
             f"{server.url.rstrip('/')}/",
             username=login[0],
@@ -348,6 +386,17 @@ class Keycloak:
         finally:
             self._session = login, connection.token
             await connection.aclose()
+
+
+async def _call_for_user(
+    admin: Admin, username: str, method: str, path: str, body: object = None
+) -> None:
+    """Send a write request for an account of the master realm."""
+    master = admin.for_realm(reserved.REALM)
+    users = await master.read("users", username=username, exact="true")
+    if not users:
+        raise SystemFaultError("SecretInvalid", f"the master realm has no username {username}")
+    await master.call(method, f"users/{users[0]['id']}/{path}", body)
 
 
 async def _observe_user_settings(admin: Admin) -> dict[Key, Fields]:

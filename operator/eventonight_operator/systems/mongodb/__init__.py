@@ -94,6 +94,11 @@ class Mongo:
         with translate_errors():
             return await self._sets[name].member_states()
 
+    async def change_admin_password(self, name: str, _previous: str) -> None:
+        """Give a replica set's administrator the password in its Secret, using the keyfile."""
+        with translate_errors():
+            await self._sets[name].replace_administrator()
+
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the actions that bring the replica sets to the desired state."""
         steps = with_rotations(diff(NAME, desired, observed), observed)

@@ -46,8 +46,14 @@ class Login(dict[str, Any]):
 
     @classmethod
     def from_keyfile(cls, key: str) -> "Login":
-        """Return the PyMongo options to authenticate as ``__system`` with the keyfile."""
-        return cls.from_password("__system", "".join(key.split()), "local")
+        """Return the PyMongo options to authenticate as ``__system`` with the keyfile.
+
+        While the key is being replaced, the file is a YAML list with the old key first. Members
+        that have not restarted yet accept only that key.
+        """
+        # A key is base64, so a hyphen can only mark a list item.
+        first = key.strip().lstrip("-").partition("-")[0]
+        return cls.from_password("__system", "".join(first.split()), "local")
 
 
 class Connector:

@@ -332,6 +332,24 @@ class ReplicaSetClient:
                 client.admin, login["username"], login["password"], ["root"], present=present
             )
 
+    async def replace_administrator(self) -> None:
+        """Re-create the administrator if its password differs from the Secret.
+
+        A password change alone would leave the open connections authenticated.
+        """
+        observed = await self.observe()
+        if ("replica-set", self.spec.name) not in observed:
+            raise SystemFaultError("NoPrimary", f"{self.spec.name} has no active member")
+        password = observed.get(("administrator", self.spec.name), {}).get("password")
+        if password == AS_IN_SECRET:
+            return
+        if password is not None:
+            username = (await self._accounts.admin_login())["username"]
+            async with self._primary(await self._accounts.member_login()) as client:
+                FENCE.check(NAME)
+                await client.admin.command("dropUser", username)
+        await self._put_administrator("")
+
     async def password(self, object_name: str) -> str:
         """Return the password of a declared user, given as ``database/user``.
 

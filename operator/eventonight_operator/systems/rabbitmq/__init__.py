@@ -10,7 +10,11 @@ import httpx
 import msgspec
 
 from eventonight_operator.engine import adoption, ownership
-from eventonight_operator.engine.errors import ObjectRejectedError, rejecting_object
+from eventonight_operator.engine.errors import (
+    ObjectRejectedError,
+    SystemFaultError,
+    rejecting_object,
+)
 from eventonight_operator.engine.health import SystemHealth
 from eventonight_operator.engine.inventory import entry, key_of
 from eventonight_operator.engine.ownership import OwnerMarker
@@ -134,6 +138,28 @@ class RabbitMQ:
                 await call(
                     client, "DELETE", f"queues/{self._vhost}/{quote(name, safe='')}/contents"
                 )
+
+    async def change_admin_password(self, previous: str) -> None:
+        """Give the administrator the password in its Secret, and close its connections.
+
+        Raises:
+            SystemFaultError: The broker is unreachable or accepts neither password.
+        """
+        username, password = await self._admin()
+        name = quote(username, safe="")
+        async with await self._client() as client:
+            client.auth = (username, previous)
+            try:
+                user = await read(client, f"users/{name}")
+            except SystemFaultError as error:
+                # An interrupted attempt may already have changed the password.
+                if error.reason != "BrokerUnauthorized":
+                    raise
+            else:
+                fields = {"password": password, "tags": ",".join(accounts.tags_of(user))}
+                await call(client, "PUT", f"users/{name}", fields)
+        async with await self._client() as client:
+            await call(client, "DELETE", f"connections/username/{name}")
 
     def plan(self, desired: Objects, observed: Objects, owned: Collection[str]) -> list[Action]:
         """Return the actions that bring the broker to the desired state."""
