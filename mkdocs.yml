@@ -87,6 +87,7 @@ nav:
           - guides/grow-volumes.md
           - backup.md
           - guides/after-a-restore.md
+          - guides/leaked-credentials.md
           - maps.md
           - guides/consoles.md
           - guides/moderation.md

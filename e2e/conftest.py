@@ -43,6 +43,8 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Run the tests of a fresh installation first, and the steps that delete it last, in order."""
     items.sort(key=lambda item: not item.name.startswith("test_fresh_install_"))
+    # This test replaces the payment simulator, which loses the payments of earlier tests.
+    items.sort(key=lambda item: item.path.name == "test_leaked_credentials.py")
     items.sort(key=lambda item: item.name if item.path.name == "test_backup.py" else "")
 
 

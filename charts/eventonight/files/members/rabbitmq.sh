@@ -1,7 +1,8 @@
-# The readiness probe and preStop hook of a RabbitMQ pod (ADR 72).
+# The readiness probe and preStop hook of a RabbitMQ pod (ADR 72), and the change of its cookie.
 #
 # usage: bash rabbitmq.sh ready          fails until the node's quorum queues have caught up
 #        bash rabbitmq.sh stop SECONDS   waits until every queue has a majority without this node
+#        bash rabbitmq.sh cookie         switches the running node to the Erlang cookie on stdin
 set -eu
 
 # Each CLI call starts an Erlang VM, so this file caches success until the node stops listening.
@@ -32,5 +33,16 @@ stop)
     is_listening || exit 0
     # The command returns immediately in a cluster of one node.
     timeout "$2" rabbitmq-upgrade await_online_quorum_plus_one --timeout "$2"
+    ;;
+cookie)
+    # Erlang checks the cookie only when nodes connect, so the cluster stays connected. The node
+    # also moves the file, because an interruption between the two steps would lock out rabbitmqctl.
+    umask 077
+    cat >"$HOME/next-cookie"
+    [[ -s $HOME/next-cookie ]] || { echo 'expected the cookie on stdin'; exit 1; }
+    rabbitmqctl eval "
+        {ok, Cookie} = file:read_file(\"$HOME/next-cookie\"),
+        true = erlang:set_cookie(binary_to_atom(string:trim(Cookie))),
+        ok = file:rename(\"$HOME/next-cookie\", \"$HOME/.erlang.cookie\")."
     ;;
 esac
