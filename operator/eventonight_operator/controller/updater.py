@@ -90,15 +90,17 @@ class Updater:
     ) -> UpdateStatus:
         """Apply the request in the resource's annotation, if any, and save the state."""
         request = resource.metadata.annotations.get(UPDATE)
-        if request is not None:
-            # The annotation is removed first, because applying `revert` twice goes back further.
+        # Applying `revert` twice goes back further. Other requests can be repeated after a crash.
+        if request == "revert":
             await self._annotate(resource, UPDATE, None)
-            if request in UPDATE_REQUESTS:
-                state = machine.requested(state, request)
-            else:
-                message = f"{UPDATE}: expected one of {', '.join(UPDATE_REQUESTS)}"
-                await self._record_event("Warning", "InvalidReference", message)
+        if request in UPDATE_REQUESTS:
+            state = machine.requested(state, request)
+        elif request is not None:
+            message = f"{UPDATE}: expected one of {', '.join(UPDATE_REQUESTS)}"
+            await self._record_event("Warning", "InvalidReference", message)
         await self._save(resource, store, state)
+        if request not in {None, "revert"}:
+            await self._annotate(resource, UPDATE, None)
         return state
 
     async def _step(

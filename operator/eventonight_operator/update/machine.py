@@ -123,7 +123,12 @@ def _follow_version(state: UpdateStatus, spec: Spec) -> UpdateStatus:
         # Otherwise the next check would undo a `helm rollback`.
         state = _skip(state, state.version)
     is_rollback = after < before and image == previous.spec_image
-    if is_rollback and after < precedence(previous.version) <= precedence(state.version):
+    # Undoing a change of only the image must not undo the automatic updates too.
+    is_undo = after == before and image == previous.spec_image
+    restores_update = after < precedence(previous.version) and (
+        is_undo or (is_rollback and precedence(previous.version) <= precedence(state.version))
+    )
+    if restores_update:
         return running(state, previous.version, previous.image)
     return running(state, version, image)
 

@@ -210,6 +210,11 @@ def test_helm_rollback_restores_automatic_update() -> None:
         assert (state.version, state.image, state.skipped_versions) == ("0.1.5", IMAGE, ["0.2.0"])
 
 
+def test_reverting_another_image_restores_automatic_update() -> None:
+    state = with_spec(with_spec(finish(in_phase("RollingOut")), image="typo"))
+    assert (state.version, state.image, state.skipped_versions) == ("0.1.5", IMAGE, [])
+
+
 def test_helm_rollback_does_not_restore_reverted_update() -> None:
     state = with_spec(finish(in_phase("RollingOut")), "0.1.2", "other")
     assert with_spec(machine.requested(state, "revert")).image == "chart"

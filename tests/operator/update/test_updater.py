@@ -9,6 +9,7 @@ import uuid
 from collections import Counter
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack
+from unittest.mock import AsyncMock, patch
 
 import pytest
 from aiohttp import web
@@ -21,8 +22,10 @@ from cluster.resource_samples import DOCUMENT
 from eventonight_operator.cli import plugin
 from eventonight_operator.controller import system_runs
 from eventonight_operator.controller.reconciler import Reconciler
+from eventonight_operator.controller.updater import Updater
 from eventonight_operator.kube.access import from_kubeconfig
 from eventonight_operator.kube.client import Document, Kube
+from eventonight_operator.status.status_store import StatusStore
 from eventonight_operator.update.canaries import CANARY_LABEL
 
 pytestmark = pytest.mark.apiserver
@@ -215,6 +218,18 @@ async def test_broken_release_gets_no_traffic_and_is_retried_only_on_request(sit
         item["type"] for item in conditions if item["status"] == "True"
     }
     await site.annotate("update", "retry")
+    await site.until(phase="Testing")
+
+
+async def test_request_survives_crash_before_its_status_write(site: Site) -> None:
+    site.activity = ""
+    await site.until(reason="EventOrSale")
+    await site.annotate("update", "now")
+    with patch.object(StatusStore, "save", side_effect=OSError), pytest.raises(OSError):  # noqa: PT011 - stands for a crash
+        await Updater(site.operator, "0.1.0", AsyncMock(), lambda: site.now).run(
+            *await site.reconciler._read(await site.get())
+        )
+    site.restart()
     await site.until(phase="Testing")
 
 
