@@ -4569,21 +4569,21 @@ spec:
                         maxLength: 512
                         pattern: ^https?://([^\s/?#@]*@)?([A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*|\[[0-9A-Fa-f:.]+\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[^\s?#\"'<>\\^`{|}]*)?$
                       loginTheme:
-                        description: Theme of the login pages, which must be installed in Keycloak. If
-                          unset, the realm's current theme is not changed.
+                        description: Theme of the login pages, which must be installed in Keycloak. Removing
+                          a theme field resets that theme, unless the realm was adopted. A theme that
+                          the spec never named is not changed.
                         type: string
                         maxLength: 120
                         minLength: 1
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                       emailTheme:
                         description: Theme of Keycloak's emails, which must be installed in Keycloak.
-                          If unset, it is not changed.
                         type: string
                         maxLength: 120
                         minLength: 1
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                       accountTheme:
-                        description: Theme of the account console. If unset, it is not changed.
+                        description: Theme of the account console.
                         type: string
                         maxLength: 120
                         minLength: 1

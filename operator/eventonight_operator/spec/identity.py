@@ -196,8 +196,9 @@ class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
         Annotated[
             Name,
             Meta(
-                description="Theme of the login pages, which must be installed in Keycloak. If "
-                "unset, the realm's current theme is not changed."
+                description="Theme of the login pages, which must be installed in Keycloak. "
+                "Removing a theme field resets that theme, unless the realm was adopted. A theme "
+                "that the spec never named is not changed."
             ),
         ]
         | None
@@ -205,19 +206,11 @@ class Realm(Camel, frozen=True, kw_only=True, rename="camel"):
     email_theme: (
         Annotated[
             Name,
-            Meta(
-                description="Theme of Keycloak's emails, which must be installed in Keycloak. If "
-                "unset, it is not changed."
-            ),
+            Meta(description="Theme of Keycloak's emails, which must be installed in Keycloak."),
         ]
         | None
     ) = None
-    account_theme: (
-        Annotated[
-            Name, Meta(description="Theme of the account console. If unset, it is not changed.")
-        ]
-        | None
-    ) = None
+    account_theme: Annotated[Name, Meta(description="Theme of the account console.")] | None = None
 
 
 class Client(Camel, frozen=True, kw_only=True, rename="camel"):

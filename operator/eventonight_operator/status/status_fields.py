@@ -21,8 +21,8 @@ UNKNOWN = "unknown"
 APPLIED_HASH = "metadata.annotations.eventonight.io/applied"
 # Actions of these kinds are scaling steps, not drift corrections.
 SCALING_KINDS = frozenset({"pods", "member", "vote", "primary", "group"})
-# Updating owner markers and completing a rotation are not drift corrections either.
-NON_DRIFT_KINDS = SCALING_KINDS | {"owner", "client-rotation", "administrator-rotation"}
+# Updating the operator's own records and completing a rotation are not drift corrections either.
+NON_DRIFT_KINDS = SCALING_KINDS | {"owner", "themes", "client-rotation", "administrator-rotation"}
 # Kinds of objects that a credential rotation creates.
 ACCOUNTS = frozenset({"user", "permission"})
 Document = dict[str, Any]

@@ -801,6 +801,22 @@ async def test_realm_uses_smtp_credentials_from_secret(servers: Servers, realm: 
     assert await pending_actions(servers) == []
 
 
+async def test_theme_is_reset_only_if_the_spec_had_named_it(servers: Servers, realm: Admin) -> None:
+    identity = servers.setup.resource.spec.identity
+    await realm.call("PUT", "", {"accountTheme": "keycloak.v3"})
+    await run_pass(servers)
+    assert (await realm.read(""))["accountTheme"] == "keycloak.v3"
+
+    declared = msgspec.structs.replace(identity.realm, account_theme="keycloak.v3")
+    themed = Keycloak(
+        msgspec.structs.replace(identity, realm=declared), servers.setup.paths.secrets
+    )
+    await attempt(themed, ReconcileContext(InMemoryInventory(), OWNER))
+    await run_pass(servers)
+    assert not (await realm.read("")).get("accountTheme")
+    assert await pending_actions(servers) == []
+
+
 async def test_user_conflicting_with_service_account_is_reported(
     servers: Servers, realm: Admin
 ) -> None:

@@ -30,6 +30,7 @@ from eventonight_operator.systems.keycloak import (
     role_holders,
     second_factor,
     service_tokens,
+    themes,
 )
 from eventonight_operator.systems.keycloak.api import (
     TIMEOUT_SECONDS,
@@ -130,6 +131,9 @@ class Keycloak:
         # Management roles are granted last, because the users service becomes ready with them.
         steps.sort(key=lambda step: (ORDER.index(step.kind), role_holders.MANAGEMENT in step.name))
         steps += [*second_factor.plan(observed), *administrators.plan(observed)]
+        realm_key = ("realm", self._spec.realm.name)
+        if realm_key in observed and entry(NAME, *realm_key) in owned:
+            steps = [*themes.plan(self._spec.realm, observed[realm_key]), *steps]
         declared = {client.client_id for client in self._spec.clients}
         extra = [
             key

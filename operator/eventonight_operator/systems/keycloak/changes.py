@@ -11,7 +11,7 @@ from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultE
 from eventonight_operator.engine.ownership import ATTRIBUTE as OWNER_ATTRIBUTE
 from eventonight_operator.engine.plan import Action, Fields
 from eventonight_operator.spec import Client, Identity
-from eventonight_operator.systems.keycloak import administrators, built_in, second_factor
+from eventonight_operator.systems.keycloak import administrators, built_in, second_factor, themes
 from eventonight_operator.systems.keycloak.api import Admin, ExistsError, none_if_missing
 from eventonight_operator.systems.keycloak.client_secrets import ClientSecrets
 from eventonight_operator.systems.keycloak.clients import body
@@ -77,12 +77,14 @@ class Changes:
             "profile": self._profile,
             "required-action": self._required_action,
             "texts": self._texts,
+            themes.KIND: self._themes,
         }
         await handlers[action.kind](action)
 
     async def _realm(self, action: Action) -> None:
         body = nested_realm(action.fields)
         if action.verb == "create":
+            body[ATTRIBUTES] |= themes.record(self._spec.realm)
             await self._admin.a_create_realm({"realm": self._spec.realm.name, **body})
             await self._empty_default_role()
             return
@@ -114,6 +116,11 @@ class Changes:
         if action.verb != "delete":
             attributes[OWNER_ATTRIBUTE] = msgspec.json.encode(action.fields).decode()
         await self._admin.a_update_realm(self._name, {ATTRIBUTES: attributes})
+
+    async def _themes(self, action: Action) -> None:
+        attributes = await self._attributes({f"{ATTRIBUTES}.{themes.ATTRIBUTE}": ""})
+        body = {**action.fields, ATTRIBUTES: attributes | themes.record(self._spec.realm)}
+        await self._admin.a_update_realm(self._name, body)
 
     async def _role(self, action: Action) -> None:
         with suppress(ExistsError):

@@ -17,6 +17,7 @@ from eventonight_operator.systems.keycloak import (
     executions,
     mappers,
     second_factor,
+    themes,
 )
 from eventonight_operator.systems.keycloak.realm_defaults import (
     DEFAULTS,
@@ -124,13 +125,8 @@ def _client_objects(client: Client, realm: Realm) -> dict[Key, Fields]:
 
 
 def _realm_fields(realm: Realm) -> dict[str, Any]:
-    themes = {
-        "loginTheme": realm.login_theme,
-        "emailTheme": realm.email_theme,
-        "accountTheme": realm.account_theme,
-    }
     return {
-        **{name: theme for name, theme in themes.items() if theme},
+        **themes.declared(realm),
         "enabled": True,
         "displayName": "EvenToNight",
         # The page heading is the only link from the login page back to the web app.
