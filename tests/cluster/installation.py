@@ -13,13 +13,15 @@ import uuid
 from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import Any, Self
+from urllib.parse import quote
 
 import httpx
 import yaml
+from pymongo import MongoClient
 
 from client import eventually
+from cluster import snapshot
 from cluster.apiserver import TOKEN, ApiServer
-from eventonight_operator.engine.secretstore import logins
 from eventonight_operator.runtime import ca_bundles
 from local import configuration
 from local.configuration import MANIFEST
@@ -93,11 +95,12 @@ class Operator:
 class Installation:
     """A namespace and an EvenToNight resource that uses unique names on the shared servers."""
 
-    def __init__(self, api: ApiServer, servers: Servers) -> None:
+    def __init__(self, api: ApiServer, servers: Servers, unique_name: str = "") -> None:
         self.api = api
         self.servers = servers
-        self.unique_name = uuid.uuid4().hex[:8]
-        self.namespace = f"t-{self.unique_name}"
+        suffix = uuid.uuid4().hex[:8]
+        self.unique_name = unique_name or suffix
+        self.namespace = f"t-{suffix}"
         self.http = httpx.AsyncClient(
             base_url=api.url,
             headers={"Authorization": f"Bearer {TOKEN}"},
@@ -117,20 +120,25 @@ class Installation:
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        for operator in self.operators:
-            operator.stop(signal.SIGKILL)
-        if self._kubelet is not None:
-            await cancel_and_wait(self._kubelet)
+        await self.stop()
         await self.clean_up()
         await self.http.aclose()
 
+    async def stop(self) -> None:
+        """End the simulated rollouts and kill the operators."""
+        if self._kubelet is not None:
+            await cancel_and_wait(self._kubelet)
+        for operator in self.operators:
+            operator.stop(signal.SIGKILL)
+
     async def clean_up(self) -> None:
-        """Delete the installation's vhost, RabbitMQ users and realm."""
+        """Delete the installation's vhost, RabbitMQ users, their owner markers and the realm."""
         async with await self.servers.rabbitmq() as admin:
-            await admin.delete(f"vhosts/{self.unique_name}")
-            for user in self.document["spec"]["messaging"]["users"]:
-                for name in logins(user["name"]):
-                    await admin.delete(f"users/{name}")
+            await admin.delete(f"vhosts/{self.unique_name}", timeout=60)
+            for kind in ("users", "global-parameters"):
+                for item in (await admin.get(kind)).json():
+                    if self.unique_name in item["name"]:
+                        await admin.delete(f"{kind}/{quote(item['name'], safe='')}")
         async with self.keycloak() as realms:
             await realms.delete(f"/admin/realms/{self.unique_name}")
 
@@ -154,6 +162,7 @@ class Installation:
     def path(self, plural: str, name: str = "", group: str = "") -> str:
         groups = {
             "eventonights": "apis/eventonight.io/v1alpha1",
+            "eventonightbackups": "apis/eventonight.io/v1alpha1",
             "eventonightrestores": "apis/eventonight.io/v1alpha1",
             "jobs": "apis/batch/v1",
             "deployments": "apis/apps/v1",
@@ -281,6 +290,33 @@ class Installation:
             response = await http.post("/realms/master/protocol/openid-connect/token", data=form)
             http.headers["Authorization"] = f"Bearer {response.json()['access_token']}"
             yield http
+
+    def mongodb(self) -> MongoClient[Document]:
+        """Return an admin client for MongoDB."""
+        paths = self.servers.setup.paths
+        keys = paths.secret("mongodb-admin")
+        return MongoClient(
+            f"127.0.0.1:{paths.ports['mongod']}",
+            username=keys["username"],
+            password=keys["password"],
+            directConnection=True,
+        )
+
+    async def state(self) -> str:
+        """Return the state of all systems, with placeholders for the installation's own names."""
+        name = self.unique_name
+        resource = await self.resource()
+        objects = {kind: await self.items(kind) for kind in snapshot.KINDS}
+        state = {"cluster": snapshot.kubernetes_state(resource, objects)}
+        async with await self.servers.rabbitmq() as admin, self.keycloak() as realms:
+            with httpx.Client(base_url=admin.base_url, auth=admin.auth, timeout=30) as broker:
+                state["broker"] = snapshot.broker_state(broker, name, name)
+            with httpx.Client(base_url=realms.base_url, headers=realms.headers, timeout=30) as http:
+                state["realm"] = snapshot.realm_state(http, name)
+        with self.mongodb() as client:
+            state["database"] = snapshot.database_state(client, name)
+        placeholders = {self.namespace: "NAMESPACE", name: "UNIQUE"}
+        return snapshot.as_text(state, placeholders | snapshot.image_placeholder(resource))
 
     def writes(self, since: int, *, leases: bool = False) -> list[Document]:
         """Return the operator's writes in this namespace from audit log position ``since``."""

@@ -23,6 +23,11 @@ async def attempt_in_cluster(system: System, *args: Any, **options: Any) -> reco
 def create_namespace(api: ApiServer, namespace: str) -> str:
     """Create a namespace with the operator chart's Role, and return the operator's token."""
     api.http.post("/api/v1/namespaces", json={"metadata": {"name": namespace}}).raise_for_status()
+    return grant_operator_role(api, namespace)
+
+
+def grant_operator_role(api: ApiServer, namespace: str) -> str:
+    """Create the operator chart's Role in a namespace, and return the operator's token."""
     chart = f"{helm.CHART}-operator"
     rendered = helm.helm("template", chart, "-n", namespace, "-s", "templates/rbac.yaml").stdout
     for item in yaml.safe_load_all(rendered):
