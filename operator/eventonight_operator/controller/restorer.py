@@ -83,6 +83,7 @@ class Restorer:
 
     async def run(self) -> float:
         """Advance the restore by one step. Return the seconds until the next step."""
+        await self._forget_unused_restore()
         before = self._store.status.restore
         state = before or await self._initial_state()
         requests = await list_requests(self._kube, RESTORE_KIND, RestoreRequest, self._name)
@@ -116,6 +117,13 @@ class Restorer:
         await self._save(state, current)
         is_busy = state.is_active or state.keycloak_replicas or waiting or state != before
         return SOON_SECONDS if is_busy else math.inf
+
+    async def _forget_unused_restore(self) -> None:
+        """Remove ``status.restore`` if ``spec.restore`` was removed before any restore started."""
+        state = self._store.status.restore
+        if state and not (state.fenced or state.uid or self._resource.spec.restore):
+            await self._store.save(replace(self._store.status, restore=None))
+            metrics.record_restore(self._name, RestoreStatus())
 
     async def _initial_state(self) -> RestoreStatus | None:
         """Decide once whether ``spec.restore`` fences the installation."""

@@ -23,6 +23,7 @@ from client import eventually
 from cluster.apiserver import TOKEN, ApiServer
 from cluster.fake_registry import FakeRegistry, digest, signed
 from cluster.installation import NAME, Installation
+from cluster.kubelet import job_status
 from cluster.reconciling import attempt_in_cluster, create_namespace, create_provided_secrets
 from cluster.resource_samples import DOCUMENT, REPOSITORY, ROOT
 from eventonight_operator import reconcile
@@ -58,13 +59,6 @@ def keycloak(replicas: int) -> Document:
     }
     spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template}
     return manifest("Deployment", "keycloak", spec)
-
-
-def job_status(exit_code: int) -> Document:
-    types = ("FailureTarget", "Failed") if exit_code else ("SuccessCriteriaMet", "Complete")
-    outcome: Document = {"failed": 1} if exit_code else {"succeeded": 1, "completionTime": PAST}
-    conditions = [{"type": name, "status": "True"} for name in types]
-    return {"status": {"startTime": PAST, "conditions": conditions, **outcome}}
 
 
 def gauge(name: str, **labels: str) -> float | None:
@@ -310,6 +304,7 @@ async def test_restore_of_running_installation_is_rejected_even_without_status(s
     assert (await site.get(RESTORE_KIND, "mistake"))["status"]["phase"] == "Failed"
     assert "ticketing" in await site.names("Deployment")
     assert await site.names("Job") == set()
+    assert await site.drop_restore_values() == {}
 
 
 async def test_restore_into_stores_of_another_installation_times_out(
