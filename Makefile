@@ -265,6 +265,10 @@ test-charts: venv ## check the rendered charts (needs helm and kubeconform)
 test-apiserver: venv ## test the CRD, operator and plugin against an API server (needs KUBEBUILDER_ASSETS and helm) [smoke=1] [long=1]
 	@$(call pytest,apiserver,$(call with_smoke,apiserver))
 
+sequences: venv ## run sequences of operations against an API server (needs what test-apiserver needs) [seeds=5-20]
+	@$(if $(seeds),SEQUENCE_SEEDS=$(seeds)) $(PYTEST) -m long -o faulthandler_timeout=0 $(tests) \
+		tests/operator/sequences/test_sequences.py
+
 test-kind: venv web ## run e2e against a temporary kind cluster [smoke=1] [long=1] [policies=1]
 	@MONITORING=$(if $(smoke),,1) scripts/with-cluster make --no-print-directory e2e
 
@@ -346,9 +350,11 @@ release-down: venv ## delete the cluster and the registry of release-up
 	@PYTHONPATH=tests $(BIN)/python -m e2e.release down
 
 # The upgrade test comes first, so that it starts from a new installation of the previous release.
+# The sequences come last, because they delete the installation.
 e2e-release: venv ## test upgrades and automatic updates on the cluster of release-up [tests='-k NAME']
 	@$(RELEASE_TOOLS) && KUBECONFIG=$(KUBECONFIG) $(call pytest,release,release) --verbose --randomly-dont-reorganize \
-		e2e/release/test_upgrade.py e2e/release/test_update.py --context $(E2E_CONTEXT)
+		-o faulthandler_timeout=5400 \
+		e2e/release/test_upgrade.py e2e/release/test_update.py e2e/release/test_sequences.py --context $(E2E_CONTEXT)
 
 test-release: ## run e2e-release against a temporary cluster and registry [previous=COMMIT] [policies=1]
 	@.ci/release-tests previous=$(previous)

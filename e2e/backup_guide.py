@@ -7,7 +7,10 @@ import os
 import re
 import shutil
 import subprocess
+import sys
+import textwrap
 import time
+from collections.abc import Mapping
 from datetime import datetime
 from pathlib import Path
 
@@ -37,42 +40,74 @@ TEST_VALUES: Object = {
     "alertmanager": {"mailTo": []},
 }
 
+# The guides assume a default context and namespace, and a registry with TLS.
+WRAPPERS = """
+kubectl() {
+    local options=(--context "$HELM_KUBECONTEXT" --namespace "$NAMESPACE")
+    if [[ $1 == etn ]]; then
+        command kubectl etn "${options[@]}" "${@:2}"
+    else
+        command kubectl "${options[@]}" "$@"
+    fi
+}
+helm() { command helm "$@" --plain-http; }
+"""
+
 
 def log(message: str) -> None:
     print(time.strftime("%T"), message, flush=True)  # noqa: T201
 
 
-def code_block(heading: str, language: str) -> str:
-    section = (ROOT / "docs/backup.md").read_text().split(f"# {heading}\n")[1].split("\n#")[0]
-    (block,) = re.findall(rf"```{language}\n(.*?)```", section, re.DOTALL)
-    return str(block)
+def code_blocks(heading: str, language: str, page: str = "backup.md") -> list[str]:
+    section = (ROOT / "docs" / page).read_text().split(f"# {heading}\n")[1].split("\n#")[0]
+    blocks = re.findall(rf"```{language}\n(.*?)```", section, re.DOTALL)
+    assert blocks, f"docs/{page}: {heading} has no {language} block"
+    return [textwrap.dedent(block) for block in blocks]
 
 
-def follow(heading: str, etn: Installation, target: str = "") -> str:
-    """Run a section's commands with the test's variables, and return their output."""
-    log(f"docs/backup.md: {heading}")
+def code_block(heading: str, language: str, page: str = "backup.md") -> str:
+    (block,) = code_blocks(heading, language, page)
+    return block
+
+
+def follow(
+    heading: str,
+    etn: Installation,
+    target: str = "",
+    *,
+    page: str = "backup.md",
+    charts: Mapping[str, str] | None = None,
+) -> str:
+    """Run a section's commands, and return their output. ``charts`` replaces the source charts."""
+    log(f"docs/{page}: {heading}")
+    commands = "\n".join(code_blocks(heading, "console", page))
+    return run_commands(commands, etn, {"TARGET": target, **(charts or {})})
+
+
+def run_commands(commands: str, etn: Installation, overrides: Mapping[str, str]) -> str:
+    """Run a guide's commands with the test's variables, and return their output."""
     variables = {
         "NAMESPACE": etn.cluster.namespace,
         "NAME": etn.name,
-        "TARGET": target,
         "SITE_CHART": str(CHART),
         "OPERATOR_CHART": str(STATE / "operator"),
         "BACKUP_PASSWORD": "backup-password-of-the-test",
         "BACKUP_ACCESS_KEY": S3_KEYS["accessKey"],
         "BACKUP_SECRET_KEY": S3_KEYS["secretKey"],
         "HELM_KUBECONTEXT": etn.cluster.context,
+        # The plugin is installed next to the interpreter.
+        "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
     }
-    commands = re.sub(r"(?m)^(NAMESPACE|TARGET)=.*", "", code_block(heading, "console"))
-    wrapper = 'kubectl() { command kubectl --context "$HELM_KUBECONTEXT" "$@"; }'
+    script = WRAPPERS + re.sub(r"(?m)^(NAMESPACE|TARGET)=.*", "", commands)
     result = subprocess.run(
-        ["timeout", "240", "bash", "-euc", f"{wrapper}\n{commands}"],
+        ["timeout", "900", "bash", "-euc", script],
         cwd=STATE,
-        env={**os.environ, **variables},
+        env={**os.environ, **variables, **overrides},
         capture_output=True,
         text=True,
         check=False,
     )
-    assert result.returncode == 0, result.stdout + result.stderr
+    assert result.returncode == 0, f"{commands}\n{result.stdout}{result.stderr}"
     return result.stdout
 
 
@@ -116,7 +151,7 @@ def create_secrets(etn: Installation) -> None:
     etn.cluster.apply(secret("stripe", PROVIDER_KEYS))
 
 
-def outside_servers(cluster: Cluster) -> list[Object]:
+def outside_servers(cluster: Cluster, *options: str) -> list[Object]:
     """Return the chart's S3 server and payment simulator, for a namespace without an operator."""
     text = cluster.other(OUTSIDE).helm(
         "template",
@@ -128,6 +163,7 @@ def outside_servers(cluster: Cluster) -> list[Object]:
         "--set=s3.resources.requests.cpu=1m,payments.resources.requests.cpu=1m",
         "--show-only=templates/s3.yaml",
         "--show-only=templates/payments.yaml",
+        *options,
     )
     text = text.replace("//ticketing:", f"//ticketing.{cluster.namespace}:")
     objects: list[Object] = list(yaml.safe_load_all(text))
@@ -137,13 +173,17 @@ def outside_servers(cluster: Cluster) -> list[Object]:
     return [secret("object-store", S3_KEYS), secret("stripe", PROVIDER_KEYS), *objects]
 
 
-def start_outside_servers(cluster: Cluster) -> None:
+def start_outside_servers(cluster: Cluster, *helm_options: str) -> None:
     log("starting the backup bucket and the payment simulator")
     outside = cluster.other(OUTSIDE)
     outside.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": OUTSIDE}})
-    outside.apply(*outside_servers(cluster))
+    outside.apply(*outside_servers(cluster, *helm_options))
     outside.kubectl("rollout", "status", "statefulset/s3", "deployment/payments", seconds=180)
-    # Unlike Stripe, the simulator sends its webhooks past the gateway.
+    allow_outside_webhooks(cluster)
+
+
+def allow_outside_webhooks(cluster: Cluster) -> None:
+    """Admit the simulator, which unlike Stripe sends its webhooks past the gateway."""
     source = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": OUTSIDE}}}
     ticketing = {"matchLabels": {"app.kubernetes.io/name": "ticketing"}}
     cluster.apply(
@@ -225,7 +265,11 @@ def log_diagnostics(cluster: Cluster) -> None:
     selector = f"--selector=app.kubernetes.io/name in (backup,restore,recover,{OPERATOR})"
     for command in (
         ("get", "etn,eventonightbackups,eventonightrestores,pods,pvc"),
-        ("get", "etn", "--output=jsonpath={.items[*].status.backup} {.items[*].status.restore}"),
+        (
+            "get",
+            "etn",
+            "--output=jsonpath={.items[*].status['update','backup','restore']}",
+        ),
         ("logs", selector, "--prefix", "--tail=25", "--ignore-errors"),
     ):
         with contextlib.suppress(AssertionError):

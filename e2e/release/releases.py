@@ -77,6 +77,9 @@ class Release:
     def manifest(self) -> Object:
         return registry.read_manifest(self.prefix)
 
+    def values(self) -> Object:
+        return dict(yaml.safe_load((self._directory / "values.yaml").read_text()))
+
     def publish(self, checkout: Path) -> None:
         """Run ``make release`` in a checkout, and store the files that an administrator needs."""
         prefix = f"{registry.LOOPBACK}/{self.name}-{uuid.uuid4().hex[:8]}"
