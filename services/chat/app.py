@@ -12,10 +12,13 @@ from services.chat.application.rate_limits import RateLimits
 from services.chat.application.user_data import UserData
 from services.chat.domain import Limits
 from services.chat.http.api import API, RouteDependencies
+from services.chat.storage import conversations
 from services.chat.storage.stores import INDEXES, Stores, mongo_stores
 from services.kit.database_context import PictureContext, PictureSettings
+from services.kit.restore_hooks import RestoreHooks
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.service import Service
+from services.kit.storage.sequences import Sequences
 
 
 class Settings(PictureSettings, frozen=True, kw_only=True):
@@ -124,6 +127,13 @@ def build(settings: Settings) -> Service:
         erasure=context.erasure(use_cases.user_data),
         messages=use_cases.messages,
     )
+    revisions = Sequences(
+        database=context.database,
+        collection=conversations.COLLECTION,
+        counter="revision",
+        # Consumers recognize a conversation's first message by its revision, 1.
+        query={"revision": {"$gt": 0}},
+    )
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handler_dependencies),
@@ -136,4 +146,5 @@ def build(settings: Settings) -> Service:
         jobs={"picture expiry": pictures.run_expiry},
         indexes=INDEXES,
         recovery_handlers={PICTURE: pictures.owned.recover},
+        restore_hooks=RestoreHooks(invalidate_cursors=revisions.skip_lost_numbers),
     )

@@ -541,6 +541,26 @@ class GuestCodeRequested(Message, frozen=True, kw_only=True, rename="camel"):
     confirmation_id: str
 
 
+class LostOrderRefunded(Message, frozen=True, kw_only=True, rename="camel"):
+    """The payment of an order that a restore lost is being refunded. ``amount`` is in major units.
+
+    ``restoredTo`` is the restore's target. ``eventId`` and ``creatorId`` are null if the event is
+    unknown. The notifications service requests the buyer's address when it sends the email.
+    """
+
+    routing_key: ClassVar[str] = "payments.lost-order.refunded"
+    subject_fields: ClassVar[tuple[str, ...]] = ("creator_id",)
+
+    order_id: str
+    order_number: str | None = None
+    event_id: str | None = None
+    event_name: str | None = None
+    creator_id: str | None = None
+    amount: float
+    currency: str
+    restored_to: str | None = None
+
+
 class GuestMessageSent(Message, frozen=True, kw_only=True, rename="camel"):
     """The guest buyer ``userId`` wrote to ``creatorId``, the organizer of an event."""
 
@@ -1069,6 +1089,7 @@ MESSAGES: tuple[type[Message], ...] = (
     GuestOrderTicketReissued,
     OrderClaimed,
     GuestCodeRequested,
+    LostOrderRefunded,
     GuestMessageSent,
     GuestMessagesErased,
     ComplimentaryOrderUpdated,

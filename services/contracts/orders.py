@@ -16,6 +16,8 @@ EMAILED_TICKETS_PATH = "/internal/orders/{order_id}/email"
 EMAILED_HELD_TICKET_PATH = "/internal/users/{user_id}/tickets/{ticket_id}/email"
 # Responds with a `GuestRecipient`, or with null if the order has none or it has been erased.
 GUEST_RECIPIENT_PATH = "/internal/orders/{order_id}/recipient"
+# Responds with a `LostOrderBuyer`, or with null if the payment provider knows no email address.
+LOST_ORDER_BUYER_PATH = "/internal/lost-orders/{order_id}/buyer"
 
 
 class GuestRecipient(msgspec.Struct, frozen=True, rename="camel"):
@@ -24,6 +26,13 @@ class GuestRecipient(msgspec.Struct, frozen=True, rename="camel"):
     email: str
     language: str
     organizer_name: str
+
+
+class LostOrderBuyer(msgspec.Struct, frozen=True, rename="camel"):
+    """The buyer of an order that a restore lost, as the payment provider knows them."""
+
+    email: str
+    language: str
 
 
 class EmailedTicket(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

@@ -55,6 +55,7 @@ from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
 from services.kit.storage.revocations import Revocations
+from services.kit.storage.sequences import Sequences
 from services.kit.storage.shared_key import SharedKey
 
 CURSOR_KEY = "cursors"
@@ -259,5 +260,9 @@ def build(settings: Settings) -> Service:
                     cancellations.restart_delays,
                 ]
             ),
+            # Calendar apps ignore an event whose SEQUENCE is below the one that they have stored.
+            invalidate_cursors=Sequences(
+                database=database, collection=COLLECTION, counter="version"
+            ).skip_lost_numbers,
         ),
     )

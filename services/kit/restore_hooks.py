@@ -60,7 +60,7 @@ class RestoreHooks:
         reconcile_payments: Applies what happened at the payment provider after the target.
         reapply_erasures: Erases the accounts that were deleted after the target.
         reapply_revocations: Revokes the credentials that were replaced after the target.
-        invalidate_cursors: Makes clients resynchronize.
+        invalidate_cursors: Makes clients resynchronize, and skips the numbers that they have seen.
         check_invariants: Reports the findings that block opening.
     """
 

@@ -95,6 +95,8 @@ TRANSACTIONAL_FOR_BUYERS: Final = frozenset({"event-changed", "event-cancelled"}
 # release 0.2.0 cannot read an unknown kind from the queues (ADR 61).
 HIDDEN: Final = "hidden"
 RESTORED: Final = "restored"
+# The outcome of the buyer's and the organizer's email about orders that a restore lost.
+LOST: Final = "lost"
 PUSHED: Final[frozenset[PushedKind]] = frozenset({*get_args(ListedKind), "message"})
 # Emails are delayed so that notifications read or deleted in the meantime are left out.
 MAIL_DELAY = timedelta(minutes=5)

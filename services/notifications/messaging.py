@@ -33,6 +33,7 @@ from services.contracts.messages import (
     GuestOrderTicketReissued,
     LikeCreated,
     LikeDeleted,
+    LostOrderRefunded,
     MessageCreated,
     MessageDeleted,
     MessageUpdated,
@@ -89,6 +90,7 @@ from services.notifications.application.translations import has_outcome_text
 from services.notifications.domain import (
     COMPLIMENTARY,
     GUEST_CODE,
+    LOST,
     MODERATION_NOTICE,
     TEAM_INVITATION,
     Event,
@@ -379,6 +381,27 @@ async def _refund_released(
 ) -> None:
     metadata = {**buyer_metadata(message), "outcome": "released"}
     await use_cases.notifier.email("order-refunded", message.user_id, metadata, key=delivery.id)
+
+
+@subscriptions.on(LostOrderRefunded)
+async def _lost_order_refunded(
+    use_cases: UseCases, message: LostOrderRefunded, _: Delivery
+) -> None:
+    """Queue one email for the buyer, and one per event and restore for the organizer."""
+    fields = {"eventId": message.event_id, "eventName": message.event_name, "outcome": LOST}
+    event = {name: value for name, value in fields.items() if value}
+    order = {
+        "lostOrderId": message.order_id,
+        "orderNumber": message.order_number,
+        "amount": message.amount,
+        "currency": message.currency,
+    }
+    email = use_cases.notifier.email
+    await email("order-refunded", DELETED_USER_ID, event | order, key=message.order_id)
+    if message.creator_id:
+        metadata = event | {"restoredTo": message.restored_to}
+        key = f"{message.event_id}:{message.restored_to}"
+        await email("tickets-refunded", message.creator_id, metadata, key=key)
 
 
 @subscriptions.on(OrderRejected, GuestOrderRejected)

@@ -70,7 +70,10 @@ async def print_orphaned_payments(mongo_url: str, *, refund: bool) -> None:
     try:
         if refund:
             use_cases = LostOrderUseCases(
-                lost_orders=lost_orders, provider=None, transaction=database.transaction
+                lost_orders=lost_orders,
+                provider=None,
+                notices=None,
+                transaction=database.transaction,
             )
             await use_cases.approve_refunds()
         async for lost_order in lost_orders.iter_all():

@@ -91,6 +91,7 @@ def build(settings: Settings) -> Service:
         close=merged.close,
         restore_hooks=RestoreHooks(
             replaced_keys=merged.replaced_keys,
+            before_messages=in_order(merged.before_messages),
             reconcile_payments=in_order(merged.reconcile_payments),
             reapply_revocations=in_order(merged.reapply_revocations),
             check_invariants=in_order(merged.check_invariants),

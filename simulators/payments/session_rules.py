@@ -13,6 +13,9 @@ DELAYED_METHOD: Final = "sepa_debit"
 METHODS: Final = ("card", DELAYED_METHOD)
 # A descriptor has 22 characters. The account's prefix takes up to 10, and the separator takes 2.
 MAX_SUFFIX: Final = 10
+MAX_METADATA_KEYS: Final = 50
+MAX_KEY_LENGTH: Final = 40
+MAX_VALUE_LENGTH: Final = 500
 
 
 def expiry(params: Object, now: int) -> int:
@@ -35,6 +38,19 @@ def payment_methods(params: Object) -> list[str]:
     allowed = params.get("allowed_payment_method_types", METHODS)
     excluded = params.get("excluded_payment_method_types", ())
     return [method for method in METHODS if method in allowed and method not in excluded]
+
+
+def metadata(params: Object) -> dict[str, str]:
+    """Return `metadata` without its empty values. See https://docs.stripe.com/api/metadata."""
+    values: dict[str, str] = params.get("metadata") or {}
+    is_valid = len(values) <= MAX_METADATA_KEYS and all(
+        len(key) <= MAX_KEY_LENGTH and isinstance(value, str) and len(value) <= MAX_VALUE_LENGTH
+        for key, value in values.items()
+    )
+    if not is_valid:
+        message = "metadata: expected up to 50 keys of 40 characters, with strings of up to 500"
+        raise InvalidRequestError(message, param="metadata")
+    return {key: value for key, value in values.items() if value}
 
 
 def customer_email(params: Object) -> str | None:

@@ -15,6 +15,7 @@ FAILED: Final = {"has_failed": True}
 # Limits per payment, in minor units. 30 is Stripe's lowest minimum in any currency.
 MIN_AMOUNT = 30
 MAX_AMOUNT = 99_999_999
+ENTERED_EMAIL: Final = "buyer@example.com"
 
 
 class Sessions:
@@ -57,7 +58,9 @@ class Sessions:
             "expires_at": expires,
             "url": f"{self.public_url}/{session_id}",
             **{key: params.get(key) for key in ("client_reference_id", "locale", "custom_text")},
-            **{key: params.get(key) for key in ("metadata", "success_url", "cancel_url")},
+            **{key: params.get(key) for key in ("success_url", "cancel_url")},
+            "metadata": session_rules.metadata(params),
+            "customer_details": None,
             "customer_email": session_rules.customer_email(params),
             "payment_method_types": session_rules.payment_methods(params),
             "statement_descriptor_suffix": session_rules.statement_descriptor_suffix(params),
@@ -112,7 +115,9 @@ class Sessions:
         payment_id = self.charges.create(session)["id"]
         if payment_status == "paid":
             self.charges.capture(payment_id)
-        paid = {"status": "complete", "payment_status": payment_status}
+        paid: Object = {"status": "complete", "payment_status": payment_status}
+        # Stripe's page asks for an address unless the session has one. The simulated page does not.
+        paid["customer_details"] = {"email": session.get("customer_email") or ENTERED_EMAIL}
         changed = self._store.put({**session, **paid, "payment_intent": payment_id})
         self._store.enqueue_event("checkout.session.completed", changed)
         return changed

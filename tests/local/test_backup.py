@@ -196,6 +196,12 @@ async def test_destroyed_stack_is_restored_to_point_in_time(
     assert (await client.users("GET", f"/{erased.id}")).status_code == 404
     assert await eventually(lambda: refunded_cents(client, late["sessionId"]), seconds=90) == 1_500
 
+    async def refund_emails() -> list[dict[str, str]]:
+        emails = await client.mails(buyer.email)
+        return [email for email in emails if "no longer valid" in email["subject"]]
+
+    assert len(await eventually(refund_emails, seconds=90)) == 1
+
     await client.buy(buyer, ticket_type_id)
     await run(command, "statement", event_id)
     assert "Loading demo" not in await run(command, "up")

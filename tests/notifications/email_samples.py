@@ -96,6 +96,7 @@ def sample_items(title: str = TITLE) -> dict[str, Item]:
         "ticketTypeName": "Early bird",
         "quantity": 2,
         "expiresAt": "2030-06-12T10:00:00",
+        "restoredTo": "2030-06-01T20:00:00Z",
         "amount": 24,
         "netted": 0,
         "currency": "EUR",

@@ -16,10 +16,11 @@ from realtime_client import connected_client
 from services.kit.restore_hooks import Restore
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
+from services.kit.storage.sequences import EPOCH
 from services.notifications.app import build_use_cases
 from services.notifications.realtime.pushes import NO_REPLAY
 from services.notifications.storage.notifications import MongoNotifications
-from services.notifications.storage.recovery import EPOCH, SequenceRecovery
+from services.notifications.storage.recovery import SequenceRecovery
 from services.notifications.storage.stores import mongo_stores
 
 pytestmark = pytest.mark.shared_database

@@ -4,6 +4,7 @@ from datetime import timedelta
 from typing import Any, get_args
 
 import pytest
+from msgspec.structs import replace
 
 from notifications.test_use_cases import Context, as_caller, like
 from services.contracts.contact import Contact
@@ -14,6 +15,7 @@ from services.contracts.messages import (
     BlockCreated,
     EventCancelled,
     EventUpdated,
+    LostOrderRefunded,
     OrderConfirmed,
     OrderRefunded,
     OrderResendRequested,
@@ -22,7 +24,7 @@ from services.contracts.messages import (
     TicketHolderUpdated,
 )
 from services.contracts.moderation import NoticeEmail
-from services.contracts.orders import EmailedTicket, EmailedTickets, GuestRecipient
+from services.contracts.orders import EmailedTicket, EmailedTickets, GuestRecipient, LostOrderBuyer
 from services.contracts.teams import InvitationEmail
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
@@ -57,6 +59,9 @@ class Mailroom(Context):
 
     async def recipient(self, order_id: str) -> GuestRecipient:
         return GuestRecipient(f"guest of {order_id}", "en", "Club")
+
+    async def lost_order_buyer(self, order_id: str) -> LostOrderBuyer:
+        return LostOrderBuyer(f"payer of {order_id}", "it")
 
     async def guest_buyer(self, order_id: str) -> GuestBuyerContact:
         return GuestBuyerContact(email=f"buyer of {order_id}", language="en", token="secret")
@@ -354,3 +359,26 @@ def test_organizer_message_is_quoted_and_followed_by_footer(language: str) -> No
     assert footer in content.text.partition("> Hi\n>\n> Bye\n\n")[2]
     assert ">Bye</p></blockquote>" in content.html
     assert f"http://app/{language}/users/club" in content.text
+
+
+LOST_ORDER = LostOrderRefunded(order_id="lost", amount=30, currency="EUR")
+
+
+async def test_lost_orders_email_each_buyer_and_the_organizer_once(mailroom: Mailroom) -> None:
+    await mailroom.flush()
+    first = replace(LOST_ORDER, event_id="e", creator_id="club", restored_to="2030-06-01T20:00:00Z")
+    for message in (first, first, replace(first, order_id="other")):
+        await mailroom.consume(message)
+    sent = await mailroom.flush()
+    texts = {address: text for address, text, _ in sent}
+    assert (len(sent), texts.keys()) == (3, {"payer of lost", "payer of other", "club"})
+    for expected in ("per Notte non sono più validi", "30,00", "http://app/it/events/e"):
+        assert expected in texts["payer of lost"]
+    assert "2030, 20:00 UTC" in texts["club"]
+
+
+async def test_lost_order_of_unknown_event_links_to_explore(mailroom: Mailroom) -> None:
+    await mailroom.flush()
+    await mailroom.consume(LOST_ORDER)
+    ((_, text, _),) = await mailroom.flush()
+    assert "http://app/it/explore" in text

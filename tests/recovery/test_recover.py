@@ -43,6 +43,7 @@ from topology import OWNER, SINGLE
 
 Documents = dict[tuple[str, str], list[Document]]
 DATABASES = [name for name in catalogue.CONTEXTS if name != "media"]
+SEQUENCES = {("events", "events"): "version", ("chat", "conversations"): "revision"}
 
 
 async def read_all(databases: dict[str, Mongo]) -> Documents:
@@ -172,11 +173,17 @@ def subjects(result: Result, kind: str) -> set[str]:
     return {finding.subject for finding in result.findings if finding.kind == kind}
 
 
+def without_sequences(key: tuple[str, str], row: Document) -> Document:
+    if key == ("ticketing", "orders"):
+        return row | {"tickets": [ticket | {"minNextGeneration": 0} for ticket in row["tickets"]]}
+    return row | {SEQUENCES[key]: 0} if key in SEQUENCES else row
+
+
 def business_data(documents: Documents) -> dict[tuple[str, str], Any]:
     """Remove the bookkeeping that a recovery is meant to change, and the lock counters."""
     ignored = {"outbox", "inbox", "leases", "shared_keys", "recipients", "tombstones"}
     return {
-        key: [row | {"locks": 0} for row in rows]
+        key: [without_sequences(key, row) | {"locks": 0} for row in rows if row["_id"] != "series"]
         for key, rows in documents.items()
         if key[1] not in ignored and not key[1].startswith("recovery")
     }
@@ -203,6 +210,10 @@ async def test_republishing_processed_messages_changes_no_data(
     assert subjects(result, "dead letters") == set()
     after = await read_all(installation.databases)
     assert business_data(after) == business_data(backup.settled)
+    for collection, counter in SEQUENCES.items():
+        assert max(row[counter] for row in after[collection]) > 1_000_000
+    assert subjects(result, "receipt series started") == {"all"}
+    assert all(row["tickets"][0]["minNextGeneration"] for row in after["ticketing", "orders"])
     assert not any(
         key in backup.settled["events", "shared_keys"] for key in after["events", "shared_keys"]
     )

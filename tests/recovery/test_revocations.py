@@ -95,6 +95,21 @@ async def test_only_newest_reissued_code_is_accepted(ticket: test_reissues.SoldT
     assert (await ticket.get())["status"]["value"] == "USED"
 
 
+async def test_code_from_a_reissue_that_no_backup_has_is_not_issued_again(
+    ticket: test_reissues.SoldTicket,
+) -> None:
+    database = ticket.sale.backend.databases["ticketing"]
+    revoked_codes = RevokedTicketCodes(database, TicketKeys(database))
+    async with after_target(database, "orders", revoked_codes.skip_lost_generations):
+        await ticket.reissue(0)
+        lost = (await ticket.get())["code"]
+    async with after_target(database, "orders", revoked_codes.reapply):
+        await ticket.reissue(0)
+        newest = (await ticket.get())["code"]
+    assert (await ticket.get())["code"] == newest != lost
+    assert (await ticket.scan(lost))["rejectionReason"] == "replaced"
+
+
 async def test_removed_and_demoted_team_members_lose_their_access(database: Mongo) -> None:
     teams = MongoTeams(database)
     removed, demoted, unchanged = [

@@ -49,6 +49,8 @@ async def test_request_above_the_rate_limit_gets_429_and_does_not_use_its_key(st
         {"expires_at": NOW + 30 * 60 - 1},
         {"expires_at": NOW + 24 * 3_600 + 1},
         {"customer_email": "ada@localhost"},
+        {"metadata": {"title": "x" * 501}},
+        {"metadata": {"k" * 41: "x"}},
         {"payment_intent_data": {"statement_descriptor": "EVENTONIGHT"}},
         *(
             {"payment_intent_data": {"statement_descriptor_suffix": suffix}}

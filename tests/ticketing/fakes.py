@@ -29,7 +29,7 @@ from services.ticketing.core.domain.orders import (
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.stock import Allotment, StockChange
 from services.ticketing.core.domain.ticket_types import TicketType, with_event_capacity
-from services.ticketing.payments.domain import LostOrder, SessionRequest
+from services.ticketing.payments.domain import LostOrder, SessionDetails, SessionRequest
 from services.ticketing.tickets.domain import PrintableTicket
 
 CLAIM_TIMEOUT = timedelta(seconds=30)
@@ -542,6 +542,10 @@ class Provider(Remote):
         paid = self.payments.setdefault(order.id, Payment(has_ended=True))
         await self._wrote()
         return paid
+
+    async def session_details(self, session_id: str) -> SessionDetails:
+        assert session_id in self.sessions.values()
+        return SessionDetails()
 
     async def expire_session_by_id(self, session_id: str) -> Payment:
         (order_id,) = (key for key, value in self.sessions.items() if value == session_id)

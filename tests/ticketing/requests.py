@@ -135,6 +135,7 @@ async def _refund_all(scene: Scene, _: RouteCase) -> Call:
 @request("ticketing POST /orders/{order_id}/resend")
 @request("ticketing GET /internal/orders/{order_id}/pdf")
 @request("ticketing GET /internal/orders/{order_id}/recipient")
+@request("ticketing GET /internal/lost-orders/{order_id}/buyer")
 @request("ticketing GET /admin/orders/{order_id}")
 @request("ticketing GET /admin/orders/{order_id}/timeline")
 async def _order_request(scene: Scene, route_case: RouteCase) -> Call:

@@ -486,6 +486,9 @@ messaging:
     routingKey: payments.guest-order.refund-released
   - exchange: eventonight
     queue: notifications_queue
+    routingKey: payments.lost-order.refunded
+  - exchange: eventonight
+    queue: notifications_queue
     routingKey: payments.order.rejected
   - exchange: eventonight
     queue: notifications_queue

@@ -7,7 +7,7 @@ from typing import Protocol
 from services.contracts.contact import Contact
 from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.contracts.moderation import NoticeEmail
-from services.contracts.orders import EmailedTickets, GuestRecipient
+from services.contracts.orders import EmailedTickets, GuestRecipient, LostOrderBuyer
 from services.contracts.teams import InvitationEmail
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
@@ -447,6 +447,10 @@ class TicketDocuments(Protocol):
             NotFoundError: the code is no longer valid.
             UnavailableError: the ticketing service is unavailable.
         """
+        ...
+
+    async def lost_order_buyer(self, order_id: str) -> LostOrderBuyer:
+        """Return the buyer of an order that a restore lost. See `recipient` for the errors."""
         ...
 
     async def recipient(self, order_id: str) -> GuestRecipient:

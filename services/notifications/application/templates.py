@@ -44,6 +44,7 @@ from services.notifications.domain import (
     COMPLIMENTARY,
     GROUPED,
     HIDDEN,
+    LOST,
     PAYOUT,
     RESALE,
     TRANSFER_EMAIL_KINDS,
@@ -229,6 +230,8 @@ def render_digest(
 def transactional_email(item: Item, language: str, app_url: str) -> EmailContent:
     """Return the email about an order, a booked event or a payout. `app_url` ends in a slash."""
     locale = supported_language(language)
+    if item.metadata.get("outcome") == LOST:
+        return _lost_order_email(item, locale, app_url)
     footer: list[Paragraph | Link] = []
     if item.kind == "organizer-message":
         profile_url = f"{app_url}{locale}/users/{item.metadata['creatorId']}"
@@ -240,6 +243,31 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
     label = translate(locale, "email.view-order" if path.startswith("orders/") else "email.open")
     blocks = [*_transactional_blocks(item, locale), Button(label, f"{app_url}{locale}/{path}")]
     return _render_item(item, locale, blocks, footer)
+
+
+def _lost_order_email(item: Item, language: str, app_url: str) -> EmailContent:
+    """Return the buyer's or the organizer's email about orders that a restore lost."""
+    metadata = item.metadata
+    path = f"events/{metadata['eventId']}" if "eventId" in metadata else "explore"
+    if item.kind == "order-refunded":
+        amount = format_currency(metadata["amount"], metadata["currency"], locale=language)
+        texts = [
+            translate(language, "lost-order.refund", amount=amount),
+            translate(language, "lost-order.buy-again"),
+        ]
+        if number := metadata.get("orderNumber"):
+            texts.append(translate(language, "email.order-number", number=number))
+        label = "lost-order.button"
+    else:
+        zone = item.event.time_zone if item.event else None
+        time = _format_time(metadata.get("restoredTo"), zone, language)
+        texts = [
+            translate(language, "lost-order.organizer", time=time),
+            translate(language, "lost-order.receipts"),
+        ]
+        label = "email.open"
+    button = Button(translate(language, label), f"{app_url}{language}/{path}")
+    return _render_item(item, language, [*_opening(item, language, texts), button], [])
 
 
 def guest_buyer_email(

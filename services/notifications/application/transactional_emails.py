@@ -150,6 +150,16 @@ class TransactionalEmails:
             code = await self.tickets.guest_code(metadata["confirmationId"])
             content = templates.guest_code_email(code)
             return await mailer.send(code.email, content, unsubscribe_url=None)
+        return await self._send_to_user(mailer, notification, event)
+
+    async def _send_to_user(
+        self, mailer: Mailer, notification: Notification, event: Event | None
+    ) -> bool:
+        if order_id := notification.metadata.get("lostOrderId"):
+            buyer = await self.tickets.lost_order_buyer(order_id)
+            item = await self._item(notification, event, buyer.language)
+            content = templates.transactional_email(item, buyer.language, self.app_url)
+            return await mailer.send(buyer.email, content, unsubscribe_url=None)
         if is_guest_buyer(notification.user_id):
             return await self._send_to_guest_buyer(mailer, notification, event)
         return await self._send_to_account(mailer, notification.user_id, notification, event)

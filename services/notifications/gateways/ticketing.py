@@ -19,9 +19,11 @@ from services.contracts.orders import (
     EMAILED_TICKETS_PATH,
     GUEST_RECIPIENT_PATH,
     HELD_TICKET_PDF_PATH,
+    LOST_ORDER_BUYER_PATH,
     TICKETS_PDF_PATH,
     EmailedTickets,
     GuestRecipient,
+    LostOrderBuyer,
 )
 from services.kit.identity.service_tokens import ServiceTokens
 
@@ -100,6 +102,11 @@ class HttpTicketDocuments:
         """Return the recipient of the emails about a guest buyer's order. See `recipient`."""
         path = CONTACT_PATH.format(order_id=quote(order_id, safe=""))
         return await self._get_json(path, GuestBuyerContact)
+
+    async def lost_order_buyer(self, order_id: str) -> LostOrderBuyer:
+        """Return the buyer of an order that a restore lost. See `recipient` for the errors."""
+        path = LOST_ORDER_BUYER_PATH.format(order_id=quote(order_id, safe=""))
+        return await self._get_json(path, LostOrderBuyer)
 
     async def guest_code(self, confirmation_id: str) -> CodeEmail:
         """Return a confirmation code and its recipient. See `recipient` for the errors."""

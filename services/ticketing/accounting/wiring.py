@@ -126,7 +126,7 @@ def build_books(core: Core, provider: StripePayments | None) -> Books:
     """Build the repositories, the bookkeeping and the gate for refunds."""
     sellers = MongoSellers(core.database)
     settlements = MongoSettlements(core.database, clock=core.clock)
-    receipts = MongoReceipts(core.database)
+    receipts = MongoReceipts(core.database, clock=core.clock)
     debts = MongoDebts(core.database, core.orders.refund_poller)
     journal = MongoJournal(core.database)
     settlement_writer = SettlementWriter(
@@ -328,6 +328,7 @@ def build(
                     restrictions=core.restrictions,
                 )
             ],
+            before_messages=[receipts.start_series],
             reapply_revocations=[
                 bank_refunds.reapply,
                 payout_commands.reapply,

@@ -77,6 +77,7 @@ class Feature:
         close: shutdown steps.
         personal_data: exports and erases what the feature stores about a user.
         replaced_keys: the names of the shared keys that a restore generates again.
+        before_messages: hooks that run before a restore's recovery processes anything.
         reconcile_payments: hooks that apply what happened at the provider after a restore's target.
         reapply_revocations: hooks that revoke again what was revoked after a restore's target.
         check_invariants: hooks that report why a restored installation must not open.
@@ -90,6 +91,7 @@ class Feature:
     close: Sequence[Job] = ()
     personal_data: Sequence[PersonalData] = ()
     replaced_keys: Sequence[str] = ()
+    before_messages: Sequence[Hook] = ()
     reconcile_payments: Sequence[Hook] = ()
     reapply_revocations: Sequence[Hook] = ()
     check_invariants: Sequence[Hook] = ()
@@ -116,6 +118,7 @@ def merge(*features: Feature) -> Feature:
         close=_concat(item.close for item in features),
         personal_data=_concat(item.personal_data for item in features),
         replaced_keys=_concat(item.replaced_keys for item in features),
+        before_messages=_concat(item.before_messages for item in features),
         reconcile_payments=_concat(item.reconcile_payments for item in features),
         reapply_revocations=_concat(item.reapply_revocations for item in features),
         check_invariants=_concat(item.check_invariants for item in features),

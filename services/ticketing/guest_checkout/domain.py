@@ -149,7 +149,7 @@ def corrected(order: Order, buyer: GuestBuyer, email: str, now: datetime) -> Ord
         locked_until=now + LINK_LOCK_DURATION,
     )
     tickets = tuple(
-        ticket if ticket.holder_id else replace(ticket, generation=ticket.generation + 1)
+        ticket if ticket.holder_id else replace(ticket, generation=ticket.next_generation)
         for ticket in order.tickets
     )
     return replace(order, guest_buyer=changed_buyer, tickets=tickets, version=order.version + 1)

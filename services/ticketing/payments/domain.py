@@ -59,17 +59,31 @@ class ProviderRecord(msgspec.Struct, frozen=True, kw_only=True):
     session: SessionTerms | None
 
 
+class SessionDetails(msgspec.Struct, frozen=True, kw_only=True):
+    """What a Checkout Session records about its order. Those of release 0.2.0 name no event."""
+
+    email: str = ""
+    language: str = ""
+    order_number: str | None = None
+    event_id: str | None = None
+    event_title: str | None = None
+
+
 class LostOrder(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """The payment state of an order that a restore lost. Its buyer and tickets are unknown.
+    """The payment state of an order that a restore lost. Only the provider knows its buyer.
 
     Args:
         is_refund_approved: whether this installation may expire the Checkout Session and refund
             the payment. Otherwise the order is only listed, because it may still exist elsewhere.
+        restored_to: the target of the restore that lost the order.
+        is_announced: whether the refund was announced to the buyer and the organizer.
     """
 
     id: str
     currency: str
     is_refund_approved: bool
+    restored_to: datetime | None = None
+    is_announced: bool = False
     payment: Payment = Payment()
     version: int = 1
 

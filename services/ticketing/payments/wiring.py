@@ -6,6 +6,7 @@ from services.kit.runtime.settings import SettingsError
 from services.kit.storage.mongo import Mongo
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.wiring import Core, Feature
+from services.ticketing.payments.application.lost_order_notices import LostOrderNotices
 from services.ticketing.payments.application.lost_orders import LostOrderUseCases
 from services.ticketing.payments.application.payments import PaymentUseCases
 from services.ticketing.payments.application.personal_data import SessionQueueData
@@ -64,7 +65,15 @@ def build(
         transaction=core.sales_commit,
         clock=core.clock,
     )
+    lost_order_notices = LostOrderNotices(
+        lost_orders=lost_order_repository,
+        events=core.events,
+        provider=provider,
+        outbox=core.outbox,
+        transaction=core.transaction,
+    )
     lost_order_use_cases = LostOrderUseCases(
+        notices=lost_order_notices,
         lost_orders=lost_order_repository,
         provider=provider,
         transaction=core.transaction,
@@ -97,6 +106,7 @@ def build(
                 payment_sessions=sessions,
                 webhooks=webhooks,
                 return_urls=return_urls,
+                lost_order_notices=lost_order_notices,
             ),
             indexes=[webhook_events.INDEXES, lost_orders.INDEXES, session_queue.INDEXES],
             prepare=[lost_order_repository.prepare],

@@ -238,7 +238,7 @@ class Rehearsal:
         expect("a deadline for a response", holds=dispute_rules.can_respond(opened, utc_now()))
         seller = SellerDetails(legal_name=domain.NAME)
         receipt = receipts.for_order(
-            order, Event(), seller_id="", seller=seller, number=1, now=utc_now()
+            order, Event(), seller_id="", seller=seller, number="000001", now=utc_now()
         )
         evidence = replace(
             dispute_rules.evidence(order, Event(), ()), service_date="Today", door_log="No entry"

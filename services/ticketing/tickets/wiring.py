@@ -65,7 +65,7 @@ def build(
             dependencies=Dependencies(tickets=tickets),
             prepare=[keys.prepare],
             jobs={"ticket keys": keys.renew},
-            reapply_revocations=[revoked_codes.reapply],
+            reapply_revocations=[revoked_codes.reapply, revoked_codes.skip_lost_generations],
         ),
         keys=keys,
         revoked_codes=revoked_codes,

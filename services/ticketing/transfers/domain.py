@@ -97,6 +97,6 @@ def handed_over(order: Order, ticket: Ticket, recipient_id: str, attendee_name: 
         ticket,
         holder_id=None if recipient_id == order.buyer_id else recipient_id,
         attendee_name=attendee_name,
-        generation=ticket.generation + 1,
+        generation=ticket.next_generation,
         transfer_count=ticket.transfer_count + 1,
     )

@@ -14,6 +14,7 @@ from msgspec.structs import replace
 
 from client import eventually
 from services.contracts.errors import ConflictError, UnavailableError
+from services.contracts.orders import LostOrderBuyer
 from services.kit.http.cursors import Cursors
 from services.kit.recovery.steps import STEPS
 from services.kit.restore_hooks import Finding, Restore, RestoreHooks
@@ -108,6 +109,12 @@ class Shop(Replica):
     async def ledger_balance(self) -> int:
         rows = await self.database["ledger"].find().to_list()
         return sum(row["moved"].get("provider", 0) for row in rows)
+
+    async def announced(self) -> list[Document]:
+        rows = await self.database["outbox"].find().to_list()
+        envelopes = [json.loads(row["body"]) for row in rows]
+        kind = "payments.lost-order.refunded"
+        return [item["payload"] for item in envelopes if item["eventType"] == kind]
 
     def refunded(self, payment_id: str) -> int:
         return int(self.simulator.charge(payment_id)["amount_refunded"])
@@ -242,9 +249,42 @@ async def test_orphaned_payment_of_a_copy_is_listed_until_refund_is_requested(
     await shop.run_jobs()
     assert shop.refunded(payment_id) == 0
     assert shop.simulator.get(unpaid.checkout.id)["status"] == "open"
+    assert await shop.announced() == []
     await print_orphaned_payments(mongo_url, refund=True)
     await shop.run_jobs()
+    assert len(await shop.announced()) == 1
     assert shop.refunded(payment_id) == PRICE
+
+
+async def test_refund_of_lost_order_is_announced_once_despite_outage_and_second_restore(
+    shop: Shop, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    order = await shop.order(2)
+    payment_id = await shop.pay(order)
+    await shop.order()  # An unpaid order gets no email.
+    await shop.restore()
+    notices = shop.lost_order_use_cases.notices
+    assert notices is not None
+    assert (await shop.announced(), await notices.buyer(order.id)) == ([], None)
+    with monkeypatch.context() as outage:
+        outage.setattr(shop.provider, "refund", AsyncMock(side_effect=UnavailableError("down")))
+        await shop.run_jobs()
+    await shop.database["lost_orders"].update_one(
+        {"_id": order.id}, {"$set": {"dueAt": shop.target}}
+    )
+    await shop.run_jobs()
+    assert shop.refunded(payment_id) == 2 * PRICE
+    session = shop.simulator.get(order.checkout.id)
+    assert await notices.buyer(order.id) == LostOrderBuyer(
+        session["customer_details"]["email"], "en"
+    )
+
+    await shop.database["lost_orders"].delete_many({})
+    await shop.restore()
+    await shop.run_jobs()
+    (message,) = await shop.announced()
+    assert (message["orderNumber"], message["amount"]) == (order.number, 30)
+    assert (message["eventId"], message["creatorId"]) == (EVENT, "club")
 
 
 async def test_list_option_suspends_refunds_of_an_earlier_attempt(shop: Shop) -> None:

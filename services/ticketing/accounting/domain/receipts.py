@@ -26,7 +26,8 @@ class Receipt(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """A receipt or credit note. It does not name the buyer, so it survives the buyer's erasure.
 
     Args:
-        number: the position in the seller's sequence, which credit notes share.
+        number: the position in the seller's sequence, which credit notes share. See
+            `format_number`.
         booking_fee: the platform fee that was passed on to the buyer, in minor units.
         taxes: the amounts by VAT rate. On a credit note, these are the amounts credited.
         corrects: the number of the receipt that a credit note or a restoration refers to.
@@ -62,13 +63,13 @@ class Receipt(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """The reference that the order stores."""
         return ReceiptLink(self.id, self.number, self.kind)
 
-    def credit_note(self, number: int, taxes: tuple[Tax, ...], now: datetime) -> "Receipt":
+    def credit_note(self, number: str, taxes: tuple[Tax, ...], now: datetime) -> "Receipt":
         """Return a credit note that refers to this receipt and names the same seller."""
         return replace(
             self,
             id=_new_id(),
             kind="credit-note",
-            number=_format_number(number),
+            number=number,
             issued_at=now,
             lines=(),
             booking_fee=0,
@@ -76,7 +77,7 @@ class Receipt(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             corrects=self.number,
         )
 
-    def restoration(self, number: int, taxes: tuple[Tax, ...], now: datetime) -> "Receipt":
+    def restoration(self, number: str, taxes: tuple[Tax, ...], now: datetime) -> "Receipt":
         """Return a further receipt for credited revenue that came back, as after a late win."""
         return replace(self.credit_note(number, taxes, now), kind="receipt")
 
@@ -87,7 +88,7 @@ def for_order(
     *,
     seller_id: str,
     seller: SellerDetails,
-    number: int,
+    number: str,
     now: datetime,
 ) -> Receipt:
     """Return the receipt for everything that was bought in an order."""
@@ -98,7 +99,7 @@ def for_order(
     return Receipt(
         id=_new_id(),
         kind="receipt",
-        number=_format_number(number),
+        number=number,
         seller_id=seller_id,
         seller=seller,
         order_id=order.id,
@@ -120,5 +121,11 @@ def _new_id() -> str:
     return f"receipt_{uuid.uuid4()}"
 
 
-def _format_number(number: int) -> str:
-    return f"{number:06d}"
+def format_number(series: str, position: int) -> str:
+    """Return a document's number. Only documents that follow a restore have a series."""
+    return f"{series}-{position:06d}" if series else f"{position:06d}"
+
+
+def series_name(restored_at: datetime) -> str:
+    """Return a series that no earlier restore has used, and that sorts after all earlier ones."""
+    return f"R{restored_at:%y%m%d%H%M%S}"

@@ -100,7 +100,10 @@ class PaymentRecovery:
             is_approved = self.refunds_lost_orders and origin == "own" and not restore.is_drill
             await self.lost_orders.add(
                 LostOrder(
-                    id=record.order_id, currency=record.currency, is_refund_approved=is_approved
+                    id=record.order_id,
+                    currency=record.currency,
+                    is_refund_approved=is_approved,
+                    restored_to=restore.target,
                 )
             )
         lost_order = await self.lost_orders.find(record.order_id, record.payment.id)

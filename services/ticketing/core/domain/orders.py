@@ -91,6 +91,7 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
         retained: the part of the price that was not refunded when the buyer returned the ticket.
         admission_key: the digest of the check-in request's idempotency key, if it had one.
         generation: how often the ticket's code was replaced. Earlier generations are rejected.
+        min_next_generation: set by a restore, which may have lost the generations below it.
         reissued_at: when the organizer last reissued the code, most recent first.
         discount: the ticket's share of the promo code's discount. `price` is the reduced price.
         allotment_id: the allotment that the ticket returns to when it is released.
@@ -113,6 +114,7 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     used_at: datetime | None = None
     admission_key: str | None = None
     generation: int = 0
+    min_next_generation: int = 0
     reissued_at: tuple[datetime, ...] = ()
     fee: int = 0
     passes_fee: bool = False
@@ -128,6 +130,11 @@ class Ticket(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_def
     holder_id: str | None = None
     transfer_count: int = 0
     is_charged_back: bool = False
+
+    @property
+    def next_generation(self) -> int:
+        """The generation of the code that replaces the current one."""
+        return max(self.generation + 1, self.min_next_generation)
 
     @property
     def booking_fee(self) -> int:

@@ -49,7 +49,7 @@ EXAMPLE_LINK = (
 Generation = Annotated[
     int,
     msgspec.Meta(ge=0, le=MAX_GENERATION),
-    about("How often the ticket's code has been replaced. A new ticket has generation 0.", 0),
+    about("Increases whenever the ticket's code is replaced. A new ticket has generation 0.", 0),
 ]
 
 OrderNumber = Annotated[

@@ -76,7 +76,7 @@ class GuestAddresses:
         await self.revoked_links.add(f"{order.id}:{buyer.link_generation}")
         await self.revoked_addresses.add(f"{order.id}:{buyer.corrections}")
         for ticket in holders.tickets_of(order, order.buyer_id):
-            await self.revoke_code(ticket.id, ticket.generation)
+            await self.revoke_code(ticket.id, ticket.next_generation - 1)
         resend = OrderResendRequested(
             order_id=order.id,
             order_number=order.number,

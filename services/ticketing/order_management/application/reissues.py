@@ -76,7 +76,7 @@ class ReissueUseCases:
         now = self.clock()
         check_daily_limit(ticket.reissued_at, now)
         reissued_at = (now, *ticket.reissued_at)[:DAILY_LIMIT]
-        reissued = replace(ticket, generation=generation + 1, reissued_at=reissued_at)
+        reissued = replace(ticket, generation=ticket.next_generation, reissued_at=reissued_at)
         message: Message = OrderTicketReissued(
             order_id=order.id,
             order_number=order.number,
@@ -103,7 +103,7 @@ class ReissueUseCases:
         if transfer := await self.transfers.find_offered(ticket_id):
             # A leaked transfer link would give the ticket, with a valid code, to a stranger.
             await self.transfers.save(transfer.closed("withdrawn", now))
-        await self.record_revocation(ticket_id, generation)
+        await self.record_revocation(ticket_id, reissued.generation - 1)
         await audit.record_team_action(
             self.outbox, caller, "ticket.reissue", ticket_id, order.number
         )

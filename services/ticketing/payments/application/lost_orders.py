@@ -11,6 +11,7 @@ from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Transaction
 from services.ticketing.core.domain.orders import Payment
+from services.ticketing.payments.application.lost_order_notices import LostOrderNotices
 from services.ticketing.payments.application.ports import PaymentProvider
 from services.ticketing.payments.domain import LostOrder
 from services.ticketing.payments.storage.lost_orders import MongoLostOrders
@@ -24,6 +25,7 @@ class LostOrderUseCases:
 
     lost_orders: MongoLostOrders
     provider: PaymentProvider | None
+    notices: LostOrderNotices | None
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -68,10 +70,13 @@ class LostOrderUseCases:
     async def process_next_due(self) -> bool:
         """Send one refund or expire one Checkout Session. Return False if nothing is due."""
         lost_order = await self.lost_orders.claim_due(self.clock())
-        if lost_order is None or self.provider is None:
+        if lost_order is None or self.provider is None or self.notices is None:
             return False
         try:
             if lost_order.refundable_now:
+                # A crash after the refund would leave nothing due, so the announcement is first.
+                # A later restore finds the payment refunded, and does not announce it again.
+                await self.notices.announce_refund(lost_order)
                 payment = await self.provider.refund(lost_order)
             else:
                 payment = await self.provider.expire_session_by_id(lost_order.payment.session_id)

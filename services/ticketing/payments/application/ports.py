@@ -5,7 +5,7 @@ from typing import Protocol
 
 from services.kit.runtime.poller import Poller
 from services.ticketing.core.domain.orders import Checkout, Order, Payment, WebhookEvent
-from services.ticketing.payments.domain import LostOrder, Origin, SessionRequest
+from services.ticketing.payments.domain import LostOrder, Origin, SessionDetails, SessionRequest
 
 
 class WebhookEvents(Protocol):
@@ -71,6 +71,14 @@ class PaymentProvider(Protocol):
 
     async def expire_session_by_id(self, session_id: str) -> Payment:
         """Expire the Checkout Session of a lost order, like `expire_session`."""
+        ...
+
+    async def session_details(self, session_id: str) -> SessionDetails:
+        """Return the buyer and the event of a Checkout Session.
+
+        Raises:
+            UnavailableError: the provider is unavailable.
+        """
         ...
 
     async def refund(self, order: Order | LostOrder) -> Payment:

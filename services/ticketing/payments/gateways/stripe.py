@@ -36,6 +36,7 @@ from services.ticketing.payments.domain import (
     ProviderBusyError,
     ProviderRecord,
     RefundRejectedError,
+    SessionDetails,
 )
 from services.ticketing.settings import LIVE_KEYS
 
@@ -258,6 +259,28 @@ class StripePayments:
             return Payment(has_ended=True)
         except stripe.StripeError as error:
             raise self.unavailable(error) from error
+
+    async def session_details(self, session_id: str) -> SessionDetails:
+        """Return the buyer and the event of a Checkout Session, or nothing if it is unknown.
+
+        Raises:
+            UnavailableError: Stripe is unavailable.
+        """
+        try:
+            session = (await self.client.v1.checkout.sessions.retrieve_async(session_id)).to_dict()
+        except stripe.InvalidRequestError:  # The session belongs to a previous Stripe account.
+            return SessionDetails()
+        except stripe.StripeError as error:
+            raise self.unavailable(error) from error
+        metadata = session.get("metadata") or {}
+        return SessionDetails(
+            # Unlike `customer_email`, this also has an address that was entered on Stripe's page.
+            email=(session.get("customer_details") or {}).get("email") or "",
+            language=metadata.get("language") or session.get("locale") or "",
+            order_number=metadata.get("orderNumber"),
+            event_id=metadata.get("eventId"),
+            event_title=metadata.get("eventTitle"),
+        )
 
     async def _find_session_id(self, order: Order, cancel_url: str) -> str | None:
         """Find the ID of an order's Checkout Session by repeating the idempotent create request.
@@ -495,6 +518,15 @@ def _session_params(order: Order, cancel_url: str, email: str = "") -> "SessionC
     if checkout.title:
         for line in session["line_items"]:
             line["price_data"]["product_data"]["description"] = checkout.title[:MAX_TEXT]
+    # If a restore loses the order, only the session can tell what the buyer has paid for.
+    details = {
+        "orderId": order.id,
+        "orderNumber": order.number,
+        "eventId": order.event_id,
+        "eventTitle": (checkout.title or "")[:MAX_TEXT],
+        "language": checkout.language,
+    }
+    session["metadata"] = {key: value for key, value in details.items() if value}
     # A suffix needs a letter, which nearly every order number has.
     has_letter = any(character.isalpha() for character in order.number)
     suffix = order.number if has_letter else f"N{order.number}"

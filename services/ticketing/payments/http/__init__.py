@@ -3,13 +3,18 @@
 from typing import TypedDict
 
 from services.kit.http.api_docs.openapi import Parameters
+from services.ticketing.payments.application.lost_order_notices import LostOrderNotices
 from services.ticketing.payments.application.payments import PaymentUseCases
 from services.ticketing.payments.application.sessions import PaymentSessions
 from services.ticketing.payments.application.webhooks import WebhookUseCases
-from services.ticketing.payments.http.routes import OrderCancellationController, payment_webhook
+from services.ticketing.payments.http.routes import (
+    OrderCancellationController,
+    lost_order_buyer,
+    payment_webhook,
+)
 from services.ticketing.payments.http.urls import SameSiteReturnUrls
 
-ROUTES = (payment_webhook, OrderCancellationController)
+ROUTES = (payment_webhook, lost_order_buyer, OrderCancellationController)
 PARAMETERS: Parameters = {}
 
 
@@ -20,3 +25,4 @@ class Dependencies(TypedDict):
     payment_sessions: PaymentSessions
     webhooks: WebhookUseCases
     return_urls: SameSiteReturnUrls
+    lost_order_notices: LostOrderNotices

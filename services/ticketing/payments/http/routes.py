@@ -1,12 +1,13 @@
-"""Routes for the payment webhook, and for cancelling an unpaid order."""
+"""Routes for the payment webhook, for cancelling an unpaid order, and for lost orders' emails."""
 
 from typing import Annotated
 
-from litestar import Controller, post
+from litestar import Controller, get, post
 from litestar.di import NamedDependency
 from litestar.params import FromPath
 
 from services.contracts.errors import InvalidError
+from services.contracts.orders import LOST_ORDER_BUYER_PATH, LostOrderBuyer
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import BODY_ERRORS, documented
 from services.kit.http.app import (
@@ -17,11 +18,13 @@ from services.kit.http.app import (
     Caller,
     reject_unknown_parameters,
 )
+from services.kit.http.personal_data import check_service
 from services.kit.http.schemas import View, about
 from services.kit.http.teams import team_permission
 from services.ticketing.core.http import schemas
 from services.ticketing.core.http.orders import Orders
 from services.ticketing.core.http.schemas import OrderView
+from services.ticketing.payments.application.lost_order_notices import LostOrderNotices
 from services.ticketing.payments.application.payments import PaymentUseCases
 from services.ticketing.payments.application.webhooks import WebhookUseCases
 
@@ -52,6 +55,18 @@ async def payment_webhook(
     if not signature:
         raise InvalidError(f"{SIGNATURE}: is required", field=SIGNATURE)
     return Received(await webhooks.receive(await request.body(), signature))
+
+
+@get(LOST_ORDER_BUYER_PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)
+async def lost_order_buyer(
+    request: AnyRequest,
+    order_id: FromPath[str],
+    caller: Caller,
+    lost_order_notices: NamedDependency[LostOrderNotices],
+) -> LostOrderBuyer | None:
+    """Return the buyer of an order that a restore lost, for the email about its refund."""
+    check_service(request, caller)
+    return await lost_order_notices.buyer(order_id)
 
 
 class OrderCancellationController(Controller):

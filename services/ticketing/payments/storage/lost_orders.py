@@ -70,6 +70,12 @@ class MongoLostOrders:
             await mongo.insert(self._ledger, [entry])
         mongo.after_commit(self.poller.wake)
 
+    async def try_mark_announced(self, order_id: str) -> bool:
+        """Record that an order's refund is announced. Return False if it already was."""
+        change = {"$set": {"isAnnounced": True}}
+        result = await self._rows.update_one({"_id": order_id}, change, session=mongo.session())
+        return result.modified_count > 0
+
     async def claim_due(self, now: datetime) -> LostOrder | None:
         """Claim a lost order that is due. Other workers skip it until the claim expires."""
         row = await mongo.claim_due(self._rows, {}, now, until=now + CLAIM_TIMEOUT)
