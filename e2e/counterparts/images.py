@@ -17,7 +17,9 @@ def debian_base() -> str:
     return os.environ.get("BASE_IMAGE") or RUNTIMES["python"].image
 
 
-def load_program(cluster: Cluster, name: str, *, base: str = "scratch", steps: str = "") -> str:
+def load_program(
+    cluster: Cluster, name: str, *, base: str = "scratch", steps: str = "", version: str = "dev"
+) -> str:
     """Put a program of `local.go.BUILDS` into an image on every node, and return the image's tag.
 
     Args:
@@ -25,8 +27,9 @@ def load_program(cluster: Cluster, name: str, *, base: str = "scratch", steps: s
         name: The program, which becomes `/usr/local/bin/<name>` and the entry point.
         base: The base image.
         steps: Dockerfile instructions that run before the program is added.
+        version: The part of the tag after the colon.
     """
-    tag = f"counterpart/{name}:dev"
+    tag = f"counterpart/{name}:{version}"
     with tempfile.TemporaryDirectory() as context:
         shutil.copy(go.program(name), context)
         path = f"/usr/local/bin/{name}"
