@@ -352,7 +352,9 @@ ingress:
 # An HTTPRoute to the gateway. Set either `className` or `parentRefs`.
 gatewayAPI:
   enabled: false
-  className: "" # create a Gateway of this class, on ports 80 and 443
+  className: "" # create a Gateway of this class
+  # The ports of its listeners. Traefik needs the ports of its entry points, by default 8000 and 8443.
+  ports: {http: 80, https: 443}
   annotations: {} # of the created Gateway
   parentRefs: [] # attach to existing Gateways: [{name: ..., namespace: ..., sectionName: ...}]
   requestTimeout: 120s # allows long polling; "" if your controller does not support route timeouts

@@ -136,6 +136,23 @@ def test_created_gateway_serves_site_only_over_https() -> None:
         assert {"night.example", "auth.night.example"} < set(route["hostnames"])
 
 
+def test_created_gateway_listens_on_configured_ports() -> None:
+    values = PRODUCTION | GATEWAY_API | {"gatewayAPI__className": "traefik"}
+    objects = helm.render(**values, gatewayAPI__ports={"https": 8443})
+    listeners = helm.get(objects, "Gateway", "eventonight")["spec"]["listeners"]
+    assert [listener["port"] for listener in listeners] == [80, 8443]
+
+
+@pytest.mark.parametrize("has_certificate", [True, False])
+def test_gateway_redirects_plain_http_only_if_ingress_terminates_tls(
+    *, has_certificate: bool
+) -> None:
+    """Behind a load balancer with the certificate, a controller reports every request as HTTP."""
+    objects = helm.render(**PRODUCTION | ({} if has_certificate else {"tls": {}}))
+    config = yaml.safe_load(helm.get(objects, "ConfigMap", "gateway")["data"]["dynamic.yaml"])
+    assert ("plain-http" in config["http"]["routers"]) == has_certificate
+
+
 def test_route_with_parent_refs_creates_no_gateway() -> None:
     parent = {"name": "public", "namespace": "gateways"}
     objects = helm.render(**GATEWAY_API, gatewayAPI__parentRefs=[parent])

@@ -38,12 +38,12 @@ spec:
   listeners:
   - name: http
     protocol: HTTP
-    port: 80
+    port: {{ $v.ports.http }}
     allowedRoutes: {namespaces: {from: Same}}
   {{- with $secret }}
   - name: https
     protocol: HTTPS
-    port: 443
+    port: {{ $v.ports.https }}
     allowedRoutes: {namespaces: {from: Same}}
     tls:
       mode: Terminate

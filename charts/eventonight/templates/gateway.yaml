@@ -36,6 +36,16 @@ Limits in the generated file are multipliers of the Helm values.
 {{- end }}
 {{- end }}
 {{- end }}
+{{- /*
+An Ingress cannot request a redirect, and some controllers also serve it over plain HTTP. Requests
+from inside the cluster have no X-Forwarded-For, so they are not redirected.
+*/}}
+{{- if and .Values.ingress.enabled (include "etn.tlsSecret" .) }}
+{{- $rule := "Header(`X-Forwarded-Proto`, `http`) && HeaderRegexp(`X-Forwarded-For`, `.`)" }}
+{{- $_ := set $http.routers "plain-http" (dict "rule" $rule "priority" 999999 "entryPoints" (list "web") "middlewares" (list "https") "service" "noop@internal") }}
+{{- $port := include "etn.portOf" (printf "https://%s" .Values.host) }}
+{{- $_ := set $http.middlewares "https" (dict "redirectScheme" (dict "scheme" "https" "port" $port "permanent" true)) }}
+{{- end }}
 {{- if not .Values.keycloak.enabled }}
 {{- $_ := set $http.services.auth.loadBalancer "servers" (list (dict "url" .Values.keycloak.external.url)) }}
 {{- end }}
