@@ -24,7 +24,11 @@ class RealtimeClient:
     """
 
     def __init__(
-        self, url: str, auth: Mapping[str, object], headers: Mapping[str, str] | None = None
+        self,
+        url: str,
+        auth: Mapping[str, object],
+        headers: Mapping[str, str] | None = None,
+        websocket_options: Mapping[str, object] | None = None,
     ) -> None:
         self.url = url
         self.headers = dict(headers or {})
@@ -40,6 +44,7 @@ class RealtimeClient:
             handle_sigint=False,
             reconnection_delay=RETRY_SECONDS,
             reconnection_delay_max=RETRY_SECONDS,
+            websocket_extra_options=dict(websocket_options or {}),
         )
         self.socket.on("connect", self._on_connect)
         self.socket.on("connect_error", self._on_connect_error)
