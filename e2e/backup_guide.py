@@ -26,6 +26,7 @@ CHART = ROOT / "charts/eventonight"
 STATE = ROOT / ".cache/e2e-backup"
 OUTSIDE = "eventonight-outside"
 BUCKET = "night-backups"
+PASSWORD = "backup-password-of-the-test"
 S3_KEYS = {"accessKey": "backup-access-key", "secretKey": "backup-secret-key"}
 PROVIDER_KEYS = {"secretKey": f"sk_test_{'a' * 32}", "webhookSecret": f"whsec_{'b' * 32}"}
 REPOSITORY: Object = {"repository": {"s3": {"endpoint": f"http://s3.{OUTSIDE}:8333"}}}
@@ -91,7 +92,7 @@ def run_commands(commands: str, etn: Installation, overrides: Mapping[str, str])
         "NAME": etn.name,
         "SITE_CHART": str(CHART),
         "OPERATOR_CHART": str(STATE / "operator"),
-        "BACKUP_PASSWORD": "backup-password-of-the-test",
+        "BACKUP_PASSWORD": PASSWORD,
         "BACKUP_ACCESS_KEY": S3_KEYS["accessKey"],
         "BACKUP_SECRET_KEY": S3_KEYS["secretKey"],
         "HELM_KUBECONTEXT": etn.cluster.context,

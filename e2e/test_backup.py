@@ -28,6 +28,7 @@ from e2e.journey import prepare_purchase, publish_event
 from e2e.measurements import Measurements
 from e2e.release.releases import all_pods
 from e2e.release.sale import Sale
+from e2e.test_resource import plugin
 from services.catalogue import SERVICES
 
 pytestmark = pytest.mark.long
@@ -117,6 +118,60 @@ def test_step_1_enabling_backups_creates_first_backup(
         wait_until(
             lambda: main_host.get("/cs_unknown", headers=headers).status_code == 404, seconds=150
         )
+
+
+def restic(cluster: Cluster, *arguments: str, password: str = guide.PASSWORD) -> str:
+    command = ("env", f"RESTIC_PASSWORD={password}", "restic", "--no-cache", "--retry-lock=1m")
+    return cluster.kubectl("exec", "deployment/backup", "--", *command, *arguments, seconds=120)
+
+
+def replace(credential: str, etn: Installation, **variables: str) -> None:
+    guide.run_commands(guide.code_block(f"Replace the {credential}", "console"), etn, variables)
+
+
+def create_backup(etn: Installation) -> None:
+    guide.follow("Create a backup now", etn)
+    wait_until(lambda: plugin(etn.cluster, "backup")[0] == 0, seconds=90, every=5)
+
+
+def test_step_1a_replaced_password_stops_working_and_retains_window(cluster: Cluster) -> None:
+    etn = Installation(cluster, "etn")
+    start = etn.get()["status"]["backup"]["windows"][0]["start"]
+    # The second change returns to the password that the later steps use.
+    for old, new in ((guide.PASSWORD, "replacement"), ("replacement", guide.PASSWORD)):
+        replace("password", etn, BACKUP_PASSWORD=old, NEW_PASSWORD=new)
+        create_backup(etn)
+        cluster.wait_for_terminations()
+        with pytest.raises(AssertionError, match="wrong password"):
+            restic(cluster, "cat", "config", "--no-lock", password=old)
+    assert etn.get()["status"]["backup"]["windows"][0]["start"] == start
+
+
+def assert_only_backups_fail(etn: Installation, reason: str, column: str) -> None:
+    etn.wait_for_condition("BackupsHealthy", "False", reason, seconds=420)
+    assert etn.condition("Ready")[0] == "True"
+    assert etn.event_messages(reason)
+    assert column in etn.cluster.kubectl("get", "etn", etn.name).split()
+    assert plugin(etn.cluster, "status")[0] == 1
+
+
+def test_step_1b_wrong_access_key_fails_backups_until_it_is_replaced(cluster: Cluster) -> None:
+    etn = Installation(cluster, "etn")
+    replace("access key", etn, BACKUP_ACCESS_KEY="revoked")
+    assert_only_backups_fail(etn, "BackupsFailing", "Failing")
+    replace("access key", etn)
+    etn.wait_for_condition("BackupsHealthy", seconds=240)
+    cluster.wait_for_terminations()
+
+
+def test_step_1c_deleted_backups_are_reported_until_acknowledged(cluster: Cluster) -> None:
+    etn = Installation(cluster, "etn")
+    restic(cluster, "forget", "--tag=base", "--unsafe-allow-remove-all")
+    assert_only_backups_fail(etn, "BackupsLost", "Lost")
+    assert etn.metric("eventonight_operator_backups_lost") == 1
+    code, output = plugin(cluster, "backup", "acknowledge")
+    assert code == 0, output
+    etn.wait_for_condition("BackupsHealthy", seconds=240)
 
 
 async def test_step_2_backup_during_sale_fails_no_request(
@@ -248,6 +303,8 @@ def test_step_5_restored_site_has_correct_tickets_accounts_and_payments(
         guide.wait_for_archive(
             cluster, datetime.fromisoformat(etn.get()["status"]["restore"]["completionTime"])
         )
+
+        etn.wait_for_condition("BackupsHealthy", seconds=120)
 
         # The check-in is last, because it cannot be repeated.
         organizer = sign_in(main_host, state["organizer"]).raise_for_status().json()

@@ -73,9 +73,10 @@ def test_kubectl_get_fills_all_status_columns(
         "QUEUES",
         "REALM",
         "MONGO",
+        "BACKUPS",
         "AGE",
     ]
-    _, ready, reason, services, queues, realm, mongo, _ = row.split()
+    _, ready, reason, services, queues, realm, mongo, *_ = row.split()
     members = resource["spec"]["mongodb"]["replicaSets"][0]["members"]
     assert (ready, reason) == ("True", "AllReady")
     assert services == f"{len(SERVICES)}/{len(SERVICES)}"

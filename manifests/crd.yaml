@@ -51,6 +51,10 @@ spec:
       type: string
       jsonPath: .status.summary.mongo
       priority: 0
+    - name: Backups
+      type: string
+      jsonPath: .status.backup.state
+      priority: 0
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp
@@ -376,7 +380,8 @@ spec:
                     type: object
                     properties:
                       passwordSecretRef:
-                        description: Secret whose key password encrypts the repository.
+                        description: Secret whose key password encrypts the repository. To replace the
+                          password, put the old one in the key previousPassword.
                         type: object
                         properties:
                           name:
@@ -415,7 +420,7 @@ spec:
                             minLength: 1
                             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                           secretRef:
-                            description: Secret with the keys accessKey and secretKey.
+                            description: A Secret in the resource's namespace.
                             type: object
                             properties:
                               name:
@@ -426,6 +431,11 @@ spec:
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             required:
                             - name
+                          workloadIdentity:
+                            description: Use the credentials that the cluster issues to the ServiceAccount
+                              eventonight-backup or eventonight-restore, instead of secretRef.
+                            type: boolean
+                            default: false
                           caSecretRef:
                             description: A Secret in the resource's namespace.
                             type: object
@@ -441,7 +451,9 @@ spec:
                         required:
                         - endpoint
                         - bucket
-                        - secretRef
+                        x-kubernetes-validations:
+                        - rule: has(self.secretRef) != self.workloadIdentity
+                          message: s3 needs exactly one of secretRef and workloadIdentity
                       volume:
                         description: An existing volume.
                         type: object
@@ -1583,7 +1595,8 @@ spec:
                     type: object
                     properties:
                       passwordSecretRef:
-                        description: Secret whose key password encrypts the repository.
+                        description: Secret whose key password encrypts the repository. To replace the
+                          password, put the old one in the key previousPassword.
                         type: object
                         properties:
                           name:
@@ -1622,7 +1635,7 @@ spec:
                             minLength: 1
                             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                           secretRef:
-                            description: Secret with the keys accessKey and secretKey.
+                            description: A Secret in the resource's namespace.
                             type: object
                             properties:
                               name:
@@ -1633,6 +1646,11 @@ spec:
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             required:
                             - name
+                          workloadIdentity:
+                            description: Use the credentials that the cluster issues to the ServiceAccount
+                              eventonight-backup or eventonight-restore, instead of secretRef.
+                            type: boolean
+                            default: false
                           caSecretRef:
                             description: A Secret in the resource's namespace.
                             type: object
@@ -1648,7 +1666,9 @@ spec:
                         required:
                         - endpoint
                         - bucket
-                        - secretRef
+                        x-kubernetes-validations:
+                        - rule: has(self.secretRef) != self.workloadIdentity
+                          message: s3 needs exactly one of secretRef and workloadIdentity
                       volume:
                         description: An existing volume.
                         type: object
@@ -5619,6 +5639,7 @@ spec:
                     type:
                       description: Type of the condition.
                       enum:
+                      - BackupsHealthy
                       - CredentialsSynced
                       - DatabaseReady
                       - Degraded
@@ -5649,6 +5670,8 @@ spec:
                       enum:
                       - AdoptionConflict
                       - AllReady
+                      - BackupsFailing
+                      - BackupsLost
                       - BrokerUnauthorized
                       - BrokerUnreachable
                       - ChartUpgradeRequired
@@ -5675,6 +5698,7 @@ spec:
                       - ReconcilePaused
                       - RegistryUnreachable
                       - ReleaseRejected
+                      - RepositoryConflict
                       - RolledBack
                       - RolloutStalled
                       - ScaledToZero
@@ -5984,9 +6008,19 @@ spec:
                         x-kubernetes-list-map-keys:
                         - name
               backup:
-                description: The restorable windows, as last reported by the backup agent.
+                description: The restorable windows as last reported by the backup agent, and the health
+                  of backups.
                 type: object
                 properties:
+                  state:
+                    description: Summary of the condition BackupsHealthy.
+                    enum:
+                    - Conflict
+                    - Failing
+                    - Healthy
+                    - Lost
+                    - Starting
+                    type: string
                   windows:
                     description: Restorable periods, oldest first.
                     type: array
@@ -6013,6 +6047,18 @@ spec:
                     type: string
                   error:
                     description: Why backups are failing, or empty.
+                    type: string
+                    maxLength: 1024
+                  failingSince:
+                    format: date-time
+                    description: Since when there has been an error.
+                    type: string
+                  lastArchiveTime:
+                    format: date-time
+                    description: Time up to which the oplog is archived.
+                    type: string
+                  loss:
+                    description: The unacknowledged loss of unexpired backups, or empty.
                     type: string
                     maxLength: 1024
               restore:

@@ -4,7 +4,7 @@
 # Two single points of failure remain: PostgreSQL (sign-in) and the S3 server (images). Replace them
 # using `postgres.cloudNativePG` and `s3.external`; see docs/high-availability.md.
 
-# Requires HTTPS, Stripe and an SMTP server; see docs/install.md.
+# Requires HTTPS, Stripe, an SMTP server, backups and monitoring; see docs/install.md.
 production:
   enabled: true
 

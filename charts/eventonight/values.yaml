@@ -12,7 +12,7 @@ scheme: http
 production:
   enabled: false
   # Exceptions: simulatedPayments, noPayments, mailCatcher, publicMailCatcher, noTrustedProxies,
-  # plainHTTP, demoData, noBackup.
+  # plainHTTP, demoData, noBackup, noMonitoring.
   allow: []
 
 # The cluster's DNS domain.
@@ -270,8 +270,10 @@ backup:
       prefix: ""
       region: ""
       secret: "" # existing Secret with accessKey and secretKey
+      workloadIdentity: false # use the ServiceAccount's cloud identity instead of `secret`
       caSecret: "" # existing Secret with the ca.crt of a private CA
     volumeClaim: "" # existing PersistentVolumeClaim
+  serviceAccount: {} # annotations and labels of eventonight-backup, for workloadIdentity
   schedule: "0 3 * * *" # cron schedule of base backups, in UTC
   retentionDays: 14
   oplogIntervalSeconds: 60
@@ -284,6 +286,7 @@ backup:
 restore:
   enabled: false
   repository: {} # same fields as backup.repository, which is the default
+  serviceAccount: {} # for eventonight-restore; the default is backup.serviceAccount
   targetTime: "" # such as 2027-01-02T21:30:00Z; the default is the latest state
   orphanedPayments: Refund # or List; applies to payments whose orders are not in the backup
   drill:

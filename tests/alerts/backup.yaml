@@ -68,6 +68,22 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 15m
+- name: EvenToNightBackupsLost fires
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_operator_backups_lost{namespace="n",name="etn"}', values: 0 1x5}
+  promql_expr_test:
+  - expr: group by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 1m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightBackupsLost"}', value: 1}
+- name: EvenToNightBackupsLost does not fire
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_operator_backups_lost{namespace="n",name="etn"}', values: 1 0x5}
+  promql_expr_test:
+  - expr: group by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 3m
 - name: EvenToNightOplogGap fires
   interval: 1m
   input_series:

@@ -10,7 +10,7 @@ from eventonight_operator import spec
 
 pytestmark = pytest.mark.charts
 
-BACKUP, DRILL = examples("backup.md")
+BACKUP, IDENTITY, DRILL = examples("backup.md")
 RESTORE: Object = BACKUP | {"restore__enabled": True}
 STORES = {("mongodb", 27017), ("s3", 8333)}
 EXTERNAL_S3: Object = {
@@ -93,6 +93,20 @@ def test_network_policies_limit_backup_and_restore_pods_to_their_stores() -> Non
         assert clients == ({"operator", "monitoring"} if name == "backup" else set())
 
 
+def test_workload_identity_gets_service_accounts_and_token_exchange() -> None:
+    labels = {"labels": {"team": "night"}}
+    objects = helm.render(**IDENTITY, restore={"enabled": True, "serviceAccount": labels})
+    assert "secretRef" not in valid_spec(objects)["restore"]["repository"]["s3"]
+    agent = helm.get(objects, "ServiceAccount", "eventonight-backup")["metadata"]
+    assert agent["annotations"] == IDENTITY["backup"]["serviceAccount"]["annotations"]
+    restore = helm.get(objects, "ServiceAccount", "eventonight-restore")["metadata"]
+    assert (restore["labels"]["team"], restore.get("annotations")) == ("night", None)
+    for name in ("backup", "restore"):
+        rules = helm.get(objects, "NetworkPolicy", name)["spec"]["egress"]
+        (http,) = (rule for rule in rules if rule["ports"][0]["port"] == 80)
+        assert http["to"] == [{"ipBlock": {"cidr": "169.254.170.23/32"}}]
+
+
 def test_external_payment_simulator_replaces_bundled_one() -> None:
     url = "http://payments.elsewhere:8090"
     objects = helm.render(payments__url=url, secrets__payments="provider")
@@ -109,6 +123,7 @@ def test_external_payment_simulator_replaces_bundled_one() -> None:
         ({"payments__url": "http://payments.elsewhere"}, "secrets.payments"),
         (BACKUP | {"backup__repository__volumeClaim": "nfs"}, "either s3.endpoint or volumeClaim"),
         (BACKUP | EXTERNAL_S3 | {"s3__bucket": "night-backups"}, "is the store of the images"),
+        (IDENTITY | {"backup__repository__s3__secret": "key"}, "either secret or workloadIdentity"),
         (RESTORE | {"restore__targetTime": "2027-01-02 21:30"}, "targetTime"),
         (DRILL | BACKUP, "backup.enabled: must be false in a drill"),
         (DRILL | EXTERNAL_S3, "s3.enabled: must be true in a drill"),

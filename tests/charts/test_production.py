@@ -96,6 +96,9 @@ def test_trial_values_do_not_override_released_image() -> None:
         ("plainHTTP", {"scheme": "http", "tls": {}}),
         ("demoData", {"seed__enabled": True}),
         ("noBackup", {"backup__enabled": False}),
+        ("noMonitoring", {"prometheus": {}, "alertmanager": {}}),
+        ("noMonitoring", {"alertmanager": {}}),
+        ("noMonitoring", {"monitoring__rules": False}),
     ],
 )
 def test_unsafe_production_setting_is_rejected_unless_allowed(name: str, values: Object) -> None:

@@ -28,7 +28,10 @@ def options(profile: str) -> list[str]:
     }
     args = [arg for name in files[profile] for arg in ("-f", f"{CHART}/values-{name}.yaml")]
     if profile == "ha":
-        args += ["--set", "production.allow={simulatedPayments,mailCatcher,plainHTTP,noBackup}"]
+        args += [
+            "--set",
+            "production.allow={simulatedPayments,mailCatcher,plainHTTP,noBackup,noMonitoring}",
+        ]
     return args
 
 

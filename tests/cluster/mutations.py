@@ -281,6 +281,13 @@ _DISRUPTIVE: dict[str, Mapping[str, Any]] = {
         "update/caSecretRef": MISSING,
     },
     "no-backup": {"backup": None},
+    "missing-repository": {"backup/repository": {"passwordSecretRef": MISSING, "s3": S3}},
+    "workload-identity": {
+        "backup/repository": {
+            "passwordSecretRef": MISSING,
+            "s3": {"endpoint": "https://s3.example", "bucket": "backups", "workloadIdentity": True},
+        }
+    },
     "late-restore": {
         "restore": {
             "repository": {"passwordSecretRef": MISSING, "volume": {"claimName": "other"}},
@@ -360,7 +367,6 @@ _UNSATISFIABLE: dict[str, Mapping[str, Any]] = {
         "cache/url": "rediss://127.0.0.1:1",
         "cache/caSecretRef": MISSING,
     },
-    "missing-repository": {"backup/repository": {"passwordSecretRef": MISSING, "s3": S3}},
     "missing-accounts-database": {
         "identity/keycloak/deployment": "missing",
         "identity/keycloak/database": {

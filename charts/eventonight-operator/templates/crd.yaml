@@ -55,6 +55,10 @@ spec:
       type: string
       jsonPath: .status.summary.mongo
       priority: 0
+    - name: Backups
+      type: string
+      jsonPath: .status.backup.state
+      priority: 0
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp
@@ -380,7 +384,8 @@ spec:
                     type: object
                     properties:
                       passwordSecretRef:
-                        description: Secret whose key password encrypts the repository.
+                        description: Secret whose key password encrypts the repository. To replace the
+                          password, put the old one in the key previousPassword.
                         type: object
                         properties:
                           name:
@@ -419,7 +424,7 @@ spec:
                             minLength: 1
                             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                           secretRef:
-                            description: Secret with the keys accessKey and secretKey.
+                            description: A Secret in the resource's namespace.
                             type: object
                             properties:
                               name:
@@ -430,6 +435,11 @@ spec:
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             required:
                             - name
+                          workloadIdentity:
+                            description: Use the credentials that the cluster issues to the ServiceAccount
+                              eventonight-backup or eventonight-restore, instead of secretRef.
+                            type: boolean
+                            default: false
                           caSecretRef:
                             description: A Secret in the resource's namespace.
                             type: object
@@ -445,7 +455,9 @@ spec:
                         required:
                         - endpoint
                         - bucket
-                        - secretRef
+                        x-kubernetes-validations:
+                        - rule: has(self.secretRef) != self.workloadIdentity
+                          message: s3 needs exactly one of secretRef and workloadIdentity
                       volume:
                         description: An existing volume.
                         type: object
@@ -1587,7 +1599,8 @@ spec:
                     type: object
                     properties:
                       passwordSecretRef:
-                        description: Secret whose key password encrypts the repository.
+                        description: Secret whose key password encrypts the repository. To replace the
+                          password, put the old one in the key previousPassword.
                         type: object
                         properties:
                           name:
@@ -1626,7 +1639,7 @@ spec:
                             minLength: 1
                             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                           secretRef:
-                            description: Secret with the keys accessKey and secretKey.
+                            description: A Secret in the resource's namespace.
                             type: object
                             properties:
                               name:
@@ -1637,6 +1650,11 @@ spec:
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             required:
                             - name
+                          workloadIdentity:
+                            description: Use the credentials that the cluster issues to the ServiceAccount
+                              eventonight-backup or eventonight-restore, instead of secretRef.
+                            type: boolean
+                            default: false
                           caSecretRef:
                             description: A Secret in the resource's namespace.
                             type: object
@@ -1652,7 +1670,9 @@ spec:
                         required:
                         - endpoint
                         - bucket
-                        - secretRef
+                        x-kubernetes-validations:
+                        - rule: has(self.secretRef) != self.workloadIdentity
+                          message: s3 needs exactly one of secretRef and workloadIdentity
                       volume:
                         description: An existing volume.
                         type: object
@@ -5623,6 +5643,7 @@ spec:
                     type:
                       description: Type of the condition.
                       enum:
+                      - BackupsHealthy
                       - CredentialsSynced
                       - DatabaseReady
                       - Degraded
@@ -5653,6 +5674,8 @@ spec:
                       enum:
                       - AdoptionConflict
                       - AllReady
+                      - BackupsFailing
+                      - BackupsLost
                       - BrokerUnauthorized
                       - BrokerUnreachable
                       - ChartUpgradeRequired
@@ -5679,6 +5702,7 @@ spec:
                       - ReconcilePaused
                       - RegistryUnreachable
                       - ReleaseRejected
+                      - RepositoryConflict
                       - RolledBack
                       - RolloutStalled
                       - ScaledToZero
@@ -5988,9 +6012,19 @@ spec:
                         x-kubernetes-list-map-keys:
                         - name
               backup:
-                description: The restorable windows, as last reported by the backup agent.
+                description: The restorable windows as last reported by the backup agent, and the health
+                  of backups.
                 type: object
                 properties:
+                  state:
+                    description: Summary of the condition BackupsHealthy.
+                    enum:
+                    - Conflict
+                    - Failing
+                    - Healthy
+                    - Lost
+                    - Starting
+                    type: string
                   windows:
                     description: Restorable periods, oldest first.
                     type: array
@@ -6017,6 +6051,18 @@ spec:
                     type: string
                   error:
                     description: Why backups are failing, or empty.
+                    type: string
+                    maxLength: 1024
+                  failingSince:
+                    format: date-time
+                    description: Since when there has been an error.
+                    type: string
+                  lastArchiveTime:
+                    format: date-time
+                    description: Time up to which the oplog is archived.
+                    type: string
+                  loss:
+                    description: The unacknowledged loss of unexpired backups, or empty.
                     type: string
                     maxLength: 1024
               restore:

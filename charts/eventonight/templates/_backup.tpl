@@ -26,7 +26,11 @@
       {{ $key }}: {{ quote $value }}
       {{- end }}
       {{- end }}
+      {{- if $repository.s3.workloadIdentity }}
+      workloadIdentity: true
+      {{- else }}
       secretRef: {name: {{ quote $repository.s3.secret }}}
+      {{- end }}
       {{- include "etn.caSecretRef" $repository.s3 | nindent 6 }}
     {{- end }}
   {{- pick $values "schedule" "retentionDays" "oplogIntervalSeconds" "timeoutSeconds" "scratchSize" "resources" | toYaml | nindent 2 }}
@@ -59,8 +63,10 @@
 {{- $s3 := $repository.s3 | default dict -}}
 {{- if not $repository.passwordSecret }}{{ fail (printf "%s.passwordSecret: required if %s.enabled is true" $path $section) }}{{ end -}}
 {{- if eq (empty $s3.endpoint) (empty $repository.volumeClaim) }}{{ fail (printf "%s: set either s3.endpoint or volumeClaim" $path) }}{{ end -}}
+{{- if and $s3.workloadIdentity (not $s3.endpoint) }}{{ fail (printf "%s.s3.workloadIdentity: requires s3.endpoint" $path) }}{{ end -}}
 {{- with $s3.endpoint -}}
-{{- if not (and $s3.bucket $s3.secret) }}{{ fail (printf "%s.s3: set bucket and secret" $path) }}{{ end -}}
+{{- if not $s3.bucket }}{{ fail (printf "%s.s3.bucket: required if s3.endpoint is set" $path) }}{{ end -}}
+{{- if eq (empty $s3.secret) (empty $s3.workloadIdentity) }}{{ fail (printf "%s.s3: set either secret or workloadIdentity" $path) }}{{ end -}}
 {{- if include "etn.hasUserInfo" . }}{{ fail (printf "%s.s3.endpoint must not contain a username or password" $path) }}{{ end -}}
 {{- if and $s3.caSecret (not (hasPrefix "https://" .)) }}{{ fail (printf "%s.s3.caSecret is set: expected an endpoint with https://" $path) }}{{ end -}}
 {{- if or (eq . "http://s3:8333") (and (eq . $v.s3.external.endpoint) (eq $s3.bucket $v.s3.bucket)) -}}

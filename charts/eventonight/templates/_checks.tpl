@@ -165,6 +165,8 @@ Validate the `external` settings, which are allowed only if the bundled server i
 {{- $v := .Values -}}
 {{- /* The gateway does not terminate TLS, so HTTPS implies a proxy. */ -}}
 {{- $hasProxy := or (eq $v.scheme "https") $v.ingress.enabled $v.gatewayAPI.enabled $v.cloudflared.enabled -}}
+{{- $hasReceiver := and $v.prometheus.enabled (or $v.alertmanager.mailTo $v.alertmanager.webhook) -}}
+{{- $hasAlerts := and $v.monitoring.rules (or $v.monitoring.enabled $hasReceiver) -}}
 {{- $problems := dict
   "simulatedPayments" (and (eq $v.payments.provider "simulated") "tickets are issued for fake payments. Set payments.provider to stripe")
   "noPayments" (and (eq $v.payments.provider "none") "tickets are issued without payment. Set payments.provider to stripe")
@@ -173,6 +175,7 @@ Validate the `external` settings, which are allowed only if the bundled server i
   "noTrustedProxies" (and $hasProxy (not $v.gateway.trustedProxies) "all visitors share the proxy's rate limit. Set gateway.trustedProxies")
   "plainHTTP" (and (ne $v.scheme "https") "passwords are sent unencrypted. Set scheme to https")
   "noBackup" (and (not $v.backup.enabled) "lost data cannot be restored. Set backup.enabled")
+  "noMonitoring" (and (not $hasAlerts) "no alert is sent when sales or backups stop. Set monitoring.enabled, or prometheus.enabled with alertmanager.mailTo or alertmanager.webhook, and keep monitoring.rules")
   "demoData" (and $v.seed.enabled "the demo accounts have public passwords. Set seed.enabled to false")
 -}}
 {{- $lines := list -}}

@@ -2,7 +2,7 @@
 The allowed network connections. All NetworkPolicies are generated from this list.
 An endpoint is a component of this release, or one of:
   world       any source, inside or outside the cluster
-  outside     any destination
+  outside     any destination, or only the flow's `cidr`
   operator    the operator's pods in this namespace
   monitoring  pods in the monitoring namespace, and the bundled Prometheus
 */}}
@@ -106,6 +106,11 @@ flows:
 {{- range $name, $repository := $repositories }}
 {{- with ($repository.s3).endpoint }}
 - {from: {{ $name }}, to: outside, port: {{ include "etn.portOf" . }}}
+{{- end }}
+{{- if ($repository.s3).workloadIdentity }}
+# The token is exchanged at AWS STS, or at the node's EKS Pod Identity Agent.
+- {from: {{ $name }}, to: outside, port: 443}
+- {from: {{ $name }}, to: outside, port: 80, cidr: 169.254.170.23/32}
 {{- end }}
 {{- if include "etn.knowsKeycloakDatabase" $ }}
 - {from: {{ $name }}, to: {{ $v.postgres.enabled | ternary "postgres" "outside" }}, port: {{ (include "etn.postgres" $ | fromYaml).port }}}

@@ -41,7 +41,7 @@ spec:
     spec:
       {{- include "etn.podSpec" (concat $component (list 999 "member")) | nindent 6 }}
       # On SIGTERM a primary steps down, which takes up to 15 s, and then flushes its data.
-      # The preStop hook takes up to 60 s before that.
+      # The preStop hook takes 10 to 70 s before that.
       terminationGracePeriodSeconds: {{ if $protectsQuorum }}120{{ else }}60{{ end }}
       containers:
       - name: mongod
@@ -67,15 +67,18 @@ spec:
         ports:
         - {name: mongodb, containerPort: 27017}
         {{- $probes := dict "ready" "mongodb" "delay" 10 }}
+        {{- /* If the backup agent stops at the same time, its last pass still reads the oplog. */}}
+        {{- $preStop := "sleep 10" }}
         {{- if $protectsQuorum }}
         {{- $script := "exec perl /etc/mongodb-eventonight/mongodb.pl" }}
         {{- $service := printf "mongodb.%s.svc:27017" .Release.Namespace }}
         {{- $_ := set $probes "command" (list "sh" "-c" (printf "%s ready $HOSTNAME.%s %s" $script $service $service)) }}
+        {{- $preStop = printf "%s; %s stop $HOSTNAME.%s 60" $preStop $script $service }}
+        {{- end }}
         lifecycle:
           preStop:
             exec:
-              command: [sh, -c, "{{ $script }} stop $HOSTNAME.{{ $service }} 60"]
-        {{- end }}
+              command: [sh, -c, {{ quote $preStop }}]
         {{- include "etn.tcpProbes" $probes | nindent 8 }}
         resources:
           {{- toYaml $v.resources | nindent 10 }}

@@ -58,6 +58,9 @@ spec:
         matchLabels: {{ include "etn.peerLabels" .to }}
   {{- else }}
   - ports: [{port: {{ int .port }}, protocol: TCP}]
+    {{- with .cidr }}
+    to: [{ipBlock: {cidr: {{ . }}}}]
+    {{- end }}
   {{- end }}
   {{- end }}
   {{- end }}

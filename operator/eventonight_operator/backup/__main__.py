@@ -63,7 +63,9 @@ async def _agent(scratch: Path, repository_password: str) -> None:
         agent = Agent(writer, options)
         token = api_token(repository_password)
         async with server.serving(agent, bind=options.bind, port=options.port, token=token):
-            await agent.run()
+            stop = asyncio.Event()
+            asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
+            await agent.run(stop)
 
 
 async def _create(scratch: Path, name: str) -> Status:

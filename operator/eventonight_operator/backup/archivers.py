@@ -138,7 +138,8 @@ class PostgresArchiver:
         self._repository = repository
         self._postgres = postgres
         self._directory = directory
-        self._checked_at = 0
+        # The last fingerprint, and the time at which it was current.
+        self._checked_at: dict[str, int] = {}
 
     async def archive(self, catalogue: Catalogue, timeline: str) -> None:
         """Upload a dump unless the newest one is current."""
@@ -150,14 +151,16 @@ class PostgresArchiver:
                 kind="postgres",
                 timeline=timeline,
                 sequence=catalogue.next_sequence("postgres", timeline),
-                start=max(self._checked_at, previous.end) if previous else now,
+                start=max(self._checked_at.get(previous.name, 0), previous.end)
+                if previous
+                else now,
                 end=now,
                 name=fingerprint,
             )
             with files.temporary(self._directory):
                 await self._postgres.dump(self._directory)
                 await self._repository.upload(self._directory, snapshot)
-        self._checked_at = now
+        self._checked_at = {fingerprint: now}
 
 
 class ImageArchiver:
@@ -171,7 +174,8 @@ class ImageArchiver:
         self._max_bytes = max_bytes
         self._directory = directory
         self._timeline = ""
-        self._is_uploaded = True
+        # The snapshot that equals the directory. It may have been deleted from the repository.
+        self._uploaded_id = ""
 
     async def archive(self, catalogue: Catalogue, timeline: str) -> None:
         """Copy new images from the bucket, and upload the directory if it changed."""
@@ -181,17 +185,18 @@ class ImageArchiver:
             await asyncio.to_thread(files.reset, self._directory)
             if previous is not None:
                 await self._repository.download(previous, self._directory)
+                self._uploaded_id = previous.id
             self._timeline = timeline
-        was_uploaded = self._is_uploaded and previous is not None
-        self._is_uploaded = False
+        uploaded = previous if previous and previous.id == self._uploaded_id else None
+        self._uploaded_id = ""
         keep_since = as_datetime(catalogue.oldest_time(now))
         changed = await self._images.archive(
             self._directory, keep_since=keep_since, max_bytes=self._max_bytes
         )
-        if changed or not was_uploaded:
+        if changed or uploaded is None:
             sequence = catalogue.next_sequence("images", timeline)
             snapshot = Snapshot(
                 kind="images", timeline=timeline, sequence=sequence, start=now, end=now
             )
-            await self._repository.upload(self._directory, snapshot)
-        self._is_uploaded = True
+            uploaded = await self._repository.upload(self._directory, snapshot)
+        self._uploaded_id = uploaded.id

@@ -67,6 +67,29 @@ class Snapshot(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         return release_numbers(self.updates.version or self.version)
 
 
+class Exclusions(msgspec.Struct, frozen=True, kw_only=True):
+    """The repository's record of the snapshots that restores must not use.
+
+    Args:
+        sequence: Numbers the records. Only the newest applies.
+        owner: The timeline of the installation that last reclaimed the repository.
+        timelines: The timelines that lost the repository to its owner.
+        damaged: The IDs of the snapshots whose data is missing.
+    """
+
+    sequence: int = 0
+    owner: str = ""
+    timelines: frozenset[str] = frozenset()
+    damaged: frozenset[str] = frozenset()
+
+    def excludes(self, snapshot: Snapshot) -> bool:
+        """Return whether the snapshot is damaged or belongs to an excluded timeline."""
+        return snapshot.timeline in self.timelines or snapshot.id in self.damaged
+
+
+NO_EXCLUSIONS = Exclusions()
+
+
 class Plan(msgspec.Struct, frozen=True, kw_only=True):
     """The snapshots that restore one target.
 
@@ -108,12 +131,21 @@ def as_datetime(seconds: float) -> datetime:
 
 
 class Catalogue:
-    """The snapshots of a repository at one moment."""
+    """The snapshots of a repository at one moment.
 
-    def __init__(self, snapshots: Iterable[Snapshot] = ()) -> None:
-        self.snapshots = sorted(
+    Attributes:
+        stored: All snapshots.
+        snapshots: The snapshots that are not excluded, oldest first.
+    """
+
+    def __init__(
+        self, snapshots: Iterable[Snapshot] = (), exclusions: Exclusions = NO_EXCLUSIONS
+    ) -> None:
+        self.exclusions = exclusions
+        self.stored = sorted(
             snapshots, key=lambda snapshot: (snapshot.timeline, snapshot.sequence, snapshot.end)
         )
+        self.snapshots = [snapshot for snapshot in self.stored if not exclusions.excludes(snapshot)]
         # Each snapshot of a segment contains the earlier ones, so only the last is needed.
         segments = {snapshot.name: snapshot for snapshot in self.select("oplog")}
         self._segments = sorted(segments.values(), key=lambda segment: segment.start)
@@ -126,6 +158,11 @@ class Catalogue:
     def timeline(self) -> str:
         """The newest timeline, or an empty string if the repository is empty."""
         return self.snapshots[-1].timeline if self.snapshots else ""
+
+    @property
+    def damaged(self) -> list[Snapshot]:
+        """The snapshots whose data is missing."""
+        return [snapshot for snapshot in self.stored if snapshot.id in self.exclusions.damaged]
 
     def select(self, kind: Kind, timeline: str | None = None) -> list[Snapshot]:
         """Return the snapshots of a kind, oldest first."""
@@ -141,8 +178,12 @@ class Catalogue:
 
     def next_sequence(self, kind: Kind, timeline: str) -> int:
         """Return the sequence number for a new snapshot."""
-        newest = self.newest(kind, timeline)
-        return newest.sequence + 1 if newest else 1
+        sequences = (
+            snapshot.sequence
+            for snapshot in self.stored
+            if (snapshot.kind, snapshot.timeline) == (kind, timeline)
+        )
+        return max(sequences, default=0) + 1
 
     def current_bases(self) -> list[Snapshot]:
         """Return the base backups from which the end of the archive can be restored."""
@@ -164,6 +205,11 @@ class Catalogue:
                 window = Window(previous.start, max(previous.end, window.end))
             windows.append(window)
         return windows
+
+    def describe_windows(self) -> str:
+        """Return the last restorable periods as text."""
+        periods = [f"{window.start:%FT%TZ} to {window.end:%FT%TZ}" for window in self.windows()]
+        return ", ".join(periods[-5:]) or "none"
 
     def status(self, now: float, error: str = "") -> Status:
         """Summarize the repository. A closed gap is reported for an hour, so that alerts fire."""
@@ -211,8 +257,12 @@ class Catalogue:
 
         The last usable base backup, the last one with all stores, and their oplog never expire.
         """
-        horizon = self._horizon(now - retention_days * DAY)
+        cutoff = now - retention_days * DAY
+        horizon = self._horizon(cutoff)
         expired = [base for base in self.select("base") if base.start < horizon]
+        expired += [
+            old for old in self.stored if self.exclusions.excludes(old) and old.end < cutoff
+        ]
         expired += [oplog for oplog in self.select("oplog")[:-1] if oplog.end < horizon]
         expired += self._superseded(now)
         live_timelines = {segment.timeline for segment in self._segments if segment.end >= horizon}
@@ -229,7 +279,7 @@ class Catalogue:
             return self._window_end(bases[-1])
         raise RejectedError(
             "targetTime: is required, because no base backup has completed since the last gap or "
-            f"restore. {self._describe_windows()}"
+            f"restore. Restorable: {self.describe_windows()}"
         )
 
     def _failed_updates(self) -> UpdateRecord:
@@ -304,13 +354,7 @@ class Catalogue:
             reason = "is before the oldest backup"
         else:
             reason = "is in a gap of the archive"
-        return f"targetTime: {reason}. {self._describe_windows()}"
-
-    def _describe_windows(self) -> str:
-        periods = ", ".join(
-            f"{window.start:%FT%TZ} to {window.end:%FT%TZ}" for window in self.windows()[-5:]
-        )
-        return f"Restorable: {periods}"
+        return f"targetTime: {reason}. Restorable: {self.describe_windows()}"
 
 
 def _expired_dumps(dumps: Sequence[Snapshot], horizon: int, now: int) -> Iterator[Snapshot]:

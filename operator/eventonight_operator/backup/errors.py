@@ -21,6 +21,10 @@ class NewerReleaseError(RejectedError):
         self.required = required
 
 
+class ConflictError(RejectedError):
+    """Another installation owns the repository."""
+
+
 def describe(error: BaseException) -> str:
     """Return a message that is short enough for a status field or a termination message."""
     if isinstance(error, BaseExceptionGroup):

@@ -12,7 +12,9 @@ def _gauge(name: str, description: str) -> Gauge:
 LAST_SUCCESS = _gauge(
     "last_success_timestamp_seconds", "End time of the newest restorable base backup, or 0."
 )
-FAILED = _gauge("failed", "1 if the last base backup, retention run or repository check failed.")
+FAILED = _gauge(
+    "failed", "1 if the last base backup, retention run, check or password change failed."
+)
 DURATION = _gauge("duration_seconds", "Duration of this agent's last successful base backup.")
 LAST_ARCHIVE = _gauge(
     "last_archive_timestamp_seconds",

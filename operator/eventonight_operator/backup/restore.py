@@ -25,8 +25,6 @@ log = logs.get(__name__)
 
 PARALLEL_DATABASES = 3
 POLL_SECONDS = 10
-# A pass can take longer than a short interval.
-MIN_SILENCE_SECONDS = 45
 NOT_EMPTY = "installation: {} is not empty. Restore into a new installation."
 
 
@@ -124,10 +122,7 @@ class Restore:
         """Reject a restore that would refund the orders of an installation that still archives."""
         newest = self.plan.newest_oplog
         is_copy = self.settings.restore_drill or self.settings.restore_orphaned_payments == "List"
-        if is_copy or not newest.interval:
-            return
-        age = max(time.time() - newest.end, 0)
-        remaining = max(2 * newest.interval, MIN_SILENCE_SECONDS) - age
+        remaining = 0 if is_copy else timelines.remaining_silence(newest, time.time())
         while remaining > 0:
             log.info("checking that the archive has stopped", remaining_seconds=round(remaining))
             await asyncio.sleep(min(remaining, POLL_SECONDS))
@@ -186,6 +181,7 @@ class Restore:
             "state": state,
             "timeline": timeline,
             "previousTimeline": self.plan.newest_oplog.timeline,
+            "previousEnd": self.plan.newest_oplog.end,
             "locations": [
                 store.location for store in (self.stores.postgres, self.stores.images) if store
             ],

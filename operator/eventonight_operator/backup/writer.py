@@ -1,16 +1,18 @@
-"""Writes to the repository: archive passes, base backups and retention."""
+"""Writes to the repository: archive passes, base backups, retention and repairs."""
 
 import asyncio
 import time
 from pathlib import Path
 
 import msgspec
+from msgspec.structs import replace
 
 from eventonight_operator.backup import files, oplog, timelines
 from eventonight_operator.backup.archivers import ImageArchiver, OplogArchiver, PostgresArchiver
 from eventonight_operator.backup.catalogue import Catalogue, Snapshot
-from eventonight_operator.backup.errors import BackupError, describe
-from eventonight_operator.backup.repository import MissingRepositoryError, Repository
+from eventonight_operator.backup.errors import BackupError, ConflictError, describe
+from eventonight_operator.backup.inventory import Inventory
+from eventonight_operator.backup.repository import DamagedError, MissingRepositoryError, Repository
 from eventonight_operator.backup.settings import AgentSettings
 from eventonight_operator.backup.stores import Stores
 from eventonight_operator.runtime import logs
@@ -19,6 +21,8 @@ from eventonight_operator.spec.update import UpdateRecord
 log = logs.get(__name__)
 
 STORE_WAIT_SECONDS = 15
+# MongoDB may be stopping too, so the last pass must read the oplog soon.
+LAST_STORE_WAIT_SECONDS = 2
 CLOCK_POLL_SECONDS = 0.25
 CLOCK_POLLS = 240
 
@@ -28,6 +32,8 @@ class Writer:
 
     Attributes:
         catalogue: The snapshots as of the last pass.
+        inventory: Detects the loss of snapshots.
+        has_conflict: Whether another installation owned the repository at the last pass.
         archived_at: For each store, the Unix time before which all changes are archived.
         store_errors: The errors of PostgreSQL and the images, which do not fail a pass.
     """
@@ -62,7 +68,10 @@ class Writer:
         self._tasks: dict[str, asyncio.Task[None]] = {}
         self._lock = asyncio.Lock()
         self._is_first_pass = True
+        self._data_files: set[bytes] = set()
         self.catalogue = Catalogue()
+        self.inventory = Inventory(stores.users, settings.backup_retention_days)
+        self.has_conflict = False
         self.archived_at = dict.fromkeys(("MongoDB", *self._archivers), 0)
         self.store_errors: dict[str, str] = {}
 
@@ -72,7 +81,7 @@ class Writer:
             task.cancel()
         await asyncio.gather(*self._tasks.values(), return_exceptions=True)
 
-    async def archive(self) -> Snapshot:
+    async def archive(self, *, is_last: bool = False) -> Snapshot:
         """Run an archive pass, and return its oplog snapshot.
 
         The oplog is uploaded last, so the accounts and images that it refers to are already stored.
@@ -89,7 +98,8 @@ class Writer:
             }
             self._tasks |= started
             if started:
-                await asyncio.wait(started.values(), timeout=STORE_WAIT_SECONDS)
+                seconds = LAST_STORE_WAIT_SECONDS if is_last else STORE_WAIT_SECONDS
+                await asyncio.wait(started.values(), timeout=seconds)
             snapshot = await self._oplog.archive(
                 self.catalogue,
                 timeline,
@@ -97,9 +107,22 @@ class Writer:
                 interval=self._interval,
                 failing_stores=tuple(sorted(busy | self.store_errors.keys())),
             )
-            self.catalogue = Catalogue([*self.catalogue.snapshots, snapshot])
+            self.catalogue = Catalogue(
+                [*self.catalogue.stored, snapshot], self.catalogue.exclusions
+            )
             self.archived_at["MongoDB"] = snapshot.end
+            if not is_last:
+                await self.inventory.compare(self.catalogue, int(time.time()))
             return snapshot
+
+    async def finish(self) -> None:
+        """Archive the changes up to now, and wait until every store has uploaded them."""
+        was_busy = not all(task.done() for task in self._tasks.values())
+        await self.archive(is_last=True)
+        await self._wait_for_stores()
+        if was_busy:  # An upload that was already running lacks the latest changes.
+            await self.archive(is_last=True)
+            await self._wait_for_stores()
 
     async def back_up(self, name: str) -> None:
         """Take a base backup, and archive all stores until the backup is restorable.
@@ -137,35 +160,97 @@ class Writer:
         if self.store_errors:
             raise BackupError("; ".join(self.store_errors.values()))
 
-    async def check(self) -> None:
-        """Verify the repository. Archive passes may run concurrently, but retention must not."""
-        await self._repository.check()
+    async def check(self, *, only_if_files_vanished: bool = False) -> None:
+        """Verify the repository, and exclude damaged snapshots so that they are replaced.
+
+        Archive passes may run concurrently, but retention and base backups must not.
+        """
+        data_files = await self._repository.data_files()
+        if not only_if_files_vanished or self._data_files - data_files:
+            try:
+                await self._repository.check()
+            except DamagedError:
+                await self._repair()
+                data_files = await self._repository.data_files()
+        self._data_files = data_files
 
     async def apply_retention(self, *, prune: bool) -> bool:
-        """Delete the expired snapshots, and return whether there were any."""
+        """Delete the expired snapshots, and return whether there were any.
+
+        Damaged snapshots may still hold the only copy of some data, so they are deleted early
+        only after the loss has been acknowledged.
+        """
         async with self._lock:
             await self._refresh()
+            damaged = self.catalogue.damaged
             expired = self.catalogue.expired(int(time.time()), self._retention_days)
+            if not self.inventory.loss:
+                expired += [snapshot for snapshot in damaged if snapshot not in expired]
+            elif damaged:
+                prune = False  # restic refuses to prune while a snapshot lacks data.
             if expired:
                 await self._repository.forget(expired, prune=prune)
-                self.catalogue = await self._repository.catalogue()
+                await self._refresh()
                 log.info("expired snapshots deleted", count=len(expired), pruned=prune)
             return bool(expired)
 
+    async def reclaim(self) -> None:
+        """Become the repository's owner. The snapshots of other claimants are excluded.
+
+        Raises:
+            ConflictError: The installation neither wrote to the repository nor came from it.
+        """
+        async with self._lock:
+            lineage = await timelines.read_lineage(self._stores)
+            await self._repository.exclude(lineage.reclaimed(await self._repository.catalogue()))
+            log.warning("repository reclaimed", timeline=lineage.timeline)
+
+    async def replace_password(self) -> None:
+        """Complete a replacement of the repository's password, if one is pending."""
+        if self._repository.is_replacing_password:
+            async with self._lock:
+                await self._refresh()
+                await self._repository.replace_password()
+                log.info("previous repository password removed")
+
+    async def _repair(self) -> None:
+        async with self._lock:
+            await self._refresh()
+            damaged = await self._repository.repair_index()
+            exclusions = self.catalogue.exclusions
+            if damaged != exclusions.damaged:
+                await self._repository.exclude(replace(exclusions, damaged=damaged))
+                await self._refresh()
+            if not self.catalogue.damaged:
+                await self._repository.check()
+                description = "files were missing, but the repair of the index saved every snapshot"
+                await self.inventory.report(description, int(time.time()))
+
     async def _refresh(self) -> str:
         """Reload the catalogue, and return the timeline that this installation may write."""
+        await self.inventory.load()
+        exists = True
         try:
             catalogue = await self._repository.catalogue()
         except MissingRepositoryError:
-            await self._repository.create()
+            exists = False
             catalogue = Catalogue()
-        timeline = await timelines.writable_timeline(self._stores, catalogue.timeline)
-        if self._is_first_pass and timeline == catalogue.timeline:
+        lineage = await timelines.read_lineage(self._stores)
+        self.has_conflict = False
+        try:
+            lineage.check_writable(catalogue, time.time())
+        except ConflictError:
+            self.has_conflict = True
+            raise
+        self.catalogue = catalogue
+        await self.inventory.compare(catalogue, int(time.time()))
+        if not exists:
+            await self._repository.create()
+        if self._is_first_pass and lineage.timeline == catalogue.timeline:
             # restic would respect the lock of a killed pod for 30 minutes.
             await self._repository.unlock(remove_all=True)
         self._is_first_pass = False
-        self.catalogue = catalogue
-        return timeline
+        return lineage.timeline
 
     async def _checkpoints(self) -> dict[str, int]:
         positions: dict[str, int] = {}
@@ -192,4 +277,5 @@ class Writer:
             self.archived_at[store] = started
 
     async def _wait_for_stores(self) -> None:
-        await asyncio.gather(*self._tasks.values())
+        if self._tasks:
+            await asyncio.wait(self._tasks.values())

@@ -18,6 +18,8 @@ from typing import Any
 
 from eventonight_operator.cli import render, support_bundle
 from eventonight_operator.engine.annotations import (
+    BACKUP,
+    BACKUP_REQUESTS,
     PAUSED,
     ROTATE,
     ROTATION_GROUPS,
@@ -35,6 +37,7 @@ UPDATE_POLLS = 80
 POLL_SECONDS = 0.5
 BACKUP_POLLS = 1_800
 BACKUP_POLL_SECONDS = 2
+BACKUP_REQUEST_POLLS = 60
 # Commands in the operator pod query every managed system, so they get a longer timeout.
 EXEC_SECONDS = 60
 EXEC = ("exec", "--pod-running-timeout=5s")
@@ -49,6 +52,10 @@ UPDATE_HELP = (
     "check: query the registry; now: update without waiting for the window, events or sales; "
     "retry: allow skipped versions again; revert: cancel a waiting or running update, or else "
     "return to the chart's version; resume: end the pause that follows a restore"
+)
+BACKUP_HELP = (
+    "create: take a base backup; reclaim: take the repository back from another installation; "
+    "acknowledge: stop reporting the loss of backups"
 )
 # The name, positional argument and help text of each action.
 PAYOUT_ACTIONS = (
@@ -185,7 +192,8 @@ def tonight(cluster: Cluster) -> int:
 def status(cluster: Cluster, args: argparse.Namespace) -> int:
     """Print an installation's status. Return 0 only if it is Ready and an operator is running.
 
-    With ``--tonight``, report the health of ticket sales instead.
+    Backups must be healthy if they are enabled. With ``--tonight``, report the health of ticket
+    sales instead.
     """
     if args.tonight:
         return tonight(cluster)
@@ -202,6 +210,8 @@ def status(cluster: Cluster, args: argparse.Namespace) -> int:
     except PluginError as error:
         sys.stderr.write(f"cannot query the operator: {error}\n")
     _print(render.format_installation(resource, snapshot, **_terminal_options()))
+    if render.has_backup_problem(resource):
+        return 1
     return 0 if running and render.is_ready(resource) else 1
 
 
@@ -345,7 +355,7 @@ def _wait_for_update_request(cluster: Cluster, name: str) -> Document:
 
 
 def backup(cluster: Cluster, args: argparse.Namespace) -> int:
-    """Print the restorable windows, or create a backup. Return 1 if backups are failing."""
+    """Print the restorable windows, or send a request. Return 1 if backups are failing."""
     resource = cluster.resource(args.name)
     name = resource["metadata"]["name"]
     if "backup" not in resource["spec"]:
@@ -353,7 +363,9 @@ def backup(cluster: Cluster, args: argparse.Namespace) -> int:
     if args.action == "show":
         state = (resource.get("status") or {}).get("backup", {})
         _print(render.format_backup(state, **_terminal_options()))
-        return 0 if state.get("windows") and not state.get("error") else 1
+        return 0 if state.get("windows") and not (state.get("error") or state.get("loss")) else 1
+    if args.action in BACKUP_REQUESTS:
+        return _resolve_backup_problem(cluster, resource, args)
     request = {
         "apiVersion": resource["apiVersion"],
         "kind": "EvenToNightBackup",
@@ -363,6 +375,28 @@ def backup(cluster: Cluster, args: argparse.Namespace) -> int:
     created = cluster.call("create", "-f", "-", "-o", "name", stdin=json.dumps(request)).strip()
     _print(f"{created} created")
     return 0 if args.no_wait else _wait_for_backup(cluster, created)
+
+
+def _resolve_backup_problem(cluster: Cluster, resource: Document, args: argparse.Namespace) -> int:
+    """Reclaim the repository or acknowledge a loss, and wait until the status confirms it."""
+    name = resource["metadata"]["name"]
+    is_reclaim = args.action == "reclaim"
+    state = (resource.get("status") or {}).get("backup", {})
+    if not (state.get("state") == "Conflict" if is_reclaim else state.get("loss")):
+        _print(f"nothing to {args.action}")
+        return 0
+    change = f"{BACKUP}={args.action}"
+    cluster.call("annotate", "eventonights.eventonight.io", name, "--overwrite", change)
+    if args.no_wait:
+        return 0
+    for _ in range(BACKUP_REQUEST_POLLS):
+        state = cluster.resource(name)["status"].get("backup", {})
+        if not state.get("error" if is_reclaim else "loss"):
+            _print(render.format_backup(state, **_terminal_options()))
+            return 0
+        time.sleep(BACKUP_POLL_SECONDS)
+    cause = state.get("error") or "the operator may be paused or not running"
+    raise PluginError(f"backup {args.action}: not confirmed: {cause}")
 
 
 def _wait_for_backup(cluster: Cluster, reference: str) -> int:
@@ -470,7 +504,7 @@ def _parser() -> argparse.ArgumentParser:
         ("resume", "resume reconciliation", pause_or_resume),
         ("rotate", "rotate passwords, and list the credentials that are left out", rotate),
         ("update", "show or control automatic updates", update),
-        ("backup", "show the restorable windows, or create a backup", backup),
+        ("backup", "show the restorable windows, or manage backups", backup),
         ("dlq", "list or replay dead-lettered messages", dead_letters),
     ):
         subparser = commands.add_parser(name, help=help_text)
@@ -492,7 +526,10 @@ def _parser() -> argparse.ArgumentParser:
                 help=UPDATE_HELP,
             )
         if name == "backup":
-            subparser.add_argument("action", nargs="?", default="show", choices=("show", "create"))
+            actions = ("show", "create", *BACKUP_REQUESTS)
+            subparser.add_argument(
+                "action", nargs="?", default="show", choices=actions, help=BACKUP_HELP
+            )
             subparser.add_argument("--no-wait", action="store_true", help="return immediately")
         if name == "status":
             tonight_help = "show the health of ticket sales instead"

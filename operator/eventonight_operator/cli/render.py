@@ -39,6 +39,14 @@ def is_ready(resource: Document) -> bool:
     )
 
 
+def has_backup_problem(resource: Document) -> bool:
+    """Return whether backups are enabled but not known to be healthy."""
+    return any(
+        condition["type"] == "BackupsHealthy" and condition["status"] != "True"
+        for condition in _conditions(resource)
+    )
+
+
 def format_installation(
     resource: Document, overview: Document | None, *, width: int = 80, colored: bool = False
 ) -> str:
@@ -131,7 +139,7 @@ def _tonight(report: Document) -> Iterator[Line]:
 def _lines(resource: Document, overview: Document | None) -> Iterator[Line]:
     metadata = resource["metadata"]
     status = resource.get("status") or {}
-    ready = is_ready(resource)
+    ready = is_ready(resource) and not has_backup_problem(resource)
     details = f"namespace {metadata['namespace']}, generation {metadata['generation']}"
     title = f"{'●' if ready else '○'} {metadata['name']}  {details}"
     yield 0, "green" if ready else "red", title
@@ -194,11 +202,15 @@ def _drift(status: Document) -> Iterator[Line]:
 
 
 def _backup(state: Document, indent: int) -> Iterator[Line]:
-    yield indent, "", f"last base backup {state.get('lastBackupTime', 'none')}"
+    health = state.get("state", UNKNOWN).lower()
+    yield indent, "", f"backups {health}, last base backup {state.get('lastBackupTime', 'none')}"
     for window in state.get("windows", []):
         yield indent + 1, "green", f"restorable from {window['start']} to {window['end']}"
     if state.get("error"):
         yield indent + 1, "red", state["error"]
+    if state.get("loss"):
+        yield indent + 1, "red", state["loss"]
+        yield indent + 1, "", "after investigating, run `kubectl etn backup acknowledge`"
 
 
 def _restore(state: Document) -> Iterator[Line]:

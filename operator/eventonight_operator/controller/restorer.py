@@ -10,7 +10,7 @@ import math
 import msgspec
 from msgspec.structs import replace
 
-from eventonight_operator.controller import drills, restore_inputs
+from eventonight_operator.controller import drills, repository_owner, restore_inputs
 from eventonight_operator.controller.installation import Installation
 from eventonight_operator.controller.restore_release import RestoreRelease
 from eventonight_operator.controller.restore_workloads import (
@@ -220,6 +220,8 @@ class Restorer:
 
     async def _prepare(self, state: RestoreStatus) -> RestoreStatus:
         """Wait for the systems, which proves that no other installation owns the stores."""
+        if message := await repository_owner.rejection(self._kube, self._resource, state):
+            return _failed(state, message)
         if message := self._unready_system():
             return replace(state, message=message)
         replicas = await self._keycloak.replicas()

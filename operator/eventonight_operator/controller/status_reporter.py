@@ -89,6 +89,8 @@ class StatusReporter:
     ) -> None:
         old = store.status
         drafts = [*drafts, *reporting.conditions(old.update, installation.generation)]
+        if old.backup is not None:
+            drafts.append(conditions.for_backups(installation.generation, old.backup))
         if old.restore and old.restore.fenced:
             drafts.append(conditions.for_fence(installation.generation, old.restore))
         merged = conditions.merged(old.conditions, drafts, timestamp())

@@ -10,5 +10,7 @@ ROTATION_RESULT = "eventonight.io/rotation-result"
 OWNER_GONE = "eventonight.io/owner-gone"
 UPDATE = "eventonight.io/update"
 UPDATE_REQUESTS = ("check", "now", "retry", "revert", "resume")
+BACKUP = "eventonight.io/backup"
+BACKUP_REQUESTS = ("reclaim", "acknowledge")
 # Written by the operator: a copy of the running version, which is read if the status is lost.
 RUNNING_RELEASE = "eventonight.io/running-release"

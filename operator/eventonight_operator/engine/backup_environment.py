@@ -106,15 +106,17 @@ def without_mail(spec: Spec) -> Spec:
 
 def _repository(repository: Repository, paths: BackupPaths) -> Iterator[Variable]:
     yield Variable("SCRATCH_DIRECTORY", paths.scratch)
-    yield Variable("RESTIC_PASSWORD", secret=repository.password_secret_ref.name, key="password")
+    passwords = repository.password_secret_ref.name
+    yield Variable("RESTIC_PASSWORD", secret=passwords, key="password")
+    yield Variable("PREVIOUS_PASSWORD", secret=passwords, key="previousPassword", optional=True)
     s3 = repository.s3
     if s3 is None:
         yield Variable("RESTIC_REPOSITORY", paths.repository)
         return
-    location = f"s3:{s3.endpoint.rstrip('/')}/{s3.bucket}/{s3.prefix.strip('/')}"
-    yield Variable("RESTIC_REPOSITORY", location.rstrip("/"))
-    yield Variable("AWS_ACCESS_KEY_ID", secret=s3.secret_ref.name, key="accessKey")
-    yield Variable("AWS_SECRET_ACCESS_KEY", secret=s3.secret_ref.name, key="secretKey")
+    yield Variable("RESTIC_REPOSITORY", s3.location)
+    if s3.secret_ref is not None:
+        yield Variable("AWS_ACCESS_KEY_ID", secret=s3.secret_ref.name, key="accessKey")
+        yield Variable("AWS_SECRET_ACCESS_KEY", secret=s3.secret_ref.name, key="secretKey")
     if s3.region:
         yield Variable("AWS_DEFAULT_REGION", s3.region)
     yield from ca_file_variables("RESTIC_CACERT", "repository", s3.ca_secret_ref)

@@ -60,6 +60,7 @@ class Variable(msgspec.Struct, frozen=True):
         secret: Name of the Secret that provides the value.
         key: Key within that Secret.
         ca_bundle: CA bundle whose path appears in the value and must be mounted.
+        optional: Whether a pod starts without the variable if the Secret lacks the key.
     """
 
     name: str
@@ -67,6 +68,7 @@ class Variable(msgspec.Struct, frozen=True):
     secret: str = ""
     key: str = ""
     ca_bundle: CaBundle | None = None
+    optional: bool = False
 
 
 def variables_for(

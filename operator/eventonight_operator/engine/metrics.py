@@ -6,7 +6,7 @@ from datetime import datetime
 from prometheus_client import Counter, Gauge, Histogram, disable_created_metrics
 
 from eventonight_operator.engine.health import SystemHealth
-from eventonight_operator.spec.backup_resources import RestoreStatus
+from eventonight_operator.spec.backup_resources import BackupStatus, RestoreStatus
 from eventonight_operator.spec.status import Condition
 
 PREFIX = "eventonight_operator"
@@ -19,7 +19,7 @@ LABELS = {
     "result": "changed, unchanged, failed",
     "status": "True, False, Unknown",
     "system": "secrets, mongodb, rabbitmq, keycloak, workloads",
-    "type": "types of conditions: 16",
+    "type": "types of conditions: at most 32",
     "version": "running version: 1",
 }
 
@@ -87,7 +87,12 @@ UPDATE_BLOCKED = Gauge(
 )
 BACKUP_HEALTHY = Gauge(
     f"{PREFIX}_backup_healthy",
-    "1 if the backup agent responds and reports no error. Absent if no agent should run.",
+    "1 if status.backup reports no error. Absent if no agent should run.",
+    ["name"],
+)
+BACKUPS_LOST = Gauge(
+    f"{PREFIX}_backups_lost",
+    "1 from the loss of unexpired backups until an administrator acknowledges it.",
     ["name"],
 )
 RESTORE_FAILED = Gauge(
@@ -105,6 +110,17 @@ RESTORE_SUCCESS = Gauge(
     "Unix time of the last completed restore or drill.",
     ["name"],
 )
+
+
+def record_backups(name: str, state: BackupStatus | None) -> None:
+    """Export the state of an installation's backups. ``None`` means that no agent should run."""
+    if state is None:
+        BACKUP_HEALTHY.remove_by_labels({"name": name})
+        BACKUPS_LOST.remove_by_labels({"name": name})
+        CONDITION.remove_by_labels({"name": name, "type": "BackupsHealthy"})
+    else:
+        BACKUP_HEALTHY.labels(name).set(not state.error)
+        BACKUPS_LOST.labels(name).set(bool(state.loss))
 
 
 def record_restore(name: str, state: RestoreStatus) -> None:
@@ -140,6 +156,7 @@ def remove_series(name: str) -> None:
     """Remove a resource's metric series after its deletion or the loss of leadership."""
     for gauge in (
         BACKUP_HEALTHY,
+        BACKUPS_LOST,
         RESTORE_FAILED,
         RESTORE_DURATION,
         RESTORE_SUCCESS,

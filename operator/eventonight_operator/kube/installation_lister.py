@@ -19,14 +19,7 @@ class KubeInstallationLister:
 
     async def list_installations(self) -> InstallationList:
         """List resources in all namespaces, or only in this one if RBAC forbids more."""
-        try:
-            documents = await self._kube.items(KIND, all_namespaces=True)
-            all_namespaces = True
-        except KubeError as error:
-            if error.status != FORBIDDEN:
-                raise
-            documents = await self._kube.items(KIND)
-            all_namespaces = False
+        documents, all_namespaces = await list_resources(self._kube)
         return InstallationList(tuple(map(_installation_info, documents)), all_namespaces)
 
     async def cluster(self) -> str:
@@ -40,6 +33,16 @@ class KubeInstallationLister:
                 namespace = None
             self._cluster = str(namespace["metadata"]["uid"]) if namespace else ""
         return self._cluster
+
+
+async def list_resources(kube: Kube) -> tuple[list[Document], bool]:
+    """Return the EvenToNight resources, and whether RBAC allowed listing all namespaces."""
+    try:
+        return await kube.items(KIND, all_namespaces=True), True
+    except KubeError as error:
+        if error.status != FORBIDDEN:
+            raise
+        return await kube.items(KIND), False
 
 
 def _installation_info(document: Document) -> InstallationInfo:

@@ -29,15 +29,28 @@ class S3Repository(Camel, frozen=True, kw_only=True, rename="camel"):
         str, Meta(pattern=r"^[-A-Za-z0-9._/]*$", max_length=255, description="Path in the bucket.")
     ] = ""
     region: Annotated[Name, Meta(description="Region of the bucket.")] | None = None
-    secret_ref: Annotated[
-        SecretRef, Meta(description="Secret with the keys accessKey and secretKey.")
-    ]
+    secret_ref: (
+        Annotated[SecretRef, Meta(description="Secret with the keys accessKey and secretKey.")]
+        | None
+    ) = None
+    workload_identity: Annotated[
+        bool,
+        Meta(
+            description="Use the credentials that the cluster issues to the ServiceAccount "
+            "eventonight-backup or eventonight-restore, instead of secretRef."
+        ),
+    ] = False
     ca_secret_ref: (
         Annotated[
             SecretRef, Meta(description="Secret with the CA bundle (ca.crt) that verifies S3.")
         ]
         | None
     ) = None
+
+    @property
+    def location(self) -> str:
+        """The repository's URL for restic."""
+        return f"s3:{self.endpoint.rstrip('/')}/{self.bucket}/{self.prefix.strip('/')}".rstrip("/")
 
 
 class VolumeRepository(Camel, frozen=True, kw_only=True, rename="camel"):
@@ -50,7 +63,11 @@ class Repository(Camel, frozen=True, kw_only=True, rename="camel"):
     """An encrypted restic repository."""
 
     password_secret_ref: Annotated[
-        SecretRef, Meta(description="Secret whose key password encrypts the repository.")
+        SecretRef,
+        Meta(
+            description="Secret whose key password encrypts the repository. To replace the "
+            "password, put the old one in the key previousPassword."
+        ),
     ]
     s3: Annotated[S3Repository, Meta(description="A location in an S3 bucket.")] | None = None
     volume: Annotated[VolumeRepository, Meta(description="An existing volume.")] | None = None
@@ -113,12 +130,24 @@ class Restore(RepositoryClient, frozen=True, kw_only=True, rename="camel"):
     ] = 21_600
 
 
-BACKUP_RULES = tuple(
-    Rule(
-        path=f"spec.{section}.repository",
-        cel="has(self.s3) != has(self.volume)",
-        message="repository needs exactly one of s3 and volume",
-        check=lambda node: ("s3" in node) != ("volume" in node),
+def _repository_rules(path: str) -> tuple[Rule, ...]:
+    return (
+        Rule(
+            path=path,
+            cel="has(self.s3) != has(self.volume)",
+            message="repository needs exactly one of s3 and volume",
+            check=lambda node: ("s3" in node) != ("volume" in node),
+        ),
+        Rule(
+            path=f"{path}.s3",
+            cel="has(self.secretRef) != self.workloadIdentity",
+            message="s3 needs exactly one of secretRef and workloadIdentity",
+            check=lambda node: ("secretRef" in node) != bool(node.get("workloadIdentity")),
+        ),
     )
-    for section in ("backup", "restore")
+
+
+BACKUP_RULES = (
+    *_repository_rules("spec.backup.repository"),
+    *_repository_rules("spec.restore.repository"),
 )

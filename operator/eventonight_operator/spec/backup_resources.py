@@ -19,6 +19,7 @@ MAX_REPORT = 4_096
 
 OrphanedPayments = Literal["Refund", "List"]
 BackupPhase = Literal["Pending", "Running", "Completed", "Failed"]
+BackupState = Literal["Starting", "Healthy", "Failing", "Conflict", "Lost"]
 RestorePhase = Literal[
     "Pending", "RestoringStores", "Provisioning", "Recovering", "Completed", "Failed"
 ]
@@ -151,8 +152,11 @@ class RestorableWindow(Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class BackupStatus(Struct, frozen=True, kw_only=True, rename="camel"):
-    """The restorable windows, as last reported by the backup agent."""
+    """The restorable windows as last reported by the backup agent, and the health of backups."""
 
+    state: Annotated[BackupState, Meta(description="Summary of the condition BackupsHealthy.")] = (
+        "Starting"
+    )
     windows: Annotated[
         list[RestorableWindow],
         Meta(max_length=MAX_WINDOWS, description="Restorable periods, oldest first."),
@@ -161,3 +165,12 @@ class BackupStatus(Struct, frozen=True, kw_only=True, rename="camel"):
         Annotated[Timestamp, Meta(description="When the last base backup completed.")] | None
     ) = None
     error: Annotated[Message, Meta(description="Why backups are failing, or empty.")] = ""
+    failing_since: (
+        Annotated[Timestamp, Meta(description="Since when there has been an error.")] | None
+    ) = None
+    last_archive_time: (
+        Annotated[Timestamp, Meta(description="Time up to which the oplog is archived.")] | None
+    ) = None
+    loss: Annotated[
+        Message, Meta(description="The unacknowledged loss of unexpired backups, or empty.")
+    ] = ""

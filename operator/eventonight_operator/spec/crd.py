@@ -45,6 +45,7 @@ COLUMNS = (
     ("Queues", "string", ".status.summary.queues", 0),
     ("Realm", "string", ".status.summary.realm", 0),
     ("Mongo", "string", ".status.summary.mongo", 0),
+    ("Backups", "string", ".status.backup.state", 0),
     ("Age", "date", ".metadata.creationTimestamp", 0),
     ("Version", "string", ".status.update.version", 1),
     ("Update", "string", ".status.update.phase", 1),

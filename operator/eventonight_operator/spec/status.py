@@ -39,6 +39,9 @@ Reason = Literal[
     "ScaledToZero",
     "Deleting",
     "Fenced",
+    "BackupsFailing",
+    "BackupsLost",
+    "RepositoryConflict",
     UpdateReason,
 ]
 ReconcileConditionType = Literal[
@@ -56,9 +59,10 @@ ReconcileConditionType = Literal[
 ]
 # The update conditions exist only if the resource has a version, and VolumesReady only if it
 # declares volumes. Fenced exists only until a restore has opened the installation, and
-# UpdatesPaused only while it is true.
+# UpdatesPaused only while it is true. BackupsHealthy exists only while an agent should run.
 ConditionType = Literal[
     ReconcileConditionType,
+    "BackupsHealthy",
     "VolumesReady",
     "UpdateAvailable",
     "Updating",

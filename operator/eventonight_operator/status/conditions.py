@@ -6,7 +6,7 @@ from typing import Literal
 import msgspec
 
 from eventonight_operator.reconcile import Outcome
-from eventonight_operator.spec.backup_resources import RestoreStatus
+from eventonight_operator.spec.backup_resources import BackupState, BackupStatus, RestoreStatus
 from eventonight_operator.spec.status import Condition, ConditionStatus, ConditionType, Reason
 from eventonight_operator.status import lost_data
 from eventonight_operator.systems.volumes import Difference
@@ -29,6 +29,13 @@ WARNINGS: Mapping[ConditionType, str] = {
     "Degraded": "",
     "DeletionBlocked": "",
     "DriftDetected": "DriftDetected",
+}
+BACKUP_CONDITIONS: Mapping[BackupState, tuple[ConditionStatus, Reason]] = {
+    "Starting": ("Unknown", "Progressing"),
+    "Healthy": ("True", "AllReady"),
+    "Failing": ("False", "BackupsFailing"),
+    "Conflict": ("False", "RepositoryConflict"),
+    "Lost": ("False", "BackupsLost"),
 }
 MAX_LISTED = 5
 # Final states of a system during deletion.
@@ -113,6 +120,12 @@ def for_volumes(generation: int, differences: Sequence[Difference]) -> Condition
     message = _list([f"{item.claim}: {item.message}" for item in rejected or differences])
     reason: Reason = "ObjectRefused" if rejected else "Progressing"
     return ConditionDraft("VolumesReady", "False", reason, message, generation)
+
+
+def for_backups(generation: int, backup: BackupStatus) -> ConditionDraft:
+    """Compute BackupsHealthy. Ready ignores it, so that failing backups block no update."""
+    message = "; ".join(filter(None, (backup.error, backup.loss)))
+    return ConditionDraft("BackupsHealthy", *BACKUP_CONDITIONS[backup.state], message, generation)
 
 
 def for_fence(generation: int, restore: RestoreStatus) -> ConditionDraft:

@@ -212,6 +212,8 @@ def folder(history: History, tmp_path: Path) -> Path:
 @pytest.fixture
 async def source(servers: Servers, folder: Path) -> AsyncIterator[Site]:
     async with open_site(servers, folder) as site:
+        # The inventory describes the previous test's copy of the repository.
+        await site.stores.users.recovery.drop()
         yield site
 
 
@@ -374,6 +376,7 @@ async def test_fifteen_failed_backups_alert_on_first_day_and_retain_last_good_on
         patch("eventonight_operator.backup.writer.time") as clock,
         patch.object(writer, "back_up", side_effect=BackupError("disk full")) as back_up,
     ):
+        clock.time.return_value = time.time()
         agent = Agent(writer, AgentSettings(), clock.time)
         for day in range(1, 16):
             clock.time.return_value = time.time() + day * DAY
@@ -570,13 +573,52 @@ async def test_restore_waits_only_for_recent_agent_pass(
     assert sum(call.args[0] for call in loop.sleep.call_args_list) == seconds
 
 
-async def test_damaged_repository_counts_as_failed_backup(source: Site, folder: Path) -> None:
-    writer = source.writer()
-    await writer.check()
-    next((folder / "repository" / "data").glob("*/*")).unlink()
-    agent = Agent(writer, AgentSettings())
-    with patch.object(writer, "back_up"), patch.object(writer, "apply_retention"):
-        await agent.run_due_work()
-    agent.update_metrics()
-    assert metrics.REGISTRY.get_sample_value("eventonight_backup_failed") == 1
-    assert "repository contains errors" in agent.status().error
+@pytest.mark.long
+async def test_copy_cannot_take_over_from_original_that_wrote_after_restore(
+    source: Site, destination: Site
+) -> None:
+    await destination.restore()
+    await destination.update_markers(state="recovered")
+    await source.next_second()
+    await source.writer().archive()
+    with pytest.raises(RejectedError, match="backup reclaim"):
+        await destination.writer().archive()
+    await source.writer().archive()
+
+
+@pytest.mark.long
+async def test_original_reclaims_repository_without_gap_or_erasures_of_copy(
+    history: History, source: Site, destination: Site
+) -> None:
+    await destination.restore()
+    await destination.update_markers(state="recovered")
+    receipt = {"subject": "erased in the copy", "requestedAt": datetime.now(UTC)}
+    await destination.stores.users.receipts.insert_one(receipt)
+    await destination.sales.orders.insert_one({"_id": "sold by the copy"})
+    await destination.writer().back_up("copy")
+    agent = Agent(source.writer(), AgentSettings())
+    stop = asyncio.Event()
+
+    async def has_conflict() -> bool:
+        return agent.status().conflict
+
+    async def has_window() -> bool:
+        return bool(agent.status().windows)
+
+    with patch("eventonight_operator.backup.agent.RETRY_SECONDS", 0.1):
+        running = asyncio.create_task(agent.run(stop))
+        try:
+            await eventually(has_conflict, seconds=120)
+            agent.request_reclaim()
+            await eventually(has_window, seconds=120)
+        finally:
+            stop.set()
+            await running
+
+    assert len(agent.status().windows) == 1
+    with pytest.raises(RejectedError, match="another installation"):
+        await destination.writer().archive()
+    await destination.drop()
+    await destination.restore()
+    assert await destination.contents() == history.idle_contents
+    assert await destination.stores.users.recovery_erasures.distinct("_id") == ["h"]

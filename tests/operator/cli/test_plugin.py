@@ -6,8 +6,10 @@ import os
 import subprocess
 import sys
 import tarfile
+from argparse import Namespace
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import httpx
 import pytest
@@ -229,3 +231,21 @@ def test_namespace_option_is_accepted_before_or_after_command(args: list[str]) -
 )
 def test_support_bundle_redacts_credentials_in_urls_and_env_variables(text: str) -> None:
     assert "hunter2" not in support_bundle.redacted(text, [])
+
+
+@pytest.mark.parametrize(("backups", "exit_status"), [("True", 0), ("False", 1), ("Unknown", 1)])
+def test_status_of_ready_installation_fails_unless_backups_are_healthy(
+    backups: str, exit_status: int
+) -> None:
+    common = {"reason": "", "message": "", "observedGeneration": 1, "lastTransitionTime": ""}
+    conditions = [
+        {"type": "Ready", "status": "True", **common},
+        {"type": "BackupsHealthy", "status": backups, **common},
+    ]
+    cluster = Mock(overview=Mock(return_value=None))
+    cluster.resource.return_value = {
+        "metadata": {"name": NAME, "namespace": "night", "generation": 1},
+        "spec": {},
+        "status": {"conditions": conditions},
+    }
+    assert plugin_module.status(cluster, Namespace(name="", tonight=False)) == exit_status

@@ -36,8 +36,10 @@ from eventonight_operator.engine import metrics, ownership
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.access import from_kubeconfig
 from eventonight_operator.kube.client import KINDS, Document, Kube, KubeError
+from eventonight_operator.runtime.timestamps import timestamp
 from eventonight_operator.spec import KIND
-from eventonight_operator.spec.backup_resources import BACKUP_KIND, RESTORE_KIND, BackupStatus
+from eventonight_operator.spec.backup_resources import BACKUP_KIND, RESTORE_KIND
+from eventonight_operator.status.backup_health import AgentReport
 from eventonight_operator.systems.rabbitmq import RabbitMQ
 from eventonight_operator.systems.workloads import backup_manifests
 
@@ -118,6 +120,17 @@ class Site:
         pod["metadata"] |= template["metadata"] | metadata
         await self.admin.create(pod)
         await self.admin.merge("Pod", name, {"status": status}, "status")
+
+    async def start_agent(self) -> None:
+        agent = await self.get("Deployment", "backup")
+        agent["spec"]["template"]["metadata"]["labels"]["pod-template-hash"] = "a"
+        owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "backup-a", "uid": "1"}
+        status = {"podIP": "127.0.0.1", "conditions": [{"type": "Ready", "status": "True"}]}
+        await self.start_pod(agent, status, ownerReferences=[owner])
+
+    async def condition(self, name: str) -> Document:
+        conditions = (await self.get())["status"]["conditions"]
+        return next((condition for condition in conditions if condition["type"] == name), {})
 
     async def finish(self, component: str, exit_code: int = 0, **output: object) -> Document:
         job = await self.job(component)
@@ -364,10 +377,15 @@ async def test_drills_repeat_on_schedule_and_never_open(site: Site) -> None:
     assert await site.names("Deployment") == {"keycloak"}
 
 
+def agent_status(**fields: object) -> agent_api.Status:
+    times = dict.fromkeys(("lastBackupTime", "lastArchiveTime"), timestamp())
+    windows = [{"start": PAST, "end": PAST}]
+    return msgspec.convert({"windows": windows, "loss": "", **times, **fields}, agent_api.Status)
+
+
 async def serve_agent(request: web.BaseRequest) -> web.Response:
     if request.path == "/status":
-        status = msgspec.convert({"windows": [{"start": PAST, "end": PAST}]}, agent_api.Status)
-        return web.Response(body=msgspec.json.encode(status))
+        return web.Response(body=msgspec.json.encode(agent_status()))
     assert request.headers["Authorization"] == f"Bearer {agent_api.api_token('x' * 32)}"
     return web.Response(
         body=msgspec.json.encode(agent_api.BackupStatus(name="", phase="Completed"))
@@ -386,11 +404,7 @@ async def test_backup_waits_for_agent_and_status_shows_window(
         assert (await site.get(BACKUP_KIND, name))["status"]["phase"] == "Pending"
         assert gauge("backup_healthy") == 0
 
-        agent = await site.get("Deployment", "backup")
-        agent["spec"]["template"]["metadata"]["labels"]["pod-template-hash"] = "a"
-        owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "backup-a", "uid": "1"}
-        status = {"podIP": "127.0.0.1", "conditions": [{"type": "Ready", "status": "True"}]}
-        await site.start_pod(agent, status, ownerReferences=[owner])
+        await site.start_agent()
         await site.step()
     assert (await site.get(BACKUP_KIND, name))["status"]["phase"] == "Completed"
     assert (await site.get())["status"]["converged"]["workloads"] == 1
@@ -417,11 +431,134 @@ async def test_agent_mounts_only_known_keys_and_follows_secrets_and_updates(site
     assert after["metadata"]["annotations"] != before["metadata"]["annotations"]
     assert after["spec"]["containers"][0]["image"] == "updated:1"
 
+    await site.admin.merge("Secret", "backup", {"stringData": {"previousPassword": "old"}})
+    await site.step()
+    restarted = (await site.get("Deployment", "backup"))["spec"]["template"]
+    assert restarted["metadata"]["annotations"] != after["metadata"]["annotations"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("problem", "reason", "action"),
+    [
+        ({"loss": "2 base"}, "BackupsLost", "acknowledge"),
+        ({"conflict": True, "error": "taken"}, "RepositoryConflict", "reclaim"),
+    ],
+)
+async def test_backup_problem_fails_condition_until_plugin_resolves_it(
+    site: Site, monkeypatch: pytest.MonkeyPatch, problem: Document, reason: str, action: str
+) -> None:
+    problem = dict(problem)
+
+    async def serve(request: web.BaseRequest) -> web.Response:
+        if (request.method, request.path) == ("POST", f"/{action}"):
+            assert request.headers["Authorization"] == f"Bearer {agent_api.api_token('x' * 32)}"
+            problem.clear()
+        return web.Response(body=msgspec.json.encode(agent_status(**problem)))
+
+    async with RawTestServer(serve) as server:
+        monkeypatch.setattr(backup_manifests, "AGENT_PORT", server.port)
+        await site.install(backup=SOURCE)
+        await site.step()
+        await site.start_agent()
+        await site.step()
+        condition = await site.condition("BackupsHealthy")
+        assert (condition["status"], condition["reason"]) == ("False", reason)
+        assert gauge("backups_lost") == (action == "acknowledge")
+        assert reason in {event["reason"] for event in await site.admin.items("Event")}
+        assert await site.plugin("backup") == 1
+
+        command = asyncio.create_task(site.plugin("backup", action))
+
+        async def has_returned() -> bool:
+            await site.step()
+            return command.done()
+
+        await eventually(has_returned, seconds=120)
+        await site.step()
+    assert await command == 0
+    assert (await site.condition("BackupsHealthy"))["status"] == "True"
+    assert not (await site.get())["metadata"].get("annotations", {}).get("eventonight.io/backup")
+
+
+@pytest.mark.long
+async def test_missing_backup_secret_fails_only_backups(site: Site) -> None:
+    await site.install(backup=SOURCE)
+    await site.admin.delete("Secret", "backup")
+    await site.step()
+    failing = {"backup": {"state": "Healthy", "failingSince": PAST}}
+    await site.admin.merge(KIND, NAME, {"status": failing}, "status")
+    await site.step()
+    condition = await site.condition("BackupsHealthy")
+    assert condition["reason"] == "BackupsFailing"
+    assert "secret backup is missing" in condition["message"]
+    assert (await site.condition("Degraded"))["status"] == "False"
+    assert (await site.get())["status"]["converged"]["workloads"] == 1
+
+    await site.admin.merge(KIND, NAME, {"spec": {"backup": None}})
+    await site.step()
+    assert await site.condition("BackupsHealthy") == {}
+    assert gauge("condition", type="BackupsHealthy", status="False") is None
+
+
+def in_bucket(**access: object) -> Document:
+    s3 = {"endpoint": "https://s3.example", "bucket": "backups", "prefix": uuid.uuid4().hex}
+    return {"repository": {"passwordSecretRef": {"name": "backup"}, "s3": s3 | access}}
+
+
+@pytest.mark.long
+async def test_workload_identity_replaces_access_key_of_agent_and_restore(site: Site) -> None:
+    source = in_bucket(workloadIdentity=True)
+    await site.install(restore=source, backup=source)
+    both = {"backup": in_bucket(secretRef={"name": "bucket"})}
+    with pytest.raises(KubeError, match="exactly one of secretRef and workloadIdentity"):
+        await site.admin.merge(KIND, NAME, {"spec": both})
+    await site.request("latest")
+    owners = {"eventonight-restore": await site.job("restore")}
+    opened = {"fenced": False, "phase": "Completed"}
+    await site.admin.merge(KIND, NAME, {"status": {"restore": opened}}, "status")
+    await site.step()
+    owners["eventonight-backup"] = await site.get("Deployment", "backup")
+    for account, owner in owners.items():
+        pod = owner["spec"]["template"]["spec"]
+        assert (pod["serviceAccountName"], pod["automountServiceAccountToken"]) == (account, False)
+        assert "AWS_ACCESS_KEY_ID" not in str(pod)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "case",
+    [
+        ("Refund", "own repository", "Failing", True),
+        ("List", "same repository", "Failing", True),
+        ("List", "own repository", "Failing", False),
+        ("Refund", "same repository", "Conflict", False),
+    ],
+    ids=str,
+)
+async def test_restore_that_would_harm_owner_in_same_cluster_is_rejected(
+    api: ApiServer, site: Site, case: tuple[str, str, str, bool]
+) -> None:
+    payments, destination, owner_state, is_rejected = case
+    site.operator = site.admin  # The test's operator has no ClusterRole.
+    source = in_bucket(secretRef={"name": "bucket"})
+    namespace = f"live-{uuid.uuid4().hex[:8]}"
+    create_namespace(api, namespace)
+    kubeconfig = str(api.kubeconfig_of(TOKEN, namespace, namespace))
+    async with Kube(await from_kubeconfig(kubeconfig)) as live:
+        await Site(live, live, kubeconfig).install(backup=source)
+        backup = {"state": owner_state, "windows": [{"start": PAST, "end": PAST}]}
+        await live.merge(KIND, NAME, {"status": {"backup": backup}}, "status")
+    await site.install(restore=source, backup=SOURCE if destination == "own repository" else source)
+    await site.request("copy", orphanedPayments=payments)
+    await site.step()
+    assert (f"{namespace}/{NAME} still backs up" in (await site.step())["message"]) is is_rejected
+
 
 async def test_status_names_extra_secrets_that_are_not_backed_up(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Backups, "_call", AsyncMock(return_value=BackupStatus()))
+    monkeypatch.setattr(Backups, "_call", AsyncMock(return_value=AgentReport()))
     await site.install(backup={**SOURCE, "extraSecrets": [{"name": "other"}]})
     await site.admin.merge("Secret", "other", {"stringData": {"token": "a"}})
     await site.step()

@@ -75,7 +75,16 @@ def test_the_crd_has_rules_columns_and_names() -> None:
     assert len(rules.RULES) >= 20
     assert definition["names"]["shortNames"] == ["etn"]
     columns = [node["name"] for node in definition["versions"][0]["additionalPrinterColumns"]]
-    assert columns[:7] == ["Ready", "Reason", "Services", "Queues", "Realm", "Mongo", "Age"]
+    assert columns[:8] == [
+        "Ready",
+        "Reason",
+        "Services",
+        "Queues",
+        "Realm",
+        "Mongo",
+        "Backups",
+        "Age",
+    ]
     messages = [
         rule["message"]
         for _, node in schema_nodes(definition["versions"][0]["schema"]["openAPIV3Schema"])

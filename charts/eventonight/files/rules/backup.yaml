@@ -35,6 +35,12 @@ groups:
     annotations:
       summary: "recent changes in {{ $labels.namespace }} are not being backed up"
       runbook_url: docs/alerts/backup.md#eventonightarchivestalled
+  - alert: EvenToNightBackupsLost
+    expr: max by (namespace, name) (eventonight_operator_backups_lost) == 1
+    labels: {severity: critical}
+    annotations:
+      summary: "backups of {{ $labels.namespace }} were deleted or damaged before they expired"
+      runbook_url: docs/alerts/backup.md#eventonightbackupslost
   - alert: EvenToNightOplogGap
     expr: max by (namespace) (eventonight_backup_oplog_gap) == 1
     labels: {severity: warning}

@@ -220,6 +220,8 @@ class Workloads:
             *(
                 Action(NAME, "blocked", "Deployment", name, (error.message,), reason=error.reason)
                 for name, error in self._config_errors.items()
+                # BackupsHealthy reports the agent's errors, so that they block no update.
+                if name != backup_manifests.AGENT
             ),
             *self._notices(),
         ]

@@ -31,6 +31,8 @@ AGENT = "backup"
 RESTORE = "restore"
 RECOVER = "recover"
 AGENT_PORT = 9080
+# Covers stopping the running programs and the last archive pass.
+AGENT_GRACE_SECONDS = 60
 REJECTED_EXIT_CODE = 2
 JOB_RETRIES = 3
 BACKUP_COMMAND = ("python", "-m", "eventonight_operator.backup")
@@ -79,12 +81,13 @@ async def agent(
     checksum = manifests.checksum(resource.metadata.uid, values)
     template["metadata"]["annotations"][manifests.CREDENTIALS] = checksum
     pod = template["spec"]
+    pod["terminationGracePeriodSeconds"] = AGENT_GRACE_SECONDS
     pod["containers"][0] |= {
         "ports": [{"name": "http", "containerPort": AGENT_PORT}],
         "livenessProbe": manifests.probe("/health", period=20, failures=9),
         "readinessProbe": manifests.probe("/health", period=5, failures=6),
     }
-    _mount_storage(pod, backup, read_only=False)
+    _attach_repository(pod, AGENT, backup)
     _mount(pod, await _secrets_volume(resource.spec, backup, secrets), PATHS.secrets)
     component = _component(AGENT, backup)
     spec = {
@@ -130,7 +133,7 @@ def restore_job(
     )
     variables += [RESULT_FILE, Variable("RESTORE_VERSION", version)]
     template = _template(resource, RESTORE, restore, [*BACKUP_COMMAND, "restore"], variables)
-    _mount_storage(template["spec"], restore, read_only=True)
+    _attach_repository(template["spec"], RESTORE, restore)
     return _job(resource, RESTORE, restore, request, template, state.attempt)
 
 
@@ -203,15 +206,18 @@ def _template(
     return template
 
 
-def _mount_storage(pod: Document, settings: RepositoryClient, *, read_only: bool) -> None:
-    """Mount the scratch space, and the repository if it is on a volume."""
+def _attach_repository(pod: Document, name: str, settings: RepositoryClient) -> None:
+    """Give a pod its scratch space, and the repository's volume or ServiceAccount."""
+    if settings.repository.s3 is not None and settings.repository.s3.workload_identity:
+        # With a free choice of the name, an editor of the resource could act as any account.
+        pod["serviceAccountName"] = f"eventonight-{name}"
     _mount(
         pod, {"name": "scratch", "emptyDir": {"sizeLimit": settings.scratch_size}}, PATHS.scratch
     )
     if settings.repository.volume is not None:
         claim = {"claimName": settings.repository.volume.claim_name}
         volume = {"name": "repository", "persistentVolumeClaim": claim}
-        _mount(pod, volume, REPOSITORY_MOUNT, read_only=read_only)
+        _mount(pod, volume, REPOSITORY_MOUNT, read_only=name != AGENT)
         pod["securityContext"].setdefault("fsGroupChangePolicy", "OnRootMismatch")
 
 

@@ -375,7 +375,9 @@ def probe(path: str, *, period: int, failures: int) -> Document:
 
 def _variable(variable: Variable) -> Document:
     if variable.secret:
-        reference = {"name": variable.secret, "key": variable.key}
+        reference: Document = {"name": variable.secret, "key": variable.key}
+        if variable.optional:
+            reference["optional"] = True
         return {"name": variable.name, "valueFrom": {"secretKeyRef": reference}}
     return {"name": variable.name, "value": variable.value}
 

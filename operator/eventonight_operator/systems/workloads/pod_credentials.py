@@ -30,6 +30,8 @@ async def read_variables(
     accounts_by_secret = {account.secret: account for account in accounts(resource.spec)}
     values: dict[str, str] = {}
     for variable in variables:
+        if variable.optional and not (await secrets.get(variable.secret) or {}).get(variable.key):
+            continue
         if variable.secret:
             (value,) = await credentials(secrets, variable.secret, variable.key)
             if variable.secret in accounts_by_secret:
