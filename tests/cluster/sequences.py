@@ -235,9 +235,12 @@ class Player:
 
 
 def is_archived(resource: Document, moment: datetime) -> bool:
-    """Return whether the newest restorable window ends after a time."""
-    windows = resource["status"].get("backup", {}).get("windows")
-    return bool(windows) and datetime.fromisoformat(windows[-1]["end"]) > moment
+    """Return whether backups are healthy, and the newest restorable window ends after a time."""
+    backup = resource["status"].get("backup", {})
+    windows = backup.get("windows") if backup.get("state") == "Healthy" else None
+    if not windows:
+        return False
+    return datetime.fromisoformat(windows[-1]["end"]) > moment
 
 
 def _condition(resource: Document, kind: str) -> Document:
