@@ -84,6 +84,8 @@ def reconcile(cluster: Cluster, kind: str, name: str, *, force: bool = False) ->
         if cluster.field(kind, name, "{.status.lastHandledReconcileAt}") != token:
             return None
         ready = condition(cluster, kind, name, "Ready")
-        return None if ready.get("status") == "Unknown" else ready
+        # Flux tries again by itself if a dependency was being reconciled at that moment.
+        is_pending = ready["status"] == "Unknown" or ready["reason"] == "DependencyNotReady"
+        return None if is_pending else ready
 
     return dict(wait_until(result, seconds=RECONCILE_SECONDS, every=2))
