@@ -281,6 +281,103 @@ _DISRUPTIVE: dict[str, Mapping[str, Any]] = {
         "update/caSecretRef": MISSING,
     },
     "no-backup": {"backup": None},
+    "missing-repository": {"backup/repository": {"passwordSecretRef": MISSING, "s3": S3}},
+    "workload-identity": {
+        "backup/repository": {
+            "passwordSecretRef": MISSING,
+            "s3": {"endpoint": "https://s3.example", "bucket": "backups", "workloadIdentity": True},
+        }
+    },
+    "missing-accounts-database": {
+        "identity/keycloak/deployment": "missing",
+        "identity/keycloak/database": {
+            "host": "127.0.0.1",
+            "port": 1,
+            "name": "keycloak",
+            "secretRef": MISSING,
+            "tls": True,
+            "caSecretRef": MISSING,
+        },
+    },
+    "late-restore": {
+        "restore": {
+            "repository": {"passwordSecretRef": MISSING, "volume": {"claimName": "other"}},
+            "drill": {"schedule": "0 5 * * 1"},
+            "timeoutSeconds": 600,
+            "scratchSize": "5Gi",
+            "resources": RESOURCES,
+        }
+    },
+    "no-mail": {f"{REALM}/mail": None},
+    "mail-login": {
+        f"{REALM}/mail": {
+            "host": "localhost",
+            "port": 587,
+            "encryption": "StartTLS",
+            "secretRef": {"name": "redis"},
+            "sender": "night@example.org",
+            "senderName": "Night",
+        }
+    },
+    "strict-sign-in": {f"{REALM}/verifyEmail": True, f"{REALM}/otpRequired": True},
+    "strict-selling": {
+        "abuseProtection/requireVerifiedEmail": True,
+        "abuseProtection/requireSellerApproval": True,
+        "payments/payouts/mode": "connect",
+        "payments/payouts/requireSecondFactor": True,
+        "payments/currencies": ["USD", "EUR"],
+    },
+    "no-payments": {"payments": None},
+    "more-partitions": {"messaging/queues/media_queue/partitions": 2},
+    "fewer-partitions": {"messaging/queues/interactions_queue/partitions": 1},
+    "no-cache": {"cache": None},
+    "no-client": {CLIENT: None},
+    "no-broker-user": {"messaging/users/chat": None},
+    "no-database": {f"{SET}/databases/chat": None},
+    "tracing": {"monitoring/otlpURL": NOWHERE},
+    "other-object-store": {"objectStore/endpoint": NOWHERE},
+    "other-amqp-url": {"messaging/connection/url": "amqp://127.0.0.1:1"},
+}
+_UNSATISFIABLE: dict[str, Mapping[str, Any]] = {
+    "missing-image": {"defaults/image": "eventonight:missing"},
+    "no-pods": {"services/ticketing/replicas": 0},
+    "invalid-label": {"services/chat/pod": {"labels": {"not a key": "a"}}},
+    "user-not-in-secret": {"messaging/users/events/name": "UNIQUE-other"},
+    "no-monitor-crd": {"monitoring/serviceMonitor": True},
+    "unreachable-broker": {"messaging/connection/managementURL": NOWHERE},
+    "unreachable-keycloak": {"identity/keycloak/url": NOWHERE},
+    "unreachable-database": {f"{SET}/hosts": ["127.0.0.1:1"]},
+    "missing-stateful-set": {
+        f"{SET}/management": "Full",
+        f"{SET}/hosts": None,
+        f"{SET}/members": 3,
+        f"{SET}/statefulSet": {"name": "missing", "serviceName": "missing", "port": 1},
+        f"{SET}/keyfileSecretRef": MISSING,
+    },
+    "wrong-administrators": {
+        "messaging/connection/adminSecretRef/name": "redis",
+        "identity/keycloak/adminSecretRef/name": "redis",
+        f"{SET}/adminSecretRef/name": "redis",
+    },
+    "missing-secrets": {
+        "objectStore/secretRef": MISSING,
+        "cache/secretRef": MISSING,
+        "payments": {"provider": "stripe", "secretRef": MISSING},
+        "wallet": {"secretRef": MISSING},
+        "googleWallet": {"issuerId": "1", "secretRef": MISSING},
+    },
+    "missing-certificates": {
+        "messaging/connection/url": "amqps://127.0.0.1:1",
+        "messaging/connection/caSecretRef": MISSING,
+        "identity/keycloak/url": "https://127.0.0.1:1",
+        "identity/keycloak/caSecretRef": MISSING,
+        f"{SET}/tls": True,
+        f"{SET}/caSecretRef": MISSING,
+        "objectStore/endpoint": "https://127.0.0.1:1",
+        "objectStore/caSecretRef": MISSING,
+        "cache/url": "rediss://127.0.0.1:1",
+        "cache/caSecretRef": MISSING,
+    },
     "unknown-password-policy": {f"{REALM}/passwordPolicy": "unknown(1)"},
 }
 _INVALID: dict[str, Mapping[str, Any]] = {
