@@ -64,7 +64,7 @@ MANUAL_CREDENTIALS = (
         "backup password and bucket key",
         "backup-repository",
         {
-            "backup.repository.passwordSecret": ("password",),
+            "backup.repository.passwordSecret": ("password", "previousPassword"),
             "backup.repository.s3.secret": KEY_PAIR,
         },
     ),
