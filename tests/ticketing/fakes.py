@@ -567,6 +567,11 @@ class Provider(Remote):
     def parse_webhook(self, body: bytes, signature: str) -> WebhookEvent | None:
         raise NotImplementedError
 
+    def events(
+        self, since: datetime, until: datetime, checkouts_since: datetime
+    ) -> AsyncIterator[WebhookEvent]:
+        raise NotImplementedError
+
     def pay(self, order: Order) -> Payment:
         """Record a full payment for an order and return the payment state."""
         paid = Payment(id=f"pi_{order.id}", received=order.total)

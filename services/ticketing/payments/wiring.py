@@ -8,6 +8,7 @@ from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.payments.application.lost_order_notices import LostOrderNotices
 from services.ticketing.payments.application.lost_orders import LostOrderUseCases
+from services.ticketing.payments.application.missed_webhooks import MissedWebhooks
 from services.ticketing.payments.application.payments import PaymentUseCases
 from services.ticketing.payments.application.personal_data import SessionQueueData
 from services.ticketing.payments.application.ports import PaymentProvider, RefundGate
@@ -99,6 +100,12 @@ def build(
         queue_links=SignedQueueLinks(core.settings.app_url, core.link_tokens),
         clock=core.clock,
     )
+    provider_jobs = {}
+    if provider is not None:
+        missed = MissedWebhooks(
+            webhooks=webhooks, orders=core.orders, provider=provider, clock=core.clock
+        )
+        provider_jobs["missed webhooks"] = missed.run
     return Payments(
         feature=Feature(
             dependencies=Dependencies(
@@ -114,6 +121,7 @@ def build(
                 "payments": webhooks.run,
                 "session queue": sessions.run,
                 **payments.jobs,
+                **provider_jobs,
                 "lost orders": lost_order_use_cases.run,
             },
             checks={"payments": provider.ping} if provider else {},

@@ -43,6 +43,8 @@ LAST_CHECKED = Gauge(
 # Initialize the counter to zero, or Prometheus would not see the first sale as an increase.
 metrics.PUBLISHED.labels("ticketing", OrderConfirmed.routing_key)
 metrics.PUBLISHED.labels("ticketing", GuestOrderConfirmed.routing_key)
+metrics.REQUESTS.labels("ticketing", "POST", "/checkout-sessions", "201")
+metrics.REQUESTS.labels("ticketing", "POST", "/checkout-sessions", "400")
 
 log = logs.get(__name__)
 

@@ -1,5 +1,6 @@
 """Interfaces to the payment provider, its webhook events and the URLs of a checkout."""
 
+from collections.abc import AsyncIterator
 from datetime import datetime
 from typing import Protocol
 
@@ -94,6 +95,18 @@ class PaymentProvider(Protocol):
 
         Raises:
             InvalidError: the body is malformed, or the signature is invalid or too old.
+        """
+        ...
+
+    def events(
+        self, since: datetime, until: datetime, checkouts_since: datetime
+    ) -> AsyncIterator[WebhookEvent]:
+        """Return the events of a period, oldest first.
+
+        The completions and expiries of Checkout Sessions before `checkouts_since` are left out.
+
+        Raises:
+            UnavailableError: the provider is unavailable, or the API key cannot read events.
         """
         ...
 

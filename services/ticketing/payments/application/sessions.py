@@ -52,6 +52,10 @@ QUEUED_CHECKOUTS = Counter(
     "eventonight_queued_checkouts_total",
     "Checkouts that had to wait for a Checkout Session because of the provider's rate limit.",
 )
+FAILED_SESSIONS = Counter(
+    "eventonight_failed_checkout_sessions_total",
+    "Orders that were cancelled because they could not get a Checkout Session.",
+)
 
 log = logs.get(__name__)
 
@@ -146,6 +150,7 @@ class PaymentSessions:
                 order, self.cancel_links.url(order), email
             )
         except ConflictError:
+            FAILED_SESSIONS.inc()
             await self.payments.cancel_order(order)
             raise
         if await self.orders.try_set_session(order.id, checkout):

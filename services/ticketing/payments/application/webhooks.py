@@ -28,6 +28,15 @@ UNMATCHED_PAYMENTS = Counter(
     "eventonight_unmatched_payments_total",
     "Payments that name an unknown order, or that do not match the order that they name.",
 )
+WEBHOOKS = Counter(
+    "eventonight_payment_webhooks_total",
+    "Payment events by outcome: received (with a valid signature), processed, or recovered "
+    "(fetched from the provider, because the webhook had no effect).",
+    ["outcome"],
+)
+RECEIVED = WEBHOOKS.labels("received")
+PROCESSED = WEBHOOKS.labels("processed")
+RECOVERED = WEBHOOKS.labels("recovered")
 
 log = logs.get(__name__)
 
@@ -55,6 +64,7 @@ class WebhookUseCases:
         if self.provider is None:
             raise InvalidError("no payment provider is configured")
         webhook_event = self.provider.parse_webhook(body, signature)
+        RECEIVED.inc()
         if webhook_event is None:
             return False
         if await self.webhook_events.add(webhook_event):
@@ -88,12 +98,7 @@ class WebhookUseCases:
         """Apply a webhook event to its order. An event for an unknown payment is retried later."""
         payment = webhook_event.payment
         order = await self._find_order(webhook_event)
-        if order is None:
-            mismatch = "order" if webhook_event.order_id else "early"
-        else:
-            session = webhook_event.session
-            origin = session and self.link_origins.origin(session.cancel_url, order.id)
-            mismatch = find_mismatch(order, webhook_event, has_own_link=origin == "own") or ""
+        mismatch = self._mismatch(order, webhook_event)
         if mismatch == "early":
             log.info("webhook for an unknown payment", webhook=webhook_event.id, payment=payment.id)
         elif order is None or mismatch:
@@ -107,6 +112,29 @@ class WebhookUseCases:
                 _report_unmatched(webhook_event, "lost order")
         else:
             await self.transaction(partial(self._apply, webhook_event, order.id))
+        PROCESSED.inc()
+
+    async def recover(self, webhook_event: WebhookEvent) -> None:
+        """Apply an event that was fetched from the provider, unless its order already reflects it.
+
+        The order decides, because a broken release can mark an event as processed without applying
+        it.
+        """
+        order = await self._find_order(webhook_event)
+        if not isinstance(order, Order) or self._mismatch(order, webhook_event):
+            return
+        if order.payment.merged(webhook_event.payment) != order.payment:
+            await self.webhook_events.add(webhook_event)
+            await self.transaction(partial(self._apply, webhook_event, order.id))
+            RECOVERED.inc()
+            log.warning("missed webhook recovered", webhook=webhook_event.id, order=order.id)
+
+    def _mismatch(self, order: Order | LostOrder | None, webhook_event: WebhookEvent) -> str:
+        if order is None:
+            return "order" if webhook_event.order_id else "early"
+        session = webhook_event.session
+        origin = session and self.link_origins.origin(session.cancel_url, order.id)
+        return find_mismatch(order, webhook_event, has_own_link=origin == "own") or ""
 
     async def _find_order(self, webhook_event: WebhookEvent) -> Order | LostOrder | None:
         order_id = webhook_event.order_id

@@ -66,6 +66,7 @@ REFUND_EVENTS: Final = frozenset(f"refund.{event}" for event in ("created", "upd
 EVENT_TYPES: Final = sorted(
     {*SESSION_EVENTS, *DISPUTE_EVENTS, *REFUND_EVENTS, "charge.refunded", FRAUD_WARNING_EVENT}
 )
+CHECKOUT_EVENTS: Final = frozenset({"checkout.session.completed", "checkout.session.expired"})
 # The final statuses of a Stripe refund. Any other status, such as `requires_action`, is pending.
 REFUND_STATES: Final[Mapping[str, Literal["succeeded", "failed"]]] = {
     "succeeded": "succeeded",
@@ -411,26 +412,52 @@ class StripePayments:
                 fields = session.to_dict()
                 yield _record(fields, _order_id(fields), _payment(fields), session.created)
             for start in range(first, last, HISTORY_WINDOW_SECONDS):
-                for record in reversed(await self._list_events(start)):
-                    yield record
+                end = start + HISTORY_WINDOW_SECONDS - 1
+                for update, created in await self._list_events(start, end, EVENT_TYPES):
+                    yield ProviderRecord(
+                        order_id=update.order_id,
+                        payment=update.payment,
+                        created_at=datetime.fromtimestamp(created, UTC),
+                        currency=update.currency,
+                        session=update.session,
+                    )
         except stripe.StripeError as error:
             message = f"cannot list the payment provider's sessions and events: {error}"
             raise UnavailableError(message) from error
 
-    async def _list_events(self, start: int) -> list[ProviderRecord]:
+    async def events(
+        self, since: datetime, until: datetime, checkouts_since: datetime
+    ) -> AsyncIterator[WebhookEvent]:
+        """Return the events of a period, oldest first. See `PaymentProvider.events`."""
+        other_types = sorted(set(EVENT_TYPES) - CHECKOUT_EVENTS)
+        periods = ((since, checkouts_since, other_types), (checkouts_since, until, EVENT_TYPES))
+        try:
+            for start, end, types in periods:
+                # The API's bounds are inclusive, and the next period starts at `end`.
+                last = int(end.timestamp()) - 1
+                for first in range(int(start.timestamp()), last + 1, HISTORY_WINDOW_SECONDS):
+                    window_end = min(first + HISTORY_WINDOW_SECONDS - 1, last)
+                    for update, _ in await self._list_events(first, window_end, types):
+                        yield update
+        except stripe.StripeError as error:
+            raise UnavailableError(f"cannot list the payment provider's events: {error}") from error
+
+    async def _list_events(
+        self, first: int, last: int, types: list[str]
+    ) -> list[tuple[WebhookEvent, int]]:
+        """Return each payment update between two Unix times with its own time, oldest first."""
         params: EventListParams = {
-            "created": {"gte": start, "lte": start + HISTORY_WINDOW_SECONDS - 1},
-            "types": EVENT_TYPES,
+            "created": {"gte": first, "lte": last},
+            "types": types,
             "limit": MAX_LISTED,
         }
-        events = await self.client.v1.events.list_async(params)
-        records = []
-        async for event in events.auto_paging_iter():
-            fields = event.to_dict()
-            if update := _webhook_event(fields):
-                resource = fields["data"]["object"]
-                records.append(_record(resource, update.order_id, update.payment, event.created))
-        return records
+        page = await self.client.v1.events.list_async(params)
+        updates = [
+            (update, event.created)
+            async for event in page.auto_paging_iter()
+            if (update := _webhook_event(event.to_dict()))
+        ]
+        return updates[::-1]
 
     def parse_webhook(self, body: bytes, signature: str) -> WebhookEvent | None:
         """Verify and parse a webhook request. Return None if its event is ignored.
@@ -447,7 +474,10 @@ class StripePayments:
             message = "stripe-signature: invalid, or older than five minutes"
             raise InvalidError(message, field="stripe-signature") from error
         try:
-            return _webhook_event(event) if self._is_for_this_account(event) else None
+            if not self._is_for_this_account(event):
+                return None
+            _report_if_failed_refund(event)
+            return _webhook_event(event)
         except (KeyError, TypeError, AttributeError) as error:
             raise InvalidError("body: expected an event of the payment provider") from error
 
@@ -505,6 +535,15 @@ def _report_failed_refund(order_id: str, reason: str | None) -> None:
     """Log and count a failed refund. The metric triggers an alert for manual follow-up."""
     FAILED_REFUNDS.inc()
     log.error("refund failed", order=order_id, reason=reason)
+
+
+def _report_if_failed_refund(event: Any) -> None:
+    if event["type"] in REFUND_EVENTS:
+        refund = event["data"]["object"]
+        # A failure is also sent as `refund.updated`, which must not be counted again.
+        has_failed = event["type"] == "refund.failed" or refund["status"] == "canceled"
+        if has_failed and (order_id := _order_id(refund)):
+            _report_failed_refund(order_id, refund.get("failure_reason"))
 
 
 def _session_params(order: Order, cancel_url: str, email: str = "") -> "SessionCreateParams":
@@ -620,12 +659,8 @@ def _payment_update(event: Any) -> WebhookEvent | None:
         warned = Payment(id=resource.get("payment_intent") or "", fraud_warnings=warnings)
         return WebhookEvent(id=event["id"], payment=warned)
     if kind in REFUND_EVENTS:
-        order_id = _order_id(resource)
-        # A failure is also sent as `refund.updated`, which must not be counted again.
-        if order_id and (kind == "refund.failed" or resource["status"] == "canceled"):
-            _report_failed_refund(order_id, resource.get("failure_reason"))
         payment = _payment_with_refunds(resource.get("payment_intent") or "", _refund(resource))
-        return WebhookEvent(id=event["id"], order_id=order_id, payment=payment)
+        return WebhookEvent(id=event["id"], order_id=_order_id(resource), payment=payment)
     return None
 
 
