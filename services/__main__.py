@@ -7,16 +7,20 @@ import json
 import os
 import sys
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from datetime import timedelta
 from pathlib import Path
 
 import msgspec
 import uvloop
 
 from services import catalogue
+from services.contracts import topology
 from services.contracts.errors import NotFoundError, RefusedError, UnavailableError
 from services.kit.messaging import dlq
 from services.kit.messaging.broker import Broker
 from services.kit.runtime import http_client, logs
+from services.kit.runtime.clock import utc_now
 from services.kit.runtime.settings import ServerSettings, SettingsError, load
 from services.kit.sandbox import with_sandbox
 from services.kit.service import Service, run
@@ -25,6 +29,8 @@ CONTEXTS = catalogue.CONTEXTS
 SERVICES = catalogue.SERVICES
 ALL = "all"
 MAX_DEAD_LETTERS = 1_000
+# An older message could outlive the tombstone of an erased account, so it needs an administrator.
+RECENT_DEAD_LETTERS = timedelta(days=7)
 
 Command = Callable[[argparse.Namespace], Awaitable[None]]
 
@@ -88,6 +94,13 @@ async def dead_letters(args: argparse.Namespace) -> None:
             sys.stdout.write(
                 f"{letter.message_id}\t{letter.routing_key}\t{letter.reason}\t{letter.body}\n"
             )
+    elif args.action == "replay-recent":
+        count = 0
+        for queue in topology.QUEUES:
+            with suppress(NotFoundError):
+                count += await dlq.replay_since(broker, queue.name, utc_now() - RECENT_DEAD_LETTERS)
+        # The operator reads the number after a rollback.
+        sys.stdout.write(f"replayed messages: {count}\n")
     else:
         count = await dlq.replay(broker, args.queue, limit=args.limit)
         sys.stdout.write(f"replayed {count} messages to {args.queue}\n")
@@ -283,7 +296,7 @@ def _parser() -> argparse.ArgumentParser:
         "recover", help="make restored data consistent (needs the settings of `run all`)"
     ).set_defaults(handler=recover)
     dlq_parser = commands.add_parser("dlq", help="list, show or replay dead letters")
-    dlq_parser.add_argument("action", choices=("list", "show", "replay"))
+    dlq_parser.add_argument("action", choices=("list", "show", "replay", "replay-recent"))
     dlq_parser.add_argument("queue", nargs="?", default="")
     dlq_parser.add_argument(
         "--limit",

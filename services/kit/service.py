@@ -212,20 +212,31 @@ async def _close(close: Job) -> None:
 
 
 async def _run_jobs(service: Service) -> None:
-    tasks = [asyncio.create_task(supervise(*job)) for job in service.early_jobs.items()]
+    def start(jobs: Mapping[str, Job]) -> list[asyncio.Task[None]]:
+        # Creating the series now lets PromQL `increase` see the first crash.
+        return [
+            asyncio.create_task(
+                supervise(name, job, on_crash=metrics.JOB_CRASHES.labels(service.name, name).inc)
+            )
+            for name, job in jobs.items()
+        ]
+
+    tasks = start(service.early_jobs)
     try:
         if service.database:
             await supervise(f"{service.name}: fence", service.database.check_not_fenced, once=True)
         for prepare in service.prepare:
             await supervise(f"{service.name}: prepare", prepare, once=True)
         service.health.prepared = True
-        tasks += [asyncio.create_task(supervise(name, job)) for name, job in service.jobs.items()]
+        tasks += start(service.jobs)
         await asyncio.gather(*tasks)
     finally:
         await cancel_and_wait(*tasks)
 
 
-async def supervise(name: str, job: Job, *, once: bool = False) -> None:
+async def supervise(
+    name: str, job: Job, *, once: bool = False, on_crash: Callable[[], None] = lambda: None
+) -> None:
     """Restart a job with exponential backoff whenever it exits. With `once`, stop on success."""
     backoff = INITIAL_BACKOFF
     loop = asyncio.get_running_loop()
@@ -242,6 +253,7 @@ async def supervise(name: str, job: Job, *, once: bool = False) -> None:
             log.warning("job lost its connection, restarting", job=name)
         except Exception as error:  # noqa: BLE001 - the supervisor must survive any job error
             log.warning("job failed, restarting", job=name, error=repr(error))
+        on_crash()
         backoff = INITIAL_BACKOFF if loop.time() - started > HEALTHY_SECONDS else backoff
         await asyncio.sleep(backoff)
         backoff = min(backoff * 2, MAX_BACKOFF)

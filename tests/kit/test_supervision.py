@@ -5,6 +5,7 @@ from contextlib import suppress
 from types import SimpleNamespace
 
 import pytest
+from prometheus_client import REGISTRY
 
 from client import eventually
 from services.kit import service
@@ -31,6 +32,22 @@ async def test_job_cancelled_by_connection_loss_is_restarted() -> None:
     supervised.cancel()
     with pytest.raises(asyncio.CancelledError):
         await supervised
+
+
+async def test_job_crashes_are_counted_from_zero() -> None:
+    async def crash() -> None:
+        raise RuntimeError
+
+    def count(job_name: str) -> float | None:
+        labels = {"service": "t", "job_name": job_name}
+        return REGISTRY.get_sample_value("eventonight_job_crashes_total", labels)
+
+    async def has_crashed() -> bool:
+        return bool(count("crashing"))
+
+    async with running(_service(jobs={"crashing": crash, "steady": asyncio.Event().wait})):
+        await eventually(has_crashed)
+    assert count("steady") == 0
 
 
 async def test_library_cancellation_is_converted_to_connection_error() -> None:

@@ -4,6 +4,7 @@ import asyncio
 import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
+from datetime import datetime
 
 import msgspec
 from aio_pika.abc import (
@@ -29,6 +30,7 @@ SUFFIX = ".dlq"
 ORIGIN_HEADER = "x-first-death-queue"
 CALL_SECONDS = 5.0
 PREVIEW_CHARACTERS = 300
+REPLAY_BATCH_SIZE = 500
 _PARTITION = re.compile(r"\.\d+$")
 
 
@@ -94,16 +96,32 @@ async def replay(broker: Broker, queue: str, *, limit: int) -> int:
     async with _channel(broker) as channel:
         messages = await _receive(channel, queue, limit)
         for message in messages:
-            message.headers.pop("x-delivery-count", None)
             await _republish(channel, message, queue)
-            await message.ack()
         return len(messages)
+
+
+async def replay_since(broker: Broker, queue: str, since: datetime) -> int:
+    """Republish all dead letters except those created before `since`. See `replay`."""
+    count = 0
+    async with _channel(broker) as channel:
+        # A message that fails again returns to the end of the queue, and is not replayed twice.
+        left = (await _dead_letter_queue(channel, queue)).declaration_result.message_count or 0
+        while left and (messages := await _receive(channel, queue, min(left, REPLAY_BATCH_SIZE))):
+            left -= len(messages)
+            for message in messages:
+                occurred_at = _occurred_at(message.body)
+                # An older message stays unacknowledged, and returns when the channel closes.
+                if occurred_at is None or parse_instant(occurred_at) >= since:
+                    await _republish(channel, message, queue)
+                    count += 1
+    return count
 
 
 async def _republish(
     channel: AbstractChannel, message: AbstractIncomingMessage, queue: str
 ) -> None:
-    """Publish a dead letter to its original queue, or to the first partition if that is gone."""
+    """Move a dead letter to its original queue, or to the first partition if that is gone."""
+    message.headers.pop("x-delivery-count", None)
     for name in dict.fromkeys(
         (str(message.headers.get(ORIGIN_HEADER, queue)), queue, f"{queue}.0")
     ):
@@ -115,6 +133,7 @@ async def _republish(
             continue
         except DeliveryError:  # The queue is full. Another partition would break key order.
             break
+        await message.ack()
         return
     raise UnavailableError(f"{queue} is missing or full: remaining dead letters not replayed")
 

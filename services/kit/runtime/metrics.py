@@ -14,6 +14,7 @@ LABELS = {
     "certificate": "wallet",
     "channel": "mail, push",
     "dependency": "dependency name: at most 6",
+    "job_name": "background job or consumer: at most 50 per service",
     "kind": "places, money, event, sale, guest-list, complimentary, profile, review, message",
     "method": "GET, POST, PUT, DELETE, PATCH, HEAD, other",
     "mode": "online, offline",
@@ -129,6 +130,11 @@ QUEUE_MESSAGES_READY = Gauge(
     "eventonight_queue_messages_ready",
     "Unprocessed messages, including those that this replica has prefetched.",
     ["service", "queue"],
+)
+JOB_CRASHES = Counter(
+    "eventonight_job_crashes_total",
+    "Times that a background job or a queue consumer failed or exited, and was restarted.",
+    ["service", "job_name"],
 )
 SOCKETS = Gauge("eventonight_sockets", "Socket.IO clients connected to this replica.", ["service"])
 DEPENDENCY_UP = Gauge(
