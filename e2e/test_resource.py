@@ -62,6 +62,7 @@ def replicas(cluster: Cluster, name: str) -> tuple[int, int]:
 def test_kubectl_get_fills_all_status_columns(
     etn: Installation, measurements: Measurements
 ) -> None:
+    etn.wait_for_condition("Selling")
     resource = etn.get()
     assert resource["status"]["observedGeneration"] == resource["metadata"]["generation"]
     header, row = etn.cluster.kubectl("get", "etn", etn.name).splitlines()
@@ -69,6 +70,7 @@ def test_kubectl_get_fills_all_status_columns(
         "NAME",
         "READY",
         "REASON",
+        "SELLING",
         "SERVICES",
         "QUEUES",
         "REALM",
@@ -76,9 +78,9 @@ def test_kubectl_get_fills_all_status_columns(
         "BACKUPS",
         "AGE",
     ]
-    _, ready, reason, services, queues, realm, mongo, *_ = row.split()
+    _, ready, reason, selling, services, queues, realm, mongo, *_ = row.split()
     members = resource["spec"]["mongodb"]["replicaSets"][0]["members"]
-    assert (ready, reason) == ("True", "AllReady")
+    assert (ready, reason, selling) == ("True", "AllReady", "True")
     assert services == f"{len(SERVICES)}/{len(SERVICES)}"
     assert len(set(queues.split("/"))) == 1
     assert (realm, mongo) == (resource["spec"]["identity"]["realm"]["name"], f"{members}/{members}")
@@ -103,6 +105,7 @@ def test_idle_operator_writes_nothing(etn: Installation, seconds: float) -> None
     apply = ("apply", "--server-side", "--force-conflicts", "--field-manager=e2e", "-f", "-")
     etn.cluster.kubectl(*apply, stdin=manifest)
     etn.wait_for_condition("Ready")
+    etn.wait_for_condition("Selling")
     before = versions(etn.cluster)
     status = etn.get()["status"]
     writes = etn.metric(WRITES)

@@ -35,6 +35,10 @@ spec:
       type: string
       jsonPath: .status.conditions[?(@.type=='Ready')].reason
       priority: 0
+    - name: Selling
+      type: string
+      jsonPath: .status.conditions[?(@.type=='Selling')].status
+      priority: 0
     - name: Services
       type: string
       jsonPath: .status.summary.services
@@ -5651,6 +5655,7 @@ spec:
                       - Paused
                       - Ready
                       - Reconciled
+                      - Selling
                       - ServicesAvailable
                       - UpdateAvailable
                       - UpdateFailed
@@ -5684,6 +5689,9 @@ spec:
                       - Fenced
                       - InstallationNotReady
                       - InvalidReference
+                      - JourneyFailed
+                      - JourneyPassed
+                      - JourneyUnsupported
                       - KeycloakUnauthorized
                       - KeycloakUnreachable
                       - MemberNotSynced
@@ -5946,6 +5954,9 @@ spec:
                   paused:
                     description: Whether a restore has paused updates until they are resumed.
                     type: boolean
+                  replayAttemptsLeft:
+                    description: Above 0 while a replaced release's dead letters await their replay.
+                    type: integer
                   settingsHash:
                     description: Hash of the policy, registry and key.
                     type: string
@@ -5976,34 +5987,51 @@ spec:
                         description: Highest number of ready new pods.
                         type: integer
                       services:
-                        description: Request counts of each service.
+                        description: Measurements of each service.
                         type: array
                         items:
-                          description: Request counts of one service during an update.
+                          description: Measurements of one service, or of the synthetic journey, during
+                            an update.
                           type: object
                           properties:
                             name:
-                              description: Name of the service.
+                              description: Name of the service, or journey.
                               type: string
                               maxLength: 512
-                            requests:
-                              description: Requests handled by the new version.
-                              type: integer
-                            errors:
-                              description: 5xx responses of the new version.
-                              type: integer
-                            stableRequests:
-                              description: Requests handled by the old version.
-                              type: integer
-                            stableErrors:
-                              description: 5xx responses of the old version.
-                              type: integer
                             failedChecks:
                               description: Consecutive failed checks.
                               type: integer
+                            operations:
+                              description: Counts of each kind of work.
+                              type: array
+                              items:
+                                description: How often one kind of work was attempted and succeeded during
+                                  an update.
+                                type: object
+                                properties:
+                                  name:
+                                    description: Kind of work, such as requests or checkouts.
+                                    type: string
+                                    maxLength: 512
+                                  attempts:
+                                    description: Attempts on the new version.
+                                    type: integer
+                                  successes:
+                                    description: Successes on the new version.
+                                    type: integer
+                                  stableAttempts:
+                                    description: Attempts on the old version.
+                                    type: integer
+                                  stableSuccesses:
+                                    description: Successes on the old version.
+                                    type: integer
+                                required:
+                                - name
+                              maxItems: 8
+                              x-kubernetes-list-type: atomic
                           required:
                           - name
-                        maxItems: 16
+                        maxItems: 17
                         x-kubernetes-list-type: map
                         x-kubernetes-list-map-keys:
                         - name

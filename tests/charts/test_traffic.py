@@ -78,6 +78,7 @@ EXPECTED_FLOWS = {
     ("operator", "rabbitmq", 5672),
     ("operator", "rabbitmq", 15672),
     ("operator", "keycloak", 8080),
+    *(("operator", name, port) for name, port in PRODUCT.items()),
     *(("monitoring", name, port) for name, port in PRODUCT.items()),
     ("monitoring", "gateway", 8082),
     ("monitoring", "rabbitmq", 15692),
@@ -273,24 +274,6 @@ def test_only_frontend_can_reach_external_prometheus() -> None:
     assert {a for a, b, p in allowed_flows(objects) if (b, p) == ("monitoring", 8888)} == {
         "frontend"
     }
-
-
-def test_operator_can_reach_only_services_scaled_by_pod_metrics() -> None:
-    services = {
-        name: {"autoscaling": {"maxReplicas": 3, "metrics": [{"name": metric}]}}
-        for name, metric in (("notifications", "sockets"), ("interactions", "queueDepth"))
-    }
-    before = allowed_flows(helm.render("dev"))
-    flows = allowed_flows(helm.render("dev", services=services))
-    assert flows - before == {("operator", "notifications", 9060)}
-
-
-def test_operator_can_reach_services_only_if_updates_are_enabled() -> None:
-    update = {"policy": "patch", "registry": "r.example", "publicKey": "-----BEGIN PUBLIC KEY-----"}
-    # YAML reads an unquoted `off` as false.
-    before = allowed_flows(helm.render("dev", update__policy=False))
-    flows = allowed_flows(helm.render("dev", update=update))
-    assert flows - before == {("operator", name, port) for name, port in PRODUCT.items()}
 
 
 def test_custom_egress_rule_applies_only_to_its_component() -> None:

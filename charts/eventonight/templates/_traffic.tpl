@@ -26,14 +26,7 @@ flows:
 {{- range $name, $port := $ports }}
 - {from: gateway, to: {{ $name }}, port: {{ $port }}}
 - {from: monitoring, to: {{ $name }}, port: {{ $port }}}
-{{- if ne ($v.update.policy | default "off") "off" }}
 - {from: operator, to: {{ $name }}, port: {{ $port }}}
-{{- end }}
-{{- range ((get $v.services $name | default dict).autoscaling).metrics }}
-{{- if ne .name "queueDepth" }}
-- {from: operator, to: {{ $name }}, port: {{ $port }}}
-{{- end }}
-{{- end }}
 {{- if $v.redis.enabled }}
 - {from: {{ $name }}, to: redis, port: 6379}
 {{- else if $v.redis.external.url }}

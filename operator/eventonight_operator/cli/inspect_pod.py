@@ -6,7 +6,6 @@ import os
 import sys
 import tempfile
 from typing import Any
-from urllib.parse import quote
 
 import msgspec
 
@@ -14,13 +13,13 @@ from eventonight_operator.controller.installation import Installation
 from eventonight_operator.controller.overview import Overview, overview_of
 from eventonight_operator.controller.system_runs import build_context
 from eventonight_operator.engine.fencing import FENCE
-from eventonight_operator.engine.secretstore import credentials, read_ca_bundle
 from eventonight_operator.engine.system import System
 from eventonight_operator.kube.access import find
 from eventonight_operator.kube.client import Kube
 from eventonight_operator.reconcile import Outcome, attempt
 from eventonight_operator.spec import decode
 from eventonight_operator.status.status_store import StatusStore
+from eventonight_operator.update import dead_letters
 
 KIND = "EvenToNight"
 # Must stay below the plugin's 60-second timeout for `kubectl exec`.
@@ -96,25 +95,14 @@ async def broker_url(name: str) -> str:
     async with Kube(await find()) as kube:
         installation, _ = await _installation(kube, name)
         messaging = installation.resource.spec.messaging
-        username, password = await credentials(
-            installation.secrets, messaging.connection.admin_secret_ref.name, "username", "password"
-        )
-        pem = await read_ca_bundle(installation.secrets, messaging.connection.ca_secret_ref)
-    scheme, _, host = messaging.connection.url.partition("://")
-    login = f"{quote(username, safe='')}:{quote(password, safe='')}"
-    options = ""
-    if pem and scheme == "amqps":
         # The CA file must outlive this function: the replay command reads it after exec.
-        with tempfile.NamedTemporaryFile("w", suffix=".crt", delete=False) as file:
-            file.write(pem)
-        options = f"?cafile={file.name}"
-    return f"{scheme}://{login}@{host}/{quote(messaging.vhost, safe='')}{options}"
+        return await dead_letters.admin_url(messaging, installation.secrets, tempfile.gettempdir())
 
 
 def replay(name: str, queue: str, limit: int) -> None:
     """Replace this process with ``python -m services dlq replay`` (needs the services image)."""
     url = asyncio.run(broker_url(name))
-    command = [sys.executable, "-m", "services", "dlq", "replay", queue, "--limit", str(limit)]
+    command = [*dead_letters.COMMAND, "replay", queue, "--limit", str(limit)]
     os.execve(command[0], command, {**os.environ, "AMQP_URL": url})  # noqa: S606 - The executable is fixed.
 
 

@@ -190,7 +190,7 @@ def tonight(cluster: Cluster) -> int:
 
 
 def status(cluster: Cluster, args: argparse.Namespace) -> int:
-    """Print an installation's status. Return 0 only if it is Ready and an operator is running.
+    """Print an installation's status. Return 0 only if it is Ready, Selling and has an operator.
 
     Backups must be healthy if they are enabled. With ``--tonight``, report the health of ticket
     sales instead.
@@ -212,7 +212,7 @@ def status(cluster: Cluster, args: argparse.Namespace) -> int:
     _print(render.format_installation(resource, snapshot, **_terminal_options()))
     if render.has_backup_problem(resource):
         return 1
-    return 0 if running and render.is_ready(resource) else 1
+    return 0 if running and render.is_ready(resource) and render.is_selling(resource) else 1
 
 
 def diff(cluster: Cluster, args: argparse.Namespace) -> int:

@@ -31,8 +31,17 @@ Line = tuple[int, str, str]
 
 def is_ready(resource: Document) -> bool:
     """Return whether the resource's Ready condition is True for its current generation."""
+    return _is_true(resource, "Ready")
+
+
+def is_selling(resource: Document) -> bool:
+    """Return whether the synthetic journey has recently bought a ticket."""
+    return _is_true(resource, "Selling")
+
+
+def _is_true(resource: Document, condition_type: str) -> bool:
     return any(
-        condition["type"] == "Ready"
+        condition["type"] == condition_type
         and condition["status"] == "True"
         and condition.get("observedGeneration") == resource["metadata"]["generation"]
         for condition in _conditions(resource)
@@ -139,12 +148,13 @@ def _tonight(report: Document) -> Iterator[Line]:
 def _lines(resource: Document, overview: Document | None) -> Iterator[Line]:
     metadata = resource["metadata"]
     status = resource.get("status") or {}
-    ready = is_ready(resource) and not has_backup_problem(resource)
+    ready = is_ready(resource) and is_selling(resource) and not has_backup_problem(resource)
     details = f"namespace {metadata['namespace']}, generation {metadata['generation']}"
     title = f"{'●' if ready else '○'} {metadata['name']}  {details}"
     yield 0, "green" if ready else "red", title
     if version := status.get("update", {}).get("version"):
         yield 1, "", f"version {version}"
+    yield _sales(resource)
     summary = status.get("summary") or {}
     yield 1, "", f"services {summary.get('services') or UNKNOWN}"
     for service in status.get("services") or []:
@@ -166,6 +176,15 @@ def _lines(resource: Document, overview: Document | None) -> Iterator[Line]:
 
 def _conditions(resource: Document) -> list[Document]:
     return (resource.get("status") or {}).get("conditions") or []
+
+
+def _sales(resource: Document) -> Line:
+    if is_selling(resource):
+        return 1, "green", "sales are working: the synthetic journey passes"
+    selling = next((item for item in _conditions(resource) if item["type"] == "Selling"), {})
+    if selling.get("status") == "False":
+        return 1, "red", f"sales are failing: {selling['message']}"
+    return 1, "yellow", f"sales are not verified: {selling.get('message') or 'no recent journey'}"
 
 
 def _service(service: Document) -> Line:

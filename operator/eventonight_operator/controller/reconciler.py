@@ -11,6 +11,7 @@ from eventonight_operator.controller.backups import Backups
 from eventonight_operator.controller.installation import FINALIZER, Installation
 from eventonight_operator.controller.restorer import Restorer, suspends_systems
 from eventonight_operator.controller.schedule import SOON_SECONDS
+from eventonight_operator.controller.selling import SellingMonitor
 from eventonight_operator.controller.status_reporter import StatusReporter
 from eventonight_operator.controller.system_runs import SystemRuns
 from eventonight_operator.controller.updater import Updater
@@ -57,6 +58,7 @@ class Reconciler:
         self._updater = Updater(kube, version, self._record_event, clock)
         self._backups = Backups(kube, self._record_event, clock)
         self._woken = asyncio.Event()
+        self._selling = SellingMonitor(kube, self._woken.set, clock)
         self._installation: Installation | None = None
         self._store: StatusStore | None = None
 
@@ -82,6 +84,7 @@ class Reconciler:
                     delay = await self._pass()
         finally:
             await self._runs.stop()
+            await asyncio.gather(self._selling.stop(), self._updater.stop())
 
     async def release(self) -> None:
         """Try cleanup once and remove the finalizer, because the namespace is terminating."""
@@ -119,13 +122,15 @@ class Reconciler:
             return MAX_DELAY_SECONDS
         if installation.resource.metadata.deletion_timestamp is not None:
             await self._runs.stop()
+            await self._selling.stop()
             await self._updater.suspend(installation.resource, store, "the resource was deleted")
             await self._delete(installation, store, document)
             return SOON_SECONDS
         if installation.paused:
             await self._runs.invalidate()
             await self._updater.suspend(installation.resource, store, "reconciliation was paused")
-            await self._reports.report_paused(installation, store)
+            await self._selling.suspend("ReconcilePaused", "the journey does not run while paused")
+            await self._reports.report_paused(installation, store, self._selling.condition)
             return MAX_DELAY_SECONDS
         await self._sync_finalizer(installation, document)
         await installation.volumes.reconcile()
@@ -137,7 +142,8 @@ class Reconciler:
             return 0.0  # The next pass rebuilds the systems.
         if not suspends_systems(store.status.restore):
             delay = min(delay, await self._run_systems(installation, store))
-        await self._reports.report_results(installation, store, self._runs)
+        delay = min(delay, await self._selling.run(installation))
+        await self._reports.report_results(installation, store, self._runs, self._selling.condition)
         return min(delay, await self._backups.run(installation, store))
 
     async def _run_systems(self, installation: Installation, store: StatusStore) -> float:
@@ -165,6 +171,7 @@ class Reconciler:
             or installation.resource.metadata.uid != resource.metadata.uid
         ):
             await self._runs.reset()
+            await self._selling.reset()
             store = StatusStore(self._kube, self.name, document)
             installation = None
         if installation is not None and not installation.matches(store.status.restore):

@@ -30,9 +30,13 @@ class StatusReporter:
         self._record_event = record_event
 
     async def report_results(
-        self, installation: Installation, store: StatusStore, runs: SystemRuns
+        self,
+        installation: Installation,
+        store: StatusStore,
+        runs: SystemRuns,
+        selling: ConditionDraft | None,
     ) -> None:
-        """Write the resource status from the latest reconcile results."""
+        """Write the resource status from the latest reconcile results and the latest journey."""
         drift = [line for lines in runs.reported.values() for line in lines]
         old = store.status.conditions
         drafts = conditions.conditions_for(
@@ -41,16 +45,19 @@ class StatusReporter:
             old,
             drift=drift,
             data_loss=store.status.data_loss,
+            selling=selling,
         )
         if installation.resource.spec.volumes:
             differences = installation.volumes.differences
             drafts.append(conditions.for_volumes(installation.generation, differences))
         await self._write(installation, store, drafts, runs)
 
-    async def report_paused(self, installation: Installation, store: StatusStore) -> None:
+    async def report_paused(
+        self, installation: Installation, store: StatusStore, selling: ConditionDraft | None
+    ) -> None:
         """Report that reconciliation is paused, preserving the last per-system conditions."""
         drafts = conditions.conditions_for(
-            installation.generation, {}, store.status.conditions, paused=True
+            installation.generation, {}, store.status.conditions, paused=True, selling=selling
         )
         await self._write(installation, store, drafts)
 

@@ -1,5 +1,6 @@
 """Drives the update state machine: gathers its inputs, saves its state and applies the result."""
 
+import asyncio
 import math
 from collections.abc import Callable
 from datetime import UTC, datetime
@@ -9,19 +10,22 @@ from msgspec.structs import replace
 from eventonight_operator.controller.installation import Installation
 from eventonight_operator.controller.status_reporter import RecordEvent
 from eventonight_operator.engine.annotations import RUNNING_RELEASE, UPDATE, UPDATE_REQUESTS
+from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.engine.fencing import LeadershipLostError
 from eventonight_operator.kube.client import Kube, KubeError
 from eventonight_operator.runtime import logs
 from eventonight_operator.spec import KIND, EvenToNight
 from eventonight_operator.spec.update import UpdateStatus
 from eventonight_operator.status.status_store import StatusStore
-from eventonight_operator.update import canaries, machine, registry, reporting
+from eventonight_operator.systems.rabbitmq.topology import QueueProgress
+from eventonight_operator.update import canaries, dead_letters, machine, registry, reporting
 from eventonight_operator.update.observer import Observer
 
 ACTIVE_POLL_SECONDS = 5
 IDLE_POLL_SECONDS = 30
 # Limits the time that one observation covers, so that a pause does not count as analysis.
 MAX_STEP_SECONDS = 30
+BROKER_SECONDS = 3
 
 log = logs.get(__name__)
 
@@ -43,7 +47,7 @@ class Updater:
         self._version = version
         self._record_event = record_event
         self._clock = clock
-        self._observer = Observer(kube)
+        self._observer = Observer(kube, clock)
         self._due = -math.inf
         self._stepped_at = clock()
         self._checked_generation: int | None = None
@@ -64,6 +68,7 @@ class Updater:
                 await self._save(resource, store, state)
                 await self._remove_unused_canaries(resource, state)
                 await self._back_up(resource, state)
+                await self._replay_dead_letters(installation, store, state)
             except LeadershipLostError:
                 raise
             except KubeError as error:
@@ -77,6 +82,7 @@ class Updater:
 
     async def suspend(self, resource: EvenToNight, store: StatusStore, cause: str) -> None:
         """Remove the canary pods, which must not run while the operator does not check them."""
+        await self.stop()
         state = store.status.update
         if state is None:
             return
@@ -84,6 +90,10 @@ class Updater:
             state = machine.cancel(state, cause)
         await self._save(resource, store, state)
         await self._remove_unused_canaries(resource, state)
+
+    async def stop(self) -> None:
+        """Cancel the journey of the current update."""
+        await self._observer.reset()
 
     async def _apply_request(
         self, resource: EvenToNight, store: StatusStore, state: UpdateStatus
@@ -115,9 +125,14 @@ class Updater:
             pods = await canaries.ensure(
                 self._kube, resource, state.available_image, with_traffic=state.phase == "Canary"
             )
-            observations = await self._observer.observe_canaries(resource, pods)
+            observations = await self._observer.observe_canaries(
+                resource, installation.secrets, pods
+            )
         elif state.phase == "RollingOut":
-            observations = await self._observer.observe_rollout(resource, state.available_image)
+            queues = await _queue_progress(installation)
+            observations = await self._observer.observe_rollout(
+                resource, installation.secrets, state.available_image, queues
+            )
         elif state.phase == "RollingBack":
             is_restored = await self._observer.is_rolled_out(resource, state.image)
             is_done = is_restored and not self._may_have_canaries
@@ -142,13 +157,16 @@ class Updater:
             self._checked_generation = installation.generation
         if state.phase != "Waiting":
             return state
-        self._observer.reset()
-        is_ready = any(
-            (condition.type, condition.status) == ("Ready", "True")
-            and condition.observed_generation == installation.generation
+        ready_reasons = {
+            condition.reason
             for condition in store.status.conditions
-        )
-        activity = await self._observer.activity(installation.resource)
+            if condition.type == "Ready"
+            and condition.observed_generation == installation.generation
+        }
+        # A site that cannot sell needs the next release most, and has no sale to protect.
+        cannot_sell = "JourneyFailed" in ready_reasons
+        is_ready = cannot_sell or "AllReady" in ready_reasons
+        activity = "" if cannot_sell else await self._observer.activity(installation.resource)
         started = machine.start_if_allowed(
             state, spec.update, now, is_ready=is_ready, activity=activity
         )
@@ -163,6 +181,8 @@ class Updater:
         reporting.record_metrics(resource.metadata.name, state)
         if state == before:
             return
+        if before is None or state.phase != before.phase:
+            await self._observer.reset()
         await store.save(replace(store.status, update=state))
         for kind, reason, note in reporting.events(before or UpdateStatus(), state):
             log.info(note, reason=reason)
@@ -171,6 +191,30 @@ class Updater:
     async def _remove_unused_canaries(self, resource: EvenToNight, state: UpdateStatus) -> None:
         if self._may_have_canaries and state.phase not in machine.CANARY_PHASES:
             self._may_have_canaries = await canaries.remove(self._kube, resource)
+
+    async def _replay_dead_letters(
+        self, installation: Installation, store: StatusStore, state: UpdateStatus
+    ) -> None:
+        """Replay the dead letters of a replaced release, once it can no longer receive them."""
+        resource = installation.resource
+        if not state.replay_attempts_left or state.phase in machine.ACTIVE_PHASES:
+            return
+        has_broker = any(
+            (condition.type, condition.status) == ("MessagingReady", "True")
+            for condition in store.status.conditions
+        )
+        if not has_broker or not await self._observer.is_only_release(resource, state.image):
+            return
+        attempts_left = 0
+        try:
+            count = await dead_letters.replay(resource.spec.messaging, installation.secrets)
+        except SystemFaultError as error:
+            attempts_left = state.replay_attempts_left - 1
+            await self._record_event("Warning", "ReplayFailed", f"dead letters: {error.message}")
+        else:
+            if count:
+                await self._record_event("Normal", "DeadLettersReplayed", f"{count} messages")
+        await self._save(resource, store, replace(state, replay_attempts_left=attempts_left))
 
     async def _back_up(self, resource: EvenToNight, state: UpdateStatus) -> None:
         """Copy the running version to an annotation, because backup tools drop the status."""
@@ -181,3 +225,12 @@ class Updater:
     async def _annotate(self, resource: EvenToNight, name: str, value: str | None) -> None:
         change = {"metadata": {"annotations": {name: value}}}
         await self._kube.merge(KIND, resource.metadata.name, change)
+
+
+async def _queue_progress(installation: Installation) -> dict[str, QueueProgress]:
+    """Return the statistics of the queues. The services report an outage of the broker."""
+    try:
+        async with asyncio.timeout(BROKER_SECONDS):
+            return await installation.broker.progress()
+    except (TimeoutError, SystemFaultError):
+        return {}

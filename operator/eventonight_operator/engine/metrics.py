@@ -16,7 +16,7 @@ LABELS = {
     "kind": "kinds of corrected objects: at most 40",
     "name": "EvenToNight resources of the namespace: usually 1",
     "phase": "current update phase: 1",
-    "result": "changed, unchanged, failed",
+    "result": "changed, unchanged, failed; journeys: passed, failed, unsupported",
     "status": "True, False, Unknown",
     "system": "secrets, mongodb, rabbitmq, keycloak, workloads",
     "type": "types of conditions: at most 32",
@@ -74,6 +74,11 @@ DATA_LOST = Gauge(
     f"{PREFIX}_data_lost_timestamp_seconds",
     "Unix time at which a lost database, realm or vhost was last re-created, or 0.",
     ["name"],
+)
+JOURNEYS = Counter(
+    f"{PREFIX}_journeys_total",
+    "Runs of the synthetic journey on the serving pods, by result.",
+    ["name", "result"],
 )
 UPDATE_INFO = Gauge(
     f"{PREFIX}_update_info",

@@ -41,6 +41,7 @@ SETS = {"roles", "serviceAccountRoles", "realmManagementRoles", "hosts", "invent
 COLUMNS = (
     ("Ready", "string", ".status.conditions[?(@.type=='Ready')].status", 0),
     ("Reason", "string", ".status.conditions[?(@.type=='Ready')].reason", 0),
+    ("Selling", "string", ".status.conditions[?(@.type=='Selling')].status", 0),
     ("Services", "string", ".status.summary.services", 0),
     ("Queues", "string", ".status.summary.queues", 0),
     ("Realm", "string", ".status.summary.realm", 0),

@@ -42,10 +42,14 @@ Reason = Literal[
     "BackupsFailing",
     "BackupsLost",
     "RepositoryConflict",
+    "JourneyPassed",
+    "JourneyFailed",
+    "JourneyUnsupported",
     UpdateReason,
 ]
 ReconcileConditionType = Literal[
     "Ready",
+    "Selling",
     "Reconciled",
     "MessagingReady",
     "IdentityReady",

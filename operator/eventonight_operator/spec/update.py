@@ -135,15 +135,24 @@ UPDATE_RULES = (
 )
 
 
-class Tally(Struct, frozen=True, kw_only=True, rename="camel"):
-    """Request counts of one service during an update."""
+class OperationTally(Struct, frozen=True, kw_only=True, rename="camel"):
+    """How often one kind of work was attempted and succeeded during an update."""
 
-    name: Annotated[Text, Meta(description="Name of the service.")]
-    requests: Annotated[int, Meta(description="Requests handled by the new version.")] = 0
-    errors: Annotated[int, Meta(description="5xx responses of the new version.")] = 0
-    stable_requests: Annotated[int, Meta(description="Requests handled by the old version.")] = 0
-    stable_errors: Annotated[int, Meta(description="5xx responses of the old version.")] = 0
+    name: Annotated[Text, Meta(description="Kind of work, such as requests or checkouts.")]
+    attempts: Annotated[int, Meta(description="Attempts on the new version.")] = 0
+    successes: Annotated[int, Meta(description="Successes on the new version.")] = 0
+    stable_attempts: Annotated[int, Meta(description="Attempts on the old version.")] = 0
+    stable_successes: Annotated[int, Meta(description="Successes on the old version.")] = 0
+
+
+class Tally(Struct, frozen=True, kw_only=True, rename="camel"):
+    """Measurements of one service, or of the synthetic journey, during an update."""
+
+    name: Annotated[Text, Meta(description="Name of the service, or journey.")]
     failed_checks: Annotated[int, Meta(description="Consecutive failed checks.")] = 0
+    operations: Annotated[
+        list[OperationTally], Meta(max_length=8, description="Counts of each kind of work.")
+    ] = field(default_factory=list)
 
 
 class Analysis(Struct, frozen=True, kw_only=True, rename="camel"):
@@ -153,7 +162,7 @@ class Analysis(Struct, frozen=True, kw_only=True, rename="camel"):
     stalled_seconds: Annotated[int, Meta(description="Time since the last progress.")] = 0
     ready_pods: Annotated[int, Meta(description="Highest number of ready new pods.")] = 0
     services: Annotated[
-        list[Tally], Meta(max_length=16, description="Request counts of each service.")
+        list[Tally], Meta(max_length=17, description="Measurements of each service.")
     ] = field(default_factory=list)
 
 
@@ -216,6 +225,9 @@ class UpdateStatus(Struct, frozen=True, kw_only=True, rename="camel"):
     paused: Annotated[
         bool, Meta(description="Whether a restore has paused updates until they are resumed.")
     ] = False
+    replay_attempts_left: Annotated[
+        int, Meta(description="Above 0 while a replaced release's dead letters await their replay.")
+    ] = 0
     settings_hash: Annotated[Text, Meta(description="Hash of the policy, registry and key.")] = ""
     last_check_time: (
         Annotated[Timestamp, Meta(description="Time of the last registry check.")] | None

@@ -30,6 +30,8 @@ WARNINGS: Mapping[ConditionType, str] = {
     "DeletionBlocked": "",
     "DriftDetected": "DriftDetected",
 }
+# Other conditions emit a Warning event only with these reasons.
+WARNING_REASONS = frozenset({("VolumesReady", "ObjectRefused"), ("Selling", "JourneyFailed")})
 BACKUP_CONDITIONS: Mapping[BackupState, tuple[ConditionStatus, Reason]] = {
     "Starting": ("Unknown", "Progressing"),
     "Healthy": ("True", "AllReady"),
@@ -69,6 +71,7 @@ def conditions_for(
     rotated: bool = False,
     drift: Sequence[str] = (),
     data_loss: str = "",
+    selling: ConditionDraft | None = None,
 ) -> list[ConditionDraft]:
     """Compute all status conditions of an installation.
 
@@ -80,6 +83,7 @@ def conditions_for(
         rotated: Whether credentials have just been rotated.
         drift: Differences that are reported but not corrected.
         data_loss: Value of ``status.dataLoss``.
+        selling: The result of the synthetic journey. ``None`` retains the old condition.
     """
     before = {condition.type: _to_draft(condition) for condition in old}
     system_conditions = [
@@ -97,8 +101,17 @@ def conditions_for(
         # Reconciled stays Unknown, and blocks Ready, until every system is reconciled again.
         message = f"not reconciled since the {'pause' if paused else 'rotation'} started"
         reconciled = ConditionDraft("Reconciled", "Unknown", "Progressing", message, generation)
+    not_run = ConditionDraft("Selling", "Unknown", "Progressing", "the journey has not run yet")
+    selling = msgspec.structs.replace(
+        selling or before.get("Selling", not_run), generation=generation
+    )
+    ready = _ready(generation, [*system_conditions, reconciled], paused=paused)
+    # Only a failure affects Ready. Older releases have no journey, and must still become Ready.
+    if (ready.status, selling.status) == ("True", "False"):
+        ready = _ready(generation, [selling], paused=False)
     return [
-        _ready(generation, [*system_conditions, reconciled], paused=paused),
+        ready,
+        selling,
         reconciled,
         *system_conditions,
         _flag("Degraded", generation, _first_failure(system_conditions)),
@@ -153,6 +166,7 @@ def for_deletion(
     )
     return [
         ConditionDraft("Ready", "False", "Deleting", message, generation),
+        ConditionDraft("Selling", "Unknown", "Deleting", message, generation),
         ConditionDraft("Reconciled", "False", "Deleting", message, generation),
         *(
             ConditionDraft(CONDITION_BY_SYSTEM[name], "False", "Deleting", state, generation)
@@ -212,7 +226,9 @@ def transitions(
             events.append(
                 ("Warning", WARNINGS[condition.type] or condition.reason, condition.message)
             )
-        elif (condition.type, condition.reason) == ("VolumesReady", "ObjectRefused"):
+        elif (condition.type, condition.status) == ("Selling", "True"):
+            events.append(("Normal", condition.reason, "the synthetic journey bought a ticket"))
+        elif (condition.type, condition.reason) in WARNING_REASONS:
             events.append(("Warning", condition.reason, condition.message))
         elif condition.type == "Paused" and (condition.status == "True" or known is not None):
             event = (

@@ -37,6 +37,7 @@ TESTING_SECONDS = 10
 RECHECK_SECONDS = 300
 RETRY_DELAY = timedelta(hours=1)
 MAX_INCONCLUSIVE_ATTEMPTS = 3
+MAX_REPLAY_ATTEMPTS = 5
 BACKUP_FIELDS = ("version", "image", "specVersion", "specImage", "skippedVersions", "paused")
 PAUSE_MESSAGE = "updates are paused after a restore: run `kubectl etn update resume`"
 
@@ -213,7 +214,7 @@ def start_if_allowed(
         state: The state, in phase Waiting.
         settings: The update settings.
         now: The current time.
-        is_ready: Whether the installation is Ready.
+        is_ready: Whether the installation is Ready, except for a failing journey.
         activity: Why events or sales delay the update, or empty.
     """
     version = state.available_version
@@ -250,7 +251,8 @@ def observed(
     if measured.stalled_seconds >= deadline:
         return _inconclusive(state, problems, now)
     required = TESTING_SECONDS if state.phase == "Testing" else settings.analysis_seconds
-    if problems or measured.healthy_seconds < required:
+    is_conclusive = analysis.is_conclusive(measured, observations)
+    if problems or measured.healthy_seconds < required or not is_conclusive:
         progress = problems or f"healthy for {measured.healthy_seconds} of {required} s"
         return _enter(state, state.phase, "UpdateInProgress", f"updating to {version}: {progress}")
     if state.phase in CANARY_PHASES:
@@ -295,6 +297,7 @@ def _advance(state: UpdateStatus, phase: Phase) -> UpdateStatus:
 
 
 def _roll_back(state: UpdateStatus, reason: UpdateReason, message: str) -> UpdateStatus:
+    state = replace(state, replay_attempts_left=MAX_REPLAY_ATTEMPTS)
     return _enter(_without_release(state), "RollingBack", reason, message)
 
 
@@ -320,6 +323,9 @@ def running(state: UpdateStatus, version: str, image: str) -> UpdateStatus:
     floor = precedence(version)
     if precedence(state.failed_version) <= floor:
         state = replace(state, failed_version="", failure="")
+    if state.image not in {"", image}:
+        # The new release may be a fix, or a rollback with Helm.
+        state = replace(state, replay_attempts_left=MAX_REPLAY_ATTEMPTS)
     return replace(
         state,
         version=version,

@@ -80,9 +80,11 @@ async def test_plugin_commands_inspect_and_control_installation(
         return await asyncio.to_thread(plugin, installation, tmp_path, *args)
 
     result = await call("status")
-    assert result.returncode == 0, result.stderr
+    # The installation is Ready, but has no pods on which the journey could pass.
+    assert result.returncode == 1, result.stderr
     for word in (
-        "● dev",
+        "○ dev",
+        "sales are not verified: no ready pod",
         "users 1/1",
         "users_queue",
         "primary",

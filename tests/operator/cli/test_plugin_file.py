@@ -180,3 +180,19 @@ def test_payouts_record_without_reference_runs_nothing(file: Path, tmp_path: Pat
     assert result.returncode == 2
     assert "--reference" in result.stderr
     assert not (tmp_path / "calls").exists()
+
+
+@pytest.mark.parametrize(
+    ("status", "text", "code"),
+    [("True", "are working", 0), ("False", "are failing", 1), ("Unknown", "are not verified", 1)],
+)
+def test_status_succeeds_only_if_journey_passes(
+    file: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, status: str, text: str, code: int
+) -> None:
+    conditions = [condition("Ready", "True", "AllReady"), condition("Selling", status, "x")]
+    monkeypatch.setitem(RESOURCE, "status", {"conditions": conditions})
+    running = DEPLOYMENT | {"status": {"readyReplicas": 1}}
+    (tmp_path / "deployments").write_text(json.dumps({"items": [running]}))
+    (tmp_path / "exec").write_text("{}")
+    result = call(file, tmp_path, "status", "dev")
+    assert (result.returncode, f"sales {text}" in result.stdout) == (code, True), result.stderr

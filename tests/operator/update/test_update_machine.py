@@ -8,10 +8,11 @@ from msgspec.structs import replace
 
 from cluster.resource_samples import DOCUMENT
 from eventonight_operator import spec
+from eventonight_operator.journey import Outcome
 from eventonight_operator.spec.services import Defaults
 from eventonight_operator.spec.update import Phase, Update, UpdateRecord, UpdateStatus, Window
-from eventonight_operator.update import machine, window
-from eventonight_operator.update.analysis import Observation, Traffic
+from eventonight_operator.update import journey_check, machine, window
+from eventonight_operator.update.analysis import Counts, Observation
 from eventonight_operator.update.releases import CheckResult
 
 NOW = datetime(2027, 1, 5, 12, tzinfo=UTC)
@@ -22,6 +23,10 @@ RELEASE = CheckResult("UpdateAvailable", "", "0.1.5", "sha256:5")
 IMAGE = "r.example/eventonight@sha256:5"
 RESOURCE = spec.decode(DOCUMENT)
 PHASES: list[Phase] = ["Testing", "Canary", "RollingOut"]
+
+
+def requests(total: int, errors: int, unavailable: int = 0) -> dict[str, Counts]:
+    return {"requests": Counts(total, total - errors, unavailable)}
 
 
 def with_spec(
@@ -53,17 +58,17 @@ def finish(status: UpdateStatus, **fields: Any) -> UpdateStatus:
     [
         ({"state": "failed"}, "RolledBack"),
         ({"state": "unready"}, "RolledBack"),
-        ({"traffic": Traffic(100, 3), "stable_traffic": Traffic(100, 0)}, "RolledBack"),
-        ({"traffic": Traffic(100, 50, 1), "has_outage": True}, "RolledBack"),
-        ({"traffic": Traffic(100, 4, 4), "has_outage": True}, "UpdateInconclusive"),
+        ({"counts": requests(100, 3), "stable_counts": requests(100, 0)}, "RolledBack"),
+        ({"counts": requests(100, 50, 1), "has_outage": True}, "RolledBack"),
+        ({"counts": requests(100, 4, 4), "has_outage": True}, "UpdateInconclusive"),
         (
-            {"traffic": Traffic(1, 1), "stable_traffic": Traffic(100, 1), "has_outage": True},
+            {"counts": requests(1, 1), "stable_counts": requests(100, 1), "has_outage": True},
             "UpdateInconclusive",
         ),
         ({"state": "pending"}, "UpdateInconclusive"),
         ({"state": "failed", "has_outage": True}, "UpdateInconclusive"),
         ({"state": "unready", "has_outage": True}, "UpdateInconclusive"),
-        ({"traffic": Traffic(100, 50), "stable_traffic": Traffic(100, 40)}, "UpdateInconclusive"),
+        ({"counts": requests(100, 50), "stable_counts": requests(100, 40)}, "UpdateInconclusive"),
     ],
 )
 def test_unhealthy_update_rolls_back_and_is_skipped_only_if_at_fault(
@@ -79,9 +84,73 @@ def test_unhealthy_update_rolls_back_and_is_skipped_only_if_at_fault(
 
 
 def test_error_ratio_of_old_version_is_accepted_after_its_pods_are_gone() -> None:
-    state = finish(in_phase("Canary"), traffic=Traffic(100, 3), stable_traffic=Traffic(100, 3))
+    state = finish(in_phase("Canary"), counts=requests(100, 3), stable_counts=requests(100, 3))
     assert (state.version, machine.desired_image(state)) == ("0.1.1", IMAGE)
-    assert finish(state, traffic=Traffic(100, 3)).version == "0.1.5"
+    assert finish(state, counts=requests(100, 3)).version == "0.1.5"
+
+
+@pytest.mark.parametrize(
+    ("operation", "new", "old", "is_broken"),
+    [
+        pytest.param("checkouts", Counts(3, 0), Counts(3, 3), True, id="no checkout succeeds"),
+        pytest.param("checkouts", Counts(50, 1), Counts(3, 3), False, id="bot among buyers"),
+        pytest.param("checkouts", Counts(50, 0), Counts(50, 0), False, id="bot on idle site"),
+        pytest.param("checkouts", Counts(50, 0), Counts(), False, id="bot on canary only"),
+        pytest.param("checkouts", Counts(), Counts(9, 9), False, id="sold out"),
+        pytest.param("checkouts", Counts(1, 0), Counts(9, 9), False, id="few attempts"),
+        pytest.param("webhooks", Counts(3, 0), Counts(3, 3), True, id="webhooks ignored"),
+        pytest.param("webhooks", Counts(3, 0), Counts(30, 3), False, id="other event types"),
+        pytest.param("messages", Counts(9, 8), Counts(), True, id="dead letters"),
+        pytest.param("messages", Counts(9, 8), Counts(9, 8), False, id="dead letters on both"),
+        pytest.param("jobs", Counts(1, 0, 1), Counts(1, 1), True, id="job crashes"),
+        pytest.param("jobs", Counts(1, 0, 1), Counts(1, 0, 1), False, id="job crashes on both"),
+    ],
+)
+def test_release_is_rolled_back_only_if_its_outcomes_are_worse(
+    operation: str, new: Counts, old: Counts, *, is_broken: bool
+) -> None:
+    state = finish(in_phase("Canary"), counts={operation: new}, stable_counts={operation: old})
+    assert state.phase == ("RollingBack" if is_broken else "RollingOut")
+
+
+def test_jobs_that_crash_during_outage_do_not_fail_release() -> None:
+    state = finish(in_phase("RollingOut"), counts={"jobs": Counts(1, 0, 1)}, has_outage=True)
+    assert state.reason == "UpdateInconclusive"
+
+
+@pytest.mark.parametrize("state", ["passed", "failed"])
+def test_repeated_journey_result_neither_promotes_nor_fails_release(state: Any) -> None:
+    status = in_phase("RollingOut")
+    for _ in range(10):
+        observation = Observation(name="journey", state=state, is_repeated=True)
+        status = machine.observed(status, SETTINGS, [observation], 5, NOW)
+    assert status.phase == "RollingOut"
+
+
+@pytest.mark.parametrize(
+    ("new", "old", "is_blamed"),
+    [
+        (Outcome("failed", service="ticketing"), Outcome("passed"), True),
+        (Outcome("failed", service="ticketing"), Outcome("unsupported"), True),
+        (Outcome("failed", service="ticketing"), None, True),
+        (Outcome("unsupported", service="ticketing"), Outcome("passed"), True),
+        (Outcome("failed", service="ticketing"), Outcome("failed"), False),
+        (Outcome("unsupported", service="chat"), Outcome("unsupported"), False),
+        (Outcome("failed", service="keycloak"), None, False),
+    ],
+)
+def test_journey_that_does_not_pass_is_compared_with_old_version(
+    new: Outcome, old: Outcome | None, *, is_blamed: bool
+) -> None:
+    observation = journey_check.judge(new, old)
+    state = finish(in_phase("Testing"), state=observation.state, has_outage=observation.has_outage)
+    assert state.reason == ("RolledBack" if is_blamed else "UpdateInconclusive")
+
+
+def test_helm_change_of_image_requests_replay_but_first_installation_does_not() -> None:
+    state = with_spec(None)
+    assert not state.replay_attempts_left
+    assert with_spec(state, "0.1.0", "other").replay_attempts_left
 
 
 def test_slow_rollout_continues_while_pods_become_ready() -> None:

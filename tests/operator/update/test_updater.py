@@ -1,13 +1,14 @@
 """Runs updates through the reconciler, on a real API server and with the chart's Role.
 
 The test plays the kubelet, the Deployment controller and the service pods, and advances the clock.
+It also supplies the results of the journey and the broker, which are tested on real services.
 """
 
 import asyncio
 import copy
 import uuid
 from collections import Counter
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Mapping
 from contextlib import AsyncExitStack
 from unittest.mock import AsyncMock, patch
 
@@ -19,13 +20,18 @@ from cluster.apiserver import TOKEN, ApiServer
 from cluster.fake_registry import FakeRegistry, digest
 from cluster.reconciling import attempt_in_cluster, create_namespace, create_provided_secrets
 from cluster.resource_samples import DOCUMENT
-from eventonight_operator.cli import plugin
+from eventonight_operator import journey
+from eventonight_operator.cli import plugin, render
 from eventonight_operator.controller import system_runs
 from eventonight_operator.controller.reconciler import Reconciler
 from eventonight_operator.controller.updater import Updater
+from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.kube.access import from_kubeconfig
 from eventonight_operator.kube.client import Document, Kube
 from eventonight_operator.status.status_store import StatusStore
+from eventonight_operator.systems.rabbitmq import RabbitMQ
+from eventonight_operator.systems.rabbitmq.topology import QueueProgress
+from eventonight_operator.update import dead_letters, journeys
 from eventonight_operator.update.canaries import CANARY_LABEL
 
 pytestmark = pytest.mark.apiserver
@@ -36,6 +42,8 @@ CHART_IMAGE = "eventonight:0.1.0"
 UPDATED = ("frontend", "ticketing")
 OLD_IP = "127.0.0.2"
 NEW_IP = "127.0.0.3"
+PASSED = journey.Outcome("passed")
+FAILED = journey.Outcome("failed", "checkout", "ticketing", "400, expected 201")
 QUIET = 'eventonight_activity{kind="event"} 0\neventonight_activity{kind="sale"} 0'
 
 
@@ -50,6 +58,11 @@ class Site:
         self.counts = {OLD_IP: Counter[int](), NEW_IP: Counter[int]()}
         self.activity = QUIET
         self.payments_up = {OLD_IP: 1, NEW_IP: 1}
+        self.journeys = {OLD_IP: PASSED, NEW_IP: PASSED}
+        self.journey_count = 0
+        self.crashing: set[str] = set()
+        self.queue = QueueProgress(messages=0, consumers=1, acknowledged=0)
+        self.replay = AsyncMock(return_value=2)
         self.resetting: set[str] = set()
         # The canary pods that a Service has ever selected.
         self.exposed: set[str] = set()
@@ -57,6 +70,20 @@ class Site:
 
     def restart(self) -> None:
         self.reconciler = Reconciler(self.operator, NAME, "0.1.0", lambda: self.now)
+
+    async def run_journey(self, urls: Mapping[str, str], _: object) -> journey.Outcome:
+        self.journey_count += 1
+        return self.journeys[NEW_IP if NEW_IP in urls["ticketing"] else OLD_IP]
+
+    async def progress(self) -> dict[str, QueueProgress]:
+        return {"ticketing_queue": self.queue}
+
+    async def condition(self, name: str) -> tuple[str, str]:
+        conditions = (await self.get())["status"]["conditions"]
+        return next((item["status"], item["reason"]) for item in conditions if item["type"] == name)
+
+    async def event_reasons(self) -> set[str]:
+        return {event["reason"] for event in await self.admin.items("Event")}
 
     async def serve(self, request: web.BaseRequest) -> web.Response:
         address = str(request.url.host)
@@ -69,6 +96,8 @@ class Site:
             f'eventonight_http_requests_total{{route="/{{id}}",status="{status}"}} {count}'
             for status, count in self.counts[address].items()
         ]
+        crashes = self.now if address in self.crashing else 0
+        lines.append(f'eventonight_job_crashes_total{{job_name="relay"}} {crashes}')
         is_up = self.payments_up[address]
         lines.append(f'eventonight_dependency_up{{dependency="payments"}} {is_up}')
         return web.Response(text="\n".join([*lines, self.activity]))
@@ -101,7 +130,7 @@ class Site:
         return state
 
     async def until(self, **expected: str) -> Document:
-        for _ in range(25):
+        for _ in range(40):
             state = await self.step()
             if expected.items() <= state.items():
                 return state
@@ -175,6 +204,12 @@ async def site(api: ApiServer, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator
             await stack.enter_async_context(FakeRegistry()),
             admin,
         )
+        monkeypatch.setattr(journey, "SERVICES", ("ticketing",))
+        monkeypatch.setattr(journey, "run", site.run_journey)
+        monkeypatch.setattr(journeys, "is_declared", lambda _: True)
+        monkeypatch.setattr(journey, "read_login", AsyncMock())
+        monkeypatch.setattr(RabbitMQ, "progress", site.progress)
+        monkeypatch.setattr(dead_letters, "replay", site.replay)
         site.registry.publish("0.1.1")
         await create_resource(site, stack)
         yield site
@@ -196,7 +231,7 @@ async def test_good_release_is_installed_despite_restart_and_status_loss(site: S
     assert await site.admin.items("Pod", CANARY_LABEL) == []
     resource = await site.get()
     assert (resource["metadata"]["generation"], resource["status"]["drift"]["objects"]) == (1, [])
-    reasons = {event["reason"] for event in await site.admin.items("Event")}
+    reasons = await site.event_reasons()
     assert {"UpdateAvailable", "UpdateStarted", "UpdatePromoted", "UpdateSucceeded"} <= reasons
 
     await site.admin.merge(KIND, NAME, {"status": None}, "status")
@@ -242,6 +277,97 @@ async def test_errors_after_promotion_roll_back_deployments(site: Site) -> None:
     assert await site.image() == CHART_IMAGE
 
 
+async def test_release_that_fails_journey_gets_no_traffic(site: Site) -> None:
+    site.journeys[NEW_IP] = FAILED
+    state = await site.until(failedVersion="0.1.1")
+    assert "Testing: journey: step checkout (ticketing): 400" in state["failure"]
+    assert not site.exposed
+    assert await site.condition("Selling") == ("True", "JourneyPassed")
+
+
+async def test_journey_that_fails_only_after_rollout_rolls_back_deployments(site: Site) -> None:
+    await site.until(phase="RollingOut")
+    site.journeys[NEW_IP] = FAILED
+    await site.until(phase="Idle", failedVersion="0.1.1")
+    assert await site.image() == CHART_IMAGE
+
+
+async def test_crashing_job_rolls_back_deployments_and_then_replays_dead_letters(
+    site: Site,
+) -> None:
+    await site.until(phase="RollingOut")
+    site.crashing.add(NEW_IP)
+    assert "crashed jobs" in (await site.until(phase="RollingBack"))["failure"]
+    site.replay.assert_not_called()
+    site.replay.side_effect = [SystemFaultError("BrokerUnreachable", "refused"), 2]
+    site.restart()
+    await site.until(phase="Idle")
+    for _ in range(3):
+        site.now += 30
+        await site.step()
+    assert site.replay.call_count == 2
+    assert {"ReplayFailed", "DeadLettersReplayed"} <= await site.event_reasons()
+
+
+@pytest.mark.parametrize(
+    ("queue", "cause"),
+    [
+        (QueueProgress(3, 1, 9), "none is being handled"),
+        pytest.param(QueueProgress(0, 0, 9), "no consumer", marks=pytest.mark.long),
+    ],
+)
+async def test_unconsumed_queue_fails_release_after_rollout(
+    site: Site, queue: QueueProgress, cause: str
+) -> None:
+    site.queue = queue
+    failure = (await site.until(failedVersion="0.1.1"))["failure"]
+    assert "RollingOut: ticketing: ticketing_queue" in failure
+    assert cause in failure
+
+
+async def test_site_that_cannot_sell_is_not_ready_and_takes_fix_during_event(site: Site) -> None:
+    site.activity = QUIET.replace("0", "1", 1)
+    await site.until(reason="EventOrSale")
+    await site.step()
+    assert render.is_selling(await site.get())
+    version = (await site.get())["metadata"]["resourceVersion"]
+
+    site.journeys[OLD_IP] = FAILED
+    count = site.journey_count
+    while site.journey_count < count + 3:
+        await site.step()
+    # Two failures have been recorded, and neither they nor the earlier passes caused a write.
+    assert (await site.get())["metadata"]["resourceVersion"] == version
+    await site.until(phase="Testing")
+    assert await site.condition("Ready") == ("False", "JourneyFailed")
+    assert "sales are failing" in render.format_installation(await site.get(), None)
+    assert "JourneyFailed" in await site.event_reasons()
+
+    await site.until(phase="Idle", version="0.1.1")
+    assert await site.condition("Ready") == ("True", "AllReady")
+    await site.annotate("paused", "true")
+    await site.step()
+    assert await site.condition("Selling") == ("Unknown", "ReconcilePaused")
+
+
+async def test_journey_that_hangs_or_is_unsupported_is_no_evidence(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    site.activity = ""
+    await site.until(reason="EventOrSale")
+    await site.step()
+    assert await site.condition("Selling") == ("True", "JourneyPassed")
+    outcomes = asyncio.Queue[journey.Outcome]()
+    monkeypatch.setattr(journey, "run", lambda *_: outcomes.get())
+    site.now += 300
+    await site.step()
+    assert await site.condition("Selling") == ("Unknown", "Progressing")
+    outcomes.put_nowait(journey.Outcome("unsupported"))
+    await site.step()
+    assert await site.condition("Selling") == ("Unknown", "JourneyUnsupported")
+    assert await site.condition("Ready") == ("True", "AllReady")
+
+
 async def test_canary_without_dependency_fails_after_time_to_connect(site: Site) -> None:
     site.payments_up[NEW_IP] = 0
     await site.until(phase="Testing")
@@ -269,6 +395,11 @@ async def test_release_withdrawn_while_waiting_is_not_started(site: Site) -> Non
 async def test_outage_of_both_versions_is_inconclusive(site: Site) -> None:
     site.statuses = {OLD_IP: 503, NEW_IP: 503}
     await site.until(phase="Idle", reason="UpdateInconclusive", failedVersion="")
+
+
+async def test_release_that_fixes_failing_route_receives_traffic(site: Site) -> None:
+    site.statuses[OLD_IP] = 500
+    await site.until(phase="Canary")
 
 
 async def test_canaries_follow_rotation_and_are_removed_on_pause(site: Site) -> None:

@@ -131,6 +131,21 @@ class RabbitMQ:
             queues = await rows(client, f"queues/{self._vhost}?columns=name,messages")
         return {queue["name"]: queue.get("messages") for queue in queues}
 
+    async def progress(self) -> dict[str, topology.QueueProgress]:
+        """Return the statistics of each queue that has some. The broker updates them every 5 s."""
+        columns = "name,messages,consumers,message_stats.ack"
+        async with await self._client() as client:
+            queues = await rows(client, f"queues/{self._vhost}?columns={columns}")
+        return {
+            queue["name"]: topology.QueueProgress(
+                queue["messages"],
+                queue["consumers"],
+                (queue.get("message_stats") or {}).get("ack", 0),
+            )
+            for queue in queues
+            if {"messages", "consumers"} <= queue.keys()
+        }
+
     async def purge(self) -> None:
         """Delete all messages from the declared queues and their dead-letter queues."""
         async with await self._client() as client:

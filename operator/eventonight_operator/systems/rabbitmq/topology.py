@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, NamedTuple
 
 from eventonight_operator.engine.inventory import entry
 from eventonight_operator.engine.plan import Fields, Key, Objects
@@ -80,6 +80,14 @@ def group_sizes(spec: Messaging) -> dict[str, int]:
             if kind == "queue":
                 sizes[name] = queue.group_size
     return sizes
+
+
+class QueueProgress(NamedTuple):
+    """A queue's unacknowledged messages, its consumers, and its total of acknowledgements."""
+
+    messages: int
+    consumers: int
+    acknowledged: int
 
 
 def read_by(spec: Messaging, service: str) -> list[str]:

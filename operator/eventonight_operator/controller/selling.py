@@ -1,0 +1,112 @@
+"""Runs the synthetic journey on the serving pods every minute, for the Selling condition."""
+
+import math
+from collections.abc import Callable
+
+from eventonight_operator import journey
+from eventonight_operator.controller.installation import Installation
+from eventonight_operator.engine import metrics
+from eventonight_operator.journey import Outcome
+from eventonight_operator.kube.client import Kube
+from eventonight_operator.runtime import logs
+from eventonight_operator.spec.status import ConditionStatus, Reason
+from eventonight_operator.spec.update import MAX_MESSAGE
+from eventonight_operator.status.conditions import ConditionDraft
+from eventonight_operator.update import journeys
+
+INTERVAL_SECONDS = 60.0
+RETRY_SECONDS = 10.0
+# A single run can fail because one of its pods was stopped.
+MAX_FAILURES = 3
+MAX_EVIDENCE_SECONDS = 300.0
+
+log = logs.get(__name__)
+
+
+class SellingMonitor:
+    """Decides whether one installation can sell tickets.
+
+    Args:
+        kube: Kubernetes API client.
+        wake: Requests a reconcile pass. It is called when a run has finished.
+        clock: Monotonic clock in seconds.
+
+    Attributes:
+        condition: The Selling condition. ``None`` retains the one that an earlier leader wrote.
+    """
+
+    def __init__(self, kube: Kube, wake: Callable[[], None], clock: Callable[[], float]) -> None:
+        self.condition: ConditionDraft | None = None
+        self._kube = kube
+        self._clock = clock
+        self._background = journeys.Background[Outcome](wake)
+        self._due = -math.inf
+        self._run_number = 0
+        self._failures = 0
+        self._failed_step: tuple[str, str] | None = None
+        self._passed_at = clock()
+
+    async def run(self, installation: Installation) -> float:
+        """Record a finished run, and start one if it is due. Return the seconds until the next."""
+        if installation.is_fenced:
+            await self.suspend("Fenced", "the journey does not run while the site is fenced")
+            return math.inf
+        if outcome := self._background.take():
+            metrics.JOURNEYS.labels(installation.resource.metadata.name, outcome.state).inc()
+            self._record(outcome)
+        is_stale = self._clock() - self._passed_at > MAX_EVIDENCE_SECONDS
+        if is_stale and (self.condition is None or self.condition.status == "True"):
+            self._set("Unknown", "Progressing", "no journey has passed in the last five minutes")
+        if self._background.is_idle and self._clock() >= self._due:
+            await self._start(installation)
+        return self._due - self._clock() if self._background.is_idle else math.inf
+
+    async def suspend(self, reason: Reason, message: str) -> None:
+        """Cancel the current run, and set the condition to Unknown."""
+        await self._background.stop()
+        self._due = -math.inf
+        self._failures = 0
+        self._set("Unknown", reason, message)
+
+    async def reset(self) -> None:
+        """Discard all results, because the resource was re-created."""
+        await self.suspend("Progressing", "")
+        self.condition = None
+
+    async def stop(self) -> None:
+        """Cancel the current run."""
+        await self._background.stop()
+
+    async def _start(self, installation: Installation) -> None:
+        resource = installation.resource
+        self._due = self._clock() + RETRY_SECONDS
+        self._run_number += 1
+        live = await journeys.list_pods(self._kube, resource)
+        urls = journeys.select_urls(resource, live, self._run_number)
+        if missing := [name for name in journey.SERVICES if name in live and name not in urls]:
+            self._failures = 0
+            self._set("Unknown", "Progressing", f"no ready pod: {', '.join(missing)}")
+        else:
+            self._background.start(journeys.run(resource, installation.secrets, urls))
+
+    def _record(self, outcome: Outcome) -> None:
+        has_failed = outcome.state == "failed"
+        self._due = self._clock() + (RETRY_SECONDS if has_failed else INTERVAL_SECONDS)
+        self._failures = self._failures + 1 if has_failed else 0
+        detail = journeys.describe(outcome)
+        if outcome.state == "passed":
+            self._passed_at = self._clock()
+            self._set("True", "JourneyPassed", "")
+        elif outcome.state == "unsupported":
+            self._set("Unknown", "JourneyUnsupported", f"the journey cannot run: {detail}")
+        else:
+            log.warning("journey failed", detail=detail)
+            # The detail can differ in each run, and must not cause a status write every time.
+            step = (outcome.step, outcome.service)
+            if self._failures >= MAX_FAILURES and step != self._failed_step:
+                self._set("False", "JourneyFailed", f"the journey fails at {detail}")
+                self._failed_step = step
+
+    def _set(self, status: ConditionStatus, reason: Reason, message: str) -> None:
+        self._failed_step = None
+        self.condition = ConditionDraft("Selling", status, reason, message[:MAX_MESSAGE])
