@@ -94,6 +94,7 @@ nav:
           - troubleshoot.md
           - Alert runbooks:
               - alerts/README.md
+              - alerts/outcomes.md
               - alerts/slo.md
               - alerts/invariants.md
               - alerts/money.md

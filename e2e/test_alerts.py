@@ -28,6 +28,8 @@ pytestmark = pytest.mark.long
 SLO_MINUTES = 6
 # These alerts keep firing for 30 minutes after the fault is repaired.
 LINGERING = {"EvenToNightServiceRestarting", *(level.alert for level in LEVELS)}
+# These alerts report the effect of almost any fault, so they are never unexpected.
+SYMPTOMS = {"EvenToNightJourneyFailing", "EvenToNightCheckoutsFailing", "EvenToNightJobCrashing"}
 MONITORING_COMPONENTS = ("prometheus", "alertmanager")
 
 
@@ -79,7 +81,9 @@ class OnCall:
         async with Faults(self._etn, self._public) as faults:
             yield faults
             await self._wait_for_emails(set(alerts), earlier, faults)
-            firing = self._firing(since)
+            firing = [
+                labels for labels in self._firing(since) if labels["alertname"] not in SYMPTOMS
+            ]
             assert len(firing) <= len(alerts) + 1, firing
         wait_until(lambda: not (rules - LINGERING) & self._active(), seconds=300, every=3)
 
@@ -154,8 +158,12 @@ def test_fresh_install_raises_no_alert(on_call: OnCall) -> None:
 
 @pytest.mark.usefixtures("on_call")
 def test_status_tonight_uses_bundled_prometheus(cluster: Cluster) -> None:
-    _, output = plugin(cluster, "status", "--tonight")
-    assert output.startswith(("● green", "● amber", "● red")), output
+    def has_state() -> bool:
+        _, output = plugin(cluster, "status", "--tonight")
+        return output.startswith(("● green", "● amber", "● red"))
+
+    # The state is unknown until Prometheus has seen the journey pass.
+    wait_until(has_state, seconds=120, every=5)
 
 
 @pytest.mark.parametrize(
@@ -296,7 +304,9 @@ async def test_unschedulable_mongodb_primary_triggers_alerts(
 
 async def test_running_but_unreachable_components_trigger_alerts(on_call: OnCall) -> None:
     async with on_call.expect_alerts(
-        Alert("GatewayDown", "unreachable"), Alert("DependencyDown", "keycloak is not")
+        Alert("GatewayDown", "unreachable"),
+        Alert("DependencyDown", "keycloak is not"),
+        Alert("JourneyFailing", "cannot buy and check in", 4),
     ) as faults:
         faults.misroute("gateway")
         faults.misroute("keycloak")
@@ -312,3 +322,4 @@ def test_idle_cluster_raises_no_new_alert_for_thirty_minutes(on_call: OnCall) ->
         )
 
     assert_stays_true(is_silent, seconds=1_800, every=15)
+    assert on_call.query('increase(eventonight_operator_journeys_total{result="passed"}[30m]) > 20')

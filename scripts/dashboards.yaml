@@ -59,6 +59,12 @@ platform:
     queries:
       "{{service}}: {{dependency}}": 1 - min by (service, dependency) (eventonight_dependency_up{@})
     alert: EvenToNightDependencyDown
+  - title: Crashed jobs
+    description: Restarts of background jobs and queue consumers in the last five minutes.
+    unit: short
+    queries:
+      "{{service}}": sum by (service) (increase(eventonight_job_crashes_total{@}[5m]))
+    alert: EvenToNightJobCrashing
   - title: CPU usage
     description: Cores used by all replicas of each service.
     unit: short
@@ -102,6 +108,18 @@ sale-night:
         sum by (status)
         (rate(eventonight_http_requests_total{@,service="ticketing",route=~"/checkout-sessions.*"}[$__rate_interval]))
     alert: EvenToNightSaleFailing
+  - title: Synthetic journeys
+    description: Test purchases in the last five minutes, by result. The operator makes one every minute.
+    unit: short
+    queries:
+      "{{result}}": sum by (result) (increase(eventonight_operator_journeys_total{@}[5m]))
+    alert: EvenToNightJourneyFailing
+  - title: Payment webhooks
+    description: Events per second. Recovered events were fetched from the provider, because their webhook had no effect.
+    unit: ops
+    queries:
+      "{{outcome}}": sum by (outcome) (rate(eventonight_payment_webhooks_total{@}[$__rate_interval]))
+    alert: EvenToNightWebhooksMissed
   - title: Checkout latency (p95)
     description: 95th percentile of checkout request duration.
     unit: s

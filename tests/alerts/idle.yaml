@@ -75,6 +75,12 @@ tests:
   - {series: 'eventonight_operator_restore_failed{namespace="etn",name="etn"}', values: 0x370}
   - {series: 'eventonight_operator_data_lost_timestamp_seconds{namespace="etn",name="etn"}', values: 0x370}
   - {series: 'eventonight_operator_update_blocked{namespace="n",name="etn"}', values: 0x370}
+  - {series: 'eventonight_operator_journeys_total{namespace="etn",name="etn",result="passed"}', values: _ _ _ 1+1x370}
+  - {series: 'eventonight_operator_condition{namespace="etn",name="etn",type="Selling",status="False"}', values: 0x370}
+  - {series: 'eventonight_job_crashes_total{namespace="etn",instance="users",service="users",job_name="relay"}', values: 0 2x370}
+  - {series: 'eventonight_places{namespace="etn",instance="ticketing",state="free"}', values: 100x370}
+  - {series: 'eventonight_failed_checkout_sessions_total{namespace="etn",instance="ticketing"}', values: 0x370}
+  - {series: 'eventonight_payment_webhooks_total{namespace="etn",instance="ticketing",outcome="recovered"}', values: 0x370}
   - {series: 'eventonight_operator_leader{namespace="etn",pod="a"}', values: 1x370}
   - {series: 'eventonight_operator_leader{namespace="etn",pod="b"}', values: 0x370}
   - {series: 'eventonight_operator_last_pass_timestamp_seconds{namespace="etn",name="etn"}', values: 0+60x370}

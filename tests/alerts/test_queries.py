@@ -93,7 +93,9 @@ def export_operator_metrics() -> int:
         last_transition_time=timestamps.timestamp(),
     )
     paused = msgspec.structs.replace(ready, type="Paused", status="False")
-    metrics.record_conditions("etn", [ready, paused])
+    selling = msgspec.structs.replace(ready, type="Selling", reason="JourneyPassed")
+    metrics.record_conditions("etn", [ready, paused, selling])
+    metrics.JOURNEYS.labels("etn", "passed").inc()
     REQUESTS.labels("ticketing", "GET", "/orders", "503").inc()
     metrics.LAST_PASS.labels("etn").set(time.time())
     port = free_port()

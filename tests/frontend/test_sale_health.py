@@ -36,7 +36,7 @@ def alert(name: str, *, state: str = "firing", severity: str = "critical", **lab
     return rule(name, active)
 
 
-def prometheus(*rules: Any, sales: str = "3", seen: bool = True) -> Respond:
+def prometheus(*rules: Any, sales: str = "3", journey: str = "1", seen: bool = True) -> Respond:
     """Return a mock Prometheus handler that serves the given rules and one value per graph."""
 
     def respond(request: httpx.Request) -> httpx.Response:
@@ -46,6 +46,7 @@ def prometheus(*rules: Any, sales: str = "3", seen: bool = True) -> Respond:
             params = request.url.params
             assert f'namespace="{NAMESPACE}"' in params["query"]
             value = sales if "order.confirmed" in params["query"] else "40"
+            value = journey if "Selling" in params["query"] else value
             values = [[int(params["start"]), "NaN"], [int(params["end"]), value]]
             data = {"resultType": "matrix", "result": [{"metric": {}, "values": values}] * seen}
         return httpx.Response(200, json={"status": "success", "data": data})
@@ -67,6 +68,13 @@ async def test_a_sale_without_alerts_is_healthy() -> None:
     assert report.graphs["stock"] == [None] * sale_health.STEPS + [40]
 
 
+@pytest.mark.parametrize("alerts", [[], [alert("EvenToNightDeadLetters", severity="warning")]])
+async def test_without_sale_or_journey_nothing_is_reported_as_working(alerts: list[Any]) -> None:
+    report = await get_report(prometheus(rule(), *alerts, sales="0", journey="0"))
+    assert (report.state, report.reason) == ("unknown", "unverified")
+    assert (await get_report(prometheus(rule(), *alerts, journey="0"))).state != "unknown"
+
+
 async def test_no_recent_sales_is_green_and_quiet() -> None:
     report = await get_report(prometheus(rule(), sales="0"))
     assert (report.state, report.reason) == ("green", "quiet")
@@ -85,6 +93,8 @@ async def test_no_recent_sales_is_green_and_quiet() -> None:
         (alert("EvenToNightServiceDown", service="users"), "red", "failing"),
         (alert("EvenToNightServiceDown", service="events"), "red", "failing"),
         (alert("EvenToNightGatewayDown"), "red", "failing"),
+        (alert("EvenToNightJourneyFailing"), "red", "failing"),
+        (alert("EvenToNightCheckoutsFailing"), "red", "failing"),
         (alert("EvenToNightStockMismatch"), "red", "miscounted"),
         (alert("EvenToNightLedgerMismatch"), "red", "miscounted"),
         (alert("EvenToNightSaleFailing"), "red", "failing"),

@@ -47,20 +47,23 @@ class SaleHealthCheck:
         """Return the current health of ticket sales. A Prometheus outage yields ``unknown``."""
         if self.monitoring is None:
             return self._build_report("notWatched")
+        until = int(self.clock().timestamp())
         try:
             async with asyncio.timeout(TIMEOUT_SECONDS):
-                (alerts, rules_healthy), graphs = await asyncio.gather(
-                    self.monitoring.alerts(), self._graphs(self.monitoring)
+                (alerts, rules_healthy), graphs, journey = await asyncio.gather(
+                    self.monitoring.alerts(),
+                    self._graphs(self.monitoring, until),
+                    self.monitoring.graph(sale_health.JOURNEY_QUERY, until),
                 )
         except (TimeoutError, UnavailableError) as error:
             log.warning("prometheus query failed, sale health unknown", error=repr(error))
             return self._build_report("silent")
-        return self._build_report(
-            sale_health.reason(alerts, graphs, rules_healthy=rules_healthy), alerts, graphs
+        reason = sale_health.reason(
+            alerts, graphs, rules_healthy=rules_healthy, journey_passes=any(journey[-1:])
         )
+        return self._build_report(reason, alerts, graphs)
 
-    async def _graphs(self, monitoring: Monitoring) -> Mapping[str, Values]:
-        until = int(self.clock().timestamp())
+    async def _graphs(self, monitoring: Monitoring, until: int) -> Mapping[str, Values]:
         queries = (monitoring.graph(query, until) for query in sale_health.QUERIES.values())
         return dict(zip(sale_health.QUERIES, await asyncio.gather(*queries), strict=True))
 

@@ -20,6 +20,7 @@ Reason = Literal[
     "notWatched",
     "silent",
     "unseen",
+    "unverified",
     "selling",
     "quiet",
 ]
@@ -37,6 +38,7 @@ VERDICTS: Final[Mapping[Reason, tuple[State, str]]] = {
     "notWatched": ("unknown", "Not monitored: Prometheus is not configured."),
     "silent": ("unknown", "Not monitored: Prometheus is not responding."),
     "unseen": ("unknown", "Not monitored: Prometheus lacks sales metrics or alert rules."),
+    "unverified": ("unknown", "Not verified: no purchase or synthetic journey succeeded recently."),
     "selling": ("green", "Healthy. Tickets are selling."),
     "quiet": ("green", "Healthy. No recent purchases."),
 }
@@ -50,6 +52,8 @@ SALE_DEPENDENCIES: Final = ("mongodb", "keycloak", "payments")
 ALERT_REASONS: Final[Mapping[str, Reason]] = {
     "EvenToNightStockMismatch": "miscounted",
     "EvenToNightLedgerMismatch": "miscounted",
+    "EvenToNightJourneyFailing": "failing",
+    "EvenToNightCheckoutsFailing": "failing",
     "EvenToNightSaleFailing": "failing",
     "EvenToNightSignInFailing": "failing",
     "EvenToNightGatewayFailing": "failing",
@@ -63,6 +67,7 @@ ALERT_REASONS: Final[Mapping[str, Reason]] = {
 STEP_SECONDS: Final = 300
 STEPS: Final = 72
 RECENT_STEPS: Final = 12  # A sale within this many steps (one hour) counts as recent.
+EVIDENCE_STEPS: Final = 2  # A sale within this many steps shows that sales are working.
 
 
 def _increase_per_step(selector: str) -> str:
@@ -87,6 +92,8 @@ QUERIES: Final[Mapping[str, str]] = {
         'route=~".*/(verify|admission)",status="200"}'
     ),
 }
+# 1 while the operator's synthetic journey passes. The local stack has no operator.
+JOURNEY_QUERY: Final = 'max(eventonight_operator_condition{@,type="Selling",status="True"})'
 
 
 class Alert(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -165,7 +172,11 @@ def worst_first(alerts: Collection[Alert]) -> list[Alert]:
 
 
 def reason(
-    alerts: Collection[Alert], graphs: Mapping[str, Values], *, rules_healthy: bool
+    alerts: Collection[Alert],
+    graphs: Mapping[str, Values],
+    *,
+    rules_healthy: bool,
+    journey_passes: bool,
 ) -> Reason:
     """Return the reason that determines the health state of ticket sales.
 
@@ -173,11 +184,17 @@ def reason(
         alerts: active alerts.
         graphs: results of `QUERIES`, by name.
         rules_healthy: whether Prometheus is evaluating all alerting rules.
+        journey_passes: the latest result of `JOURNEY_QUERY`.
     """
-    if alerts:
-        return worst_first(alerts)[0].meaning
     stock = graphs.get("stock", ())
     sales = graphs.get("sales", ())
+    has_evidence = journey_passes or any(sales[-EVIDENCE_STEPS:])
+    if alerts:
+        meaning = worst_first(alerts)[0].meaning
+        claims_success = meaning in {"troubled", "recovered"}
+        return "unverified" if claims_success and not has_evidence else meaning
     if not rules_healthy or not stock or stock[-1] is None:
         return "unseen"
+    if not has_evidence:
+        return "unverified"
     return "selling" if any(sales[-RECENT_STEPS:]) else "quiet"

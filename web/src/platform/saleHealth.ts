@@ -14,6 +14,7 @@ export type Reason =
   | "notWatched"
   | "silent"
   | "unseen"
+  | "unverified"
   | "selling"
   | "quiet";
 export type GraphName = "holds" | "sales" | "payments" | "stock" | "door";
