@@ -46,7 +46,57 @@ async def serve_or_fail(self, scope, receive, send):
 Litestar.__call__ = serve_or_fail
 """
 FAIL_ALL_ROUTES = FAULT.format(condition="True")
-FAIL_SIGNED_IN_USERS = FAULT.format(condition="b'authorization' in dict(scope['headers'])")
+# Only the gateway sets this header, so the operator's own requests succeed.
+FAIL_REAL_USERS = FAULT.format(condition="b'x-forwarded-server' in dict(scope['headers'])")
+
+# Replaces one method in one service, whose command is `python -m services run <service>`.
+PATCH = """
+import sys
+
+if sys.orig_argv[-2:] == ["run", "{service}"]:
+    from services.contracts.errors import InvalidError
+    from services.{module} import {owner}
+
+    {definition}(self, *args, **kwargs):
+        {body}
+
+    assert {owner}.{method}
+    {owner}.{method} = broken
+"""
+
+
+def _patch(service: str, target: str, body: str, *, is_async: bool = True) -> str:
+    module, owner, method = target.rsplit(".", 2)
+    definition = "async def broken" if is_async else "def broken"
+    return PATCH.format(
+        service=service, module=module, owner=owner, method=method, definition=definition, body=body
+    )
+
+
+# Releases that start, become ready and return no 5xx response, but cannot sell a usable ticket.
+CANNOT_SELL = {
+    "checkout_responds_400": _patch(
+        "ticketing",
+        "ticketing.checkout.application.checkout.CheckoutUseCases.place",
+        "raise InvalidError('items: broken release')",
+    ),
+    "consumer_crashes": _patch(
+        "notifications",
+        "kit.messaging.consumer.Consumer.process_next",
+        "raise RuntimeError('broken release')",
+    ),
+    "webhooks_are_ignored": _patch(
+        "ticketing",
+        "ticketing.payments.application.webhooks.WebhookUseCases.receive",
+        "return True",
+    ),
+    "codes_do_not_verify": _patch(
+        "ticketing",
+        "ticketing.tickets.storage.keys.TicketKeys.verify",
+        "return False",
+        is_async=False,
+    ),
+}
 
 
 def bridge_ip() -> str:

@@ -81,6 +81,12 @@ class Updates:
         self.wait_for_registry_check()
         assert_stays_true(lambda: self.service_pods() == pods, seconds=2 * CHECK_SECONDS)
 
+    def assert_healthy(self) -> None:
+        """Assert that the dead letters were replayed, and that the site is reported as selling."""
+        wait_until(lambda: not self.status()["replayAttemptsLeft"], seconds=120, every=2)
+        assert self.etn.event_messages("ReplayFailed") == []
+        wait_until(lambda: plugin(self.etn.cluster, "status")[0] == 0, seconds=90, every=2)
+
     def publish_and_await_rollback(self, code: str, measurements: Measurements) -> None:
         """Publish a broken release, and assert that it fails and only the old image remains."""
         before = self.status()
@@ -107,6 +113,7 @@ def updates(etn: Installation, tmp_path: Path) -> Iterator[Updates]:
     wait_for_services(etn, updates.status()["image"])
     etn.cluster.kubectl("rollout", "status", "deployment/payments", seconds=180)
     etn.cluster.wait_for_terminations()
+    etn.wait_for_condition("Selling")
     yield updates
     print(updates.status())  # noqa: T201 - pytest shows this only if the test failed
     CURRENT.upgrade_product(etn.cluster)
@@ -170,42 +177,55 @@ async def test_good_release_waits_for_running_event_then_fails_no_request(
     updates.assert_no_update(pods)
 
 
-def test_broken_release_without_traffic_is_rolled_back_and_not_retried(
-    updates: Updates, measurements: Measurements
-) -> None:
-    pods = updates.service_pods()
+def test_good_release_without_traffic_is_installed(updates: Updates) -> None:
+    updates.etn.delete_events("JourneyFailed")
     version = updates.next_version()
-    updates.publish_and_await_rollback(registry.FAIL_ALL_ROUTES, measurements)
-    assert "phase Testing" in updates.status()["failure"]
-    updates.etn.delete_events("UpdateStarted")
+    updates.channel.publish(version)
+    assert updates.wait_for_result(version)["version"] == version
+    updates.assert_healthy()
+    assert updates.etn.event_messages("JourneyFailed") == []
 
+
+@pytest.mark.parametrize("fault", registry.CANNOT_SELL)
+def test_broken_release_without_traffic_is_rolled_back(
+    updates: Updates, measurements: Measurements, fault: str
+) -> None:
+    updates.publish_and_await_rollback(registry.CANNOT_SELL[fault], measurements)
+    assert "phase Testing" in updates.status()["failure"]
+    updates.assert_healthy()
+
+
+@pytest.mark.parametrize("fault", registry.CANNOT_SELL)
+def test_broken_release_with_traffic_is_rolled_back_before_it_fails_a_request(
+    updates: Updates, sale: Sale, measurements: Measurements, fault: str
+) -> None:
+    with sale.running(fault, measurements):
+        updates.publish_and_await_rollback(registry.CANNOT_SELL[fault], measurements)
+    assert "phase Testing" in updates.status()["failure"]
+    assert sale.failures == []
+    sale.assert_no_data_lost()
+    updates.assert_healthy()
+
+
+def test_release_that_fails_only_real_requests_is_rolled_back_and_not_retried(
+    updates: Updates, sale: Sale, measurements: Measurements
+) -> None:
+    version = updates.next_version()
+    with sale.running("release that passes the journey (must fail some)", measurements):
+        updates.publish_and_await_rollback(registry.FAIL_REAL_USERS, measurements)
+        failure_count = len(sale.failures)
+    assert 0 < failure_count == len(sale.failures)
+    sale.assert_no_data_lost()
+
+    updates.etn.cluster.wait_for_terminations()
+    pods = updates.service_pods()
+    updates.etn.delete_events("UpdateStarted")
     updates.etn.cluster.kubectl("rollout", "restart", f"deployment/{OPERATOR}")
     wait_for_operator(updates.etn.cluster)
-    updates.assert_no_update(pods)
     updates.helm_upgrade(f"--set=update.analysisSeconds={ANALYSIS_SECONDS + 1}")
     updates.assert_no_update(pods)
     assert updates.status()["failedVersion"] == version
     assert updates.etn.event_messages("UpdateStarted") == []
-
-
-def test_broken_release_with_traffic_is_rolled_back_before_it_fails_a_request(
-    updates: Updates, sale: Sale, measurements: Measurements
-) -> None:
-    with sale.running("release that fails on all routes", measurements):
-        updates.publish_and_await_rollback(registry.FAIL_ALL_ROUTES, measurements)
-    assert "phase Testing" in updates.status()["failure"]
-    assert sale.failures == []
-    sale.assert_no_data_lost()
-
-
-def test_release_that_fails_only_real_requests_is_rolled_back_by_error_ratio(
-    updates: Updates, sale: Sale, measurements: Measurements
-) -> None:
-    with sale.running("release that passes the synthetic checks (must fail some)", measurements):
-        updates.publish_and_await_rollback(registry.FAIL_SIGNED_IN_USERS, measurements)
-        failure_count = len(sale.failures)
-    assert 0 < failure_count == len(sale.failures)
-    sale.assert_no_data_lost()
 
 
 @pytest.mark.parametrize(
