@@ -131,7 +131,7 @@ def assert_upgrade_fails_until_site_is_ready(etn: Installation) -> None:
     cluster = etn.cluster
     etn.annotate("eventonight.io/paused=true")
     etn.wait_for_condition("Paused")
-    flux.patch(cluster, "etn", {"timeout": "20s"})
+    flux.patch(cluster, "etn", {"timeout": "1m"})
     ready = flux.reconcile(cluster, *RELEASE, force=True)
     assert ready["status"] == "False", ready
     assert f"EvenToNight/{NAMESPACE}/etn" in ready["message"]
