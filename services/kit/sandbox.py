@@ -15,6 +15,7 @@ from http import HTTPStatus
 from typing import TypeVar
 
 import msgspec
+from litestar.enums import ScopeType
 from litestar.types import ASGIApp, Message, Receive, Scope, Send
 
 from services.contracts import journey
@@ -174,7 +175,10 @@ class Gate:
         self._started_at: dict[str, float] = {}
         names = {RELAY, *(consumer.name for consumer in real.consumers)} & real.jobs.keys()
         self._messaging_jobs = sorted(names)
-        self.jobs = {**real.jobs, **{name: partial(self._run_job, name) for name in names}}
+        self.jobs: dict[str, Job] = {
+            **real.jobs,
+            **{name: partial(self._run_job, name) for name in names},
+        }
 
     async def _run_job(self, name: str) -> None:
         self._started_at[name] = asyncio.get_running_loop().time()
@@ -197,7 +201,7 @@ class Gate:
         async def serve(scope: Scope, receive: Receive, send: Send) -> None:
             # Uvicorn can pass a request's context on to the next request of its connection.
             sandboxing.current.set(None)
-            match = _PATH.fullmatch(scope["path"]) if scope["type"] == "http" else None
+            match = _PATH.fullmatch(scope["path"]) if scope["type"] == ScopeType.HTTP else None
             # The gateway adds this header, and also blocks these paths.
             if match is None or b"x-forwarded-for" in dict(scope["headers"]):
                 await app(scope, receive, send)
