@@ -97,8 +97,9 @@ class SalesMonitor:
         money_problems = sum(len(report.money_problems) for report in self._inconsistent.values())
         PROBLEMS.labels("places").set(stock_problems)
         PROBLEMS.labels("money").set(money_problems)
-        for state, count in (await self.ticket_types.stock_totals()).items():
-            STOCK.labels(state).set(count)
+        totals = await self.ticket_types.stock_totals()
+        for state in ("free", "held", "allotted", "sold"):
+            STOCK.labels(state).set(totals[state])
         OVERDUE.set(await self.orders.count_holds_expiring_before(now - RELEASE_GRACE_PERIOD))
         # Every current hold expires within one hold duration, so this counts the unpaid orders.
         UNPAID.set(await self.orders.count_holds_expiring_before(now + HOLD_DURATION))
