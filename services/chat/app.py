@@ -17,8 +17,8 @@ from services.chat.storage.stores import INDEXES, Stores, mongo_stores
 from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.restore_hooks import RestoreHooks
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.sequences import Sequences
 from services.kit.service import Service
-from services.kit.storage.sequences import Sequences
 
 
 class Settings(PictureSettings, frozen=True, kw_only=True):

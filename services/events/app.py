@@ -50,12 +50,12 @@ from services.kit.http.cursors import Cursors
 from services.kit.restore_hooks import RestoreHooks, in_order
 from services.kit.runtime import http_client
 from services.kit.runtime.settings import Url
+from services.kit.sequences import Sequences
 from services.kit.service import Service
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import MongoReplica
 from services.kit.storage.revocations import Revocations
-from services.kit.storage.sequences import Sequences
 from services.kit.storage.shared_key import SharedKey
 
 CURSOR_KEY = "cursors"

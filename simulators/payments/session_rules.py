@@ -42,7 +42,7 @@ def payment_methods(params: Object) -> list[str]:
 
 def metadata(params: Object) -> dict[str, str]:
     """Return `metadata` without its empty values. See https://docs.stripe.com/api/metadata."""
-    values: dict[str, str] = params.get("metadata") or {}
+    values: Object = params.get("metadata") or {}
     is_valid = len(values) <= MAX_METADATA_KEYS and all(
         len(key) <= MAX_KEY_LENGTH and isinstance(value, str) and len(value) <= MAX_VALUE_LENGTH
         for key, value in values.items()

@@ -71,6 +71,7 @@ tests:
   - {series: 'eventonight_backup_last_archive_timestamp_seconds{namespace="etn"}', values: 0+60x370}
   - {series: 'eventonight_backup_archive_interval_seconds{namespace="etn"}', values: 60x370}
   - {series: 'eventonight_backup_oplog_gap{namespace="etn"}', values: 0x370}
+  - {series: 'eventonight_operator_backups_lost{namespace="etn",name="etn"}', values: 0x370}
   - {series: 'eventonight_operator_backup_healthy{namespace="etn",name="etn"}', values: 1x370}
   - {series: 'eventonight_operator_restore_failed{namespace="etn",name="etn"}', values: 0x370}
   - {series: 'eventonight_operator_data_lost_timestamp_seconds{namespace="etn",name="etn"}', values: 0x370}

@@ -184,6 +184,7 @@ class ApiServer:
             except httpx.HTTPError:
                 pass
             time.sleep(0.2)
+        self.stop()
         raise AssertionError("the API server is not ready")
 
     def stop(self) -> None:

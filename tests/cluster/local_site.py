@@ -179,7 +179,7 @@ class LocalSite:
         await self._running.aclose()
         await self._delete_data()
         # The owner markers in the backup then name a resource that no longer exists.
-        removal = {"metadata": {"finalizers": []}}
+        removal: dict[str, dict[str, list[str]]] = {"metadata": {"finalizers": []}}
         self._namespace = _Namespace(lost.api, self._servers, self._name)
         path = lost.path("eventonights", NAME)
         lost.api.http.patch(path, json=removal, headers=MERGE).raise_for_status()

@@ -430,7 +430,7 @@ def _put(node: Any, keys: list[str], value: Any) -> None:
     if keys == ["+"]:
         node.append(value)
         return
-    key = _index(node, keys[0]) if isinstance(node, list) else keys[0]
+    key: Any = _index(node, keys[0]) if isinstance(node, list) else keys[0]
     if keys[1:]:
         child = node[key] if isinstance(node, list) else node.setdefault(key, {})
         _put(child, keys[1:], value)

@@ -7,6 +7,7 @@ import secrets
 from collections.abc import AsyncIterator
 from dataclasses import replace
 
+import bson
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
@@ -43,8 +44,8 @@ async def count_documents(product: Client) -> dict[str, int]:
             if name in {"journey.orders", "journey.events"}:
                 counts[f"{service} {name}"] = await database[name].count_documents({})
             elif not name.startswith(contract.COLLECTION_PREFIX):
-                async for batch in database[name].find_raw_batches():
-                    assert not any(trace in batch for trace in TRACES), (service, name)
+                async for row in database[name].find():
+                    assert not any(trace in bson.encode(row) for trace in TRACES), (service, name)
         await database.close()
     return counts
 

@@ -15,8 +15,8 @@ from notifications.test_realtime import Replica, numbers
 from realtime_client import connected_client
 from services.kit.restore_hooks import Restore
 from services.kit.runtime.clock import utc_now
+from services.kit.sequences import EPOCH
 from services.kit.storage.mongo import Mongo
-from services.kit.storage.sequences import EPOCH
 from services.notifications.app import build_use_cases
 from services.notifications.realtime.pushes import NO_REPLAY
 from services.notifications.storage.notifications import MongoNotifications

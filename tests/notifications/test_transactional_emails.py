@@ -371,7 +371,7 @@ async def test_lost_orders_email_each_buyer_and_the_organizer_once(mailroom: Mai
         await mailroom.consume(message)
     sent = await mailroom.flush()
     texts = {address: text for address, text, _ in sent}
-    assert (len(sent), texts.keys()) == (3, {"payer of lost", "payer of other", "club"})
+    assert (len(sent), set(texts)) == (3, {"payer of lost", "payer of other", "club"})
     for expected in ("per Notte non sono più validi", "30,00", "http://app/it/events/e"):
         assert expected in texts["payer of lost"]
     assert "2030, 20:00 UTC" in texts["club"]

@@ -2,8 +2,8 @@
 
 from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.sequences import Sequences
 from services.kit.storage.mongo import Mongo
-from services.kit.storage.sequences import Sequences
 from services.notifications.storage.delivery_schedule import RECIPIENTS
 
 # The counter with this ID holds the number at which all sequences continued after the last restore.

@@ -48,7 +48,7 @@ RESULT_FILE = Variable("RESULT_FILE", "/dev/termination-log")
 SECRET_KEYS = frozenset(
     {
         *("username", "password", "clientId", "clientSecret", "accessKey", "secretKey"),
-        *("webhookSecret", "key", "cookie", "ca.crt", "tls.crt", "tls.key"),
+        *("webhookSecret", "key", "cookie", "ca.crt", "tls.crt", "tls.key", "key.json"),
     }
 )
 

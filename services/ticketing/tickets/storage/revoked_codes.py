@@ -3,9 +3,9 @@
 import pymongo
 
 from services.kit.restore_hooks import Report, Restore
+from services.kit.sequences import TIMEOUT_SECONDS
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.revocations import Revocations
-from services.kit.storage.sequences import TIMEOUT_SECONDS
 from services.ticketing.core.domain.ticket_codes import MAX_GENERATION
 from services.ticketing.core.storage import orders
 from services.ticketing.tickets.storage.keys import TicketKeys
