@@ -46,6 +46,16 @@ INVALID_EDITS: list[tuple[str, Any, str]] = [
     ("spec/services/0/replicas", -1, "replicas"),
     ("spec/backup", {"repository": {"passwordSecretRef": {"name": "a"}}}, "exactly one of s3"),
     (
+        "spec/backup",
+        {
+            "repository": {
+                "passwordSecretRef": {"name": "a"},
+                "s3": {"endpoint": "https://s3", "bucket": "night"},
+            }
+        },
+        "exactly one of secretRef",
+    ),
+    (
         "spec/restore",
         {"repository": REPOSITORY, "pod": {"securityContext": {"runAsNonRoot": False}}},
         "runAsNonRoot must be true",
