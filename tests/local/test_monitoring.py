@@ -32,7 +32,7 @@ def test_prometheus_config_has_all_targets_and_rule_files(tmp_path: Path) -> Non
     assert jobs == {*catalogue.SERVICES, "gateway", "rabbitmq", "keycloak", "alertmanager"}
     (pattern,) = map(Path, config["rule_files"])
     rules = [yaml.safe_load(path.read_text()) for path in pattern.parent.glob(pattern.name)]
-    assert len(rules) == 10
+    assert len(rules) == 11
     runbook_urls = [
         rule["annotations"]["runbook_url"]
         for file in rules

@@ -132,6 +132,8 @@ class Rehearsal:
             expect("an expired session", holds=payment.has_ended)
         again = await self.payments.expire_session_by_id(checkout.id)
         expect("to read the expired session", holds=again == payment)
+        details = await self.payments.session_details(checkout.id)
+        expect("the order number in the metadata", holds=details.order_number == order.number)
 
     async def _search_session(self) -> None:
         payment = await self.payments.expire_session(self._new_order(KEY_LIFETIME), RETURN_URL)

@@ -242,6 +242,7 @@ def test_status_of_ready_installation_fails_unless_backups_are_healthy(
     common = {"reason": "", "message": "", "observedGeneration": 1, "lastTransitionTime": ""}
     conditions = [
         {"type": "Ready", "status": "True", **common},
+        {"type": "Selling", "status": "True", **common},
         {"type": "BackupsHealthy", "status": backups, **common},
     ]
     cluster = Mock(overview=Mock(return_value=None))

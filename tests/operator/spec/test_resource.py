@@ -75,9 +75,10 @@ def test_the_crd_has_rules_columns_and_names() -> None:
     assert len(rules.RULES) >= 20
     assert definition["names"]["shortNames"] == ["etn"]
     columns = [node["name"] for node in definition["versions"][0]["additionalPrinterColumns"]]
-    assert columns[:8] == [
+    assert columns[:9] == [
         "Ready",
         "Reason",
+        "Selling",
         "Services",
         "Queues",
         "Realm",

@@ -352,7 +352,9 @@ async def test_rejected_refund_increments_failed_refunds_metric(error: str) -> N
 
 def refund_event(kind: str, **fields: object) -> WebhookEvent | None:
     refund = {"id": "re_1", "amount": 1500, "payment_intent": "pi_1", "created": 1, **fields}
-    return stripe._webhook_event({"id": "evt_1", "type": kind, "data": {"object": refund}})
+    event = {"id": "evt_1", "type": kind, "data": {"object": refund}}
+    stripe._report_if_failed_refund(event)
+    return stripe._webhook_event(event)
 
 
 @pytest.mark.parametrize(
