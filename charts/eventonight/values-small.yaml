@@ -54,6 +54,10 @@ services:
     resources:
       requests: {cpu: 25m, memory: 128Mi}
       limits: {memory: 1536Mi}
+  ticketing:
+    resources:
+      requests: {cpu: 25m, memory: 192Mi}
+      limits: {memory: 384Mi}
 
 mongodb:
   members: 1
