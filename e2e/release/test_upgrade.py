@@ -58,6 +58,21 @@ def stable_payment_provider(cluster: Cluster) -> Iterator[None]:
     cluster.kubectl("rollout", "status", "deployment/payments", seconds=180)
 
 
+@pytest.fixture
+def stable_servers(cluster: Cluster) -> Iterator[None]:
+    """Postpone restarts of the servers, which have one member each. The chaos tests cover those."""
+
+    def set_strategy(name: str) -> None:
+        patch = json.dumps({"spec": {"updateStrategy": {"type": name, "rollingUpdate": None}}})
+        cluster.kubectl("patch", "statefulset", "mongodb", "postgres", "--patch", patch)
+
+    set_strategy("OnDelete")
+    yield
+    set_strategy("RollingUpdate")
+    for name in ("mongodb", "postgres"):
+        cluster.kubectl("rollout", "status", f"statefulset/{name}", seconds=300)
+
+
 def switch_to(release: Release, etn: Installation) -> None:
     """Change both charts in the order of docs/upgrade.md: the operator is never the older one."""
     if release is CURRENT:
@@ -75,7 +90,7 @@ def queued_messages(etn: Installation) -> int:
         return sum(queue["messages"] for queue in broker.get("queues").raise_for_status().json())
 
 
-@pytest.mark.usefixtures("stable_payment_provider")
+@pytest.mark.usefixtures("stable_payment_provider", "stable_servers")
 def test_upgrade_and_rollback_during_sale_fail_no_request_and_lose_no_data(
     etn: Installation, sale: Sale, measurements: Measurements
 ) -> None:
