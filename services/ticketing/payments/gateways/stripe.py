@@ -557,7 +557,7 @@ def _session_params(order: Order, cancel_url: str, email: str = "") -> "SessionC
     if checkout.title:
         for line in session["line_items"]:
             line["price_data"]["product_data"]["description"] = checkout.title[:MAX_TEXT]
-    # If a restore loses the order, only the session can tell what the buyer has paid for.
+    # If a restore loses the order, only the session records what the buyer has paid for.
     details = {
         "orderId": order.id,
         "orderNumber": order.number,
