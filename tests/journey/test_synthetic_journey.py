@@ -67,6 +67,7 @@ async def test_journey_passes_and_leaves_no_trace(product: Client, login: Login)
 
     assert (await count_documents(product))["ticketing journey.orders"] == 1
     assert await count_checkouts(product) == checkouts
+    assert contract.queue_name("ticketing") not in (await product.ticketing("GET", "/metrics")).text
     found = await product.events("GET", "/search", params={"query": TITLE})
     assert TITLE not in found.text
 

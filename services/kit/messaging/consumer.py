@@ -25,7 +25,7 @@ from services.kit.messaging import dlq, publisher
 from services.kit.messaging.backlog import Backlog, Decoded, DeferredMessage, Delivery, Received
 from services.kit.messaging.broker import CONNECT_SECONDS, Broker
 from services.kit.messaging.errors import DuplicateMessageError
-from services.kit.runtime import logs, metrics
+from services.kit.runtime import logs, metrics, sandboxing
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import parse_instant, utc_now
 from services.kit.runtime.outages import is_outage
@@ -202,6 +202,11 @@ class Consumer:
                 async with asyncio.timeout(PROBE_SECONDS):
                     await channel.closed()
 
+    def _count(self, outcome: str) -> None:
+        # Even without an increment, `labels` would export a series for a sandbox's queue.
+        if not sandboxing.is_active():
+            metrics.CONSUMED.labels(*self._labels, outcome).inc()
+
     async def receive(self, backlog: Backlog, message: AbstractIncomingMessage) -> None:
         """Add a message to the backlog, or dead-letter it if it is malformed."""
         try:
@@ -209,7 +214,7 @@ class Consumer:
         except msgspec.DecodeError as error:
             log.exception("undecodable message, dead-lettering", error=str(error))
             await self._dead_letter(message)
-            metrics.CONSUMED.labels(*self._labels, "dead_lettered").inc()
+            self._count("dead_lettered")
             return
         delivery = _delivery(envelope, message.message_id or "")
         if type(envelope.payload) in self._handlers:
@@ -319,7 +324,7 @@ class Consumer:
                 except Exception as error:
                     if not (isinstance(error, UnavailableError) or is_outage(error)):
                         raise
-                    metrics.CONSUMED.labels(*self._labels, "retried").inc()
+                    self._count("retried")
                     log.warning("consumer paused", error=f"{type(error).__name__}: {error}"[:200])
                 await asyncio.sleep(_backoff(attempt))
                 attempt += 1
@@ -409,7 +414,7 @@ class Consumer:
             yield
 
     def _record_outcome(self, received: Received, outcome: str) -> None:
-        metrics.CONSUMED.labels(*self._labels, outcome).inc()
+        self._count(outcome)
         if self._tracer is not None:
             self._tracer.record_outcome(received.span, outcome)
 

@@ -2,6 +2,7 @@
 
 import platform
 from importlib.metadata import version
+from typing import Self
 
 import prometheus_client
 from prometheus_client import REGISTRY, disable_created_metrics
@@ -45,6 +46,10 @@ class Counter(prometheus_client.Counter):
 
 class Gauge(prometheus_client.Gauge):
     """A gauge that ignores the synthetic journey."""
+
+    def labels(self, *labelvalues: object, **labelkwargs: object) -> Self:
+        """Return the series with these labels. A sandbox gets no series, and must not cache it."""
+        return self if sandboxing.is_active() else super().labels(*labelvalues, **labelkwargs)
 
     def set(self, value: float) -> None:
         """Replace the value."""
