@@ -26,6 +26,7 @@ IDLE_POLL_SECONDS = 30
 # Limits the time that one observation covers, so that a pause does not count as analysis.
 MAX_STEP_SECONDS = 30
 BROKER_SECONDS = 3
+BOUND_REVERT = "revert:"
 
 log = logs.get(__name__)
 
@@ -100,16 +101,21 @@ class Updater:
     ) -> UpdateStatus:
         """Apply the request in the resource's annotation, if any, and save the state."""
         request = resource.metadata.annotations.get(UPDATE)
-        # Applying `revert` twice goes back further. Other requests can be repeated after a crash.
+        # A crash repeats the request. A second `revert` would go back further, so it is first
+        # bound to its version.
+        bound_revert = f"{BOUND_REVERT}{machine.version_to_revert(state)}"
         if request == "revert":
-            await self._annotate(resource, UPDATE, None)
-        if request in UPDATE_REQUESTS:
+            request = bound_revert
+            await self._annotate(resource, UPDATE, request)
+        if request is not None and request.startswith(BOUND_REVERT):
+            state = machine.requested(state, "revert") if request == bound_revert else state
+        elif request in UPDATE_REQUESTS:
             state = machine.requested(state, request)
         elif request is not None:
             message = f"{UPDATE}: expected one of {', '.join(UPDATE_REQUESTS)}"
             await self._record_event("Warning", "InvalidReference", message)
         await self._save(resource, store, state)
-        if request not in {None, "revert"}:
+        if request is not None:
             await self._annotate(resource, UPDATE, None)
         return state
 

@@ -140,16 +140,25 @@ def _as_previous(state: UpdateStatus) -> PreviousRelease:
     return PreviousRelease(spec_image=state.spec_image, version=state.version, image=state.image)
 
 
+def version_to_revert(state: UpdateStatus) -> str:
+    """Return the version that a `revert` request would skip, or an empty string."""
+    if state.phase in ANALYSIS_PHASES or state.phase == "Waiting":
+        return state.available_version
+    if state.phase == "RollingBack":
+        return state.inconclusive_version if state.reason == "UpdateInconclusive" else ""
+    return state.version
+
+
 def requested(state: UpdateStatus, request: str) -> UpdateStatus:
     """Apply an administrator's request: check, now, retry, revert or resume."""
     if request == "revert":
+        version = version_to_revert(state)
+        state = _skip(state, version) if version else state
         if state.phase in ANALYSIS_PHASES or state.phase == "Waiting":
-            return cancel(_skip(state, state.available_version), "reverted by an administrator")
+            return cancel(state, "reverted by an administrator")
         if state.phase == "RollingBack":
-            is_inconclusive = state.reason == "UpdateInconclusive"
-            return _skip(state, state.inconclusive_version) if is_inconclusive else state
-        state = _without_release(_skip(state, state.version))
-        return running(state, state.spec_version, state.spec_image)
+            return state
+        return running(_without_release(state), state.spec_version, state.spec_image)
     if state.phase in ANALYSIS_PHASES:
         return state
     if request == "retry":
