@@ -13,11 +13,13 @@ class Restore:
         id: Identifies the restore. It is the same in every attempt of the recovery.
         target: The point in time of the restored data.
         is_drill: Whether the installation is a drill, which never opens.
+        archive_end: The latest time that the repository could restore, if the restore recorded it.
     """
 
     id: str
     target: datetime
     is_drill: bool = False
+    archive_end: datetime | None = None
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -1,7 +1,7 @@
 """The recovery state of one service's database, and the guard that enforces it (ADR 71)."""
 
 from collections.abc import Mapping, Sequence
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 
 import msgspec
 import pymongo
@@ -39,6 +39,12 @@ class Marker(msgspec.Struct, frozen=True, rename="camel"):
     state: str = ""
     target: datetime | None = None
     drill: bool = False
+    previous_end: float | None = None
+
+    @property
+    def archive_end(self) -> datetime | None:
+        """The end of the newest timeline in the repository, at the time of the restore."""
+        return None if self.previous_end is None else datetime.fromtimestamp(self.previous_end, UTC)
 
 
 class RestoredDatabase:

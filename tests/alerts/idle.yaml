@@ -48,6 +48,7 @@ tests:
   - {series: 'eventonight_reconciliation_unmatched{namespace="etn",instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_reconciliation_timestamp_seconds{namespace="etn",instance="ticketing"}', values: 0 60x59 3660x59 7260x59 10860x59 14460x59 18060x70}
   - {series: 'eventonight_pending_refunds{namespace="etn",instance="ticketing"}', values: 0x370}
+  - {series: 'eventonight_orphaned_payments_listed{namespace="etn",instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_moderation_oldest_case_age_seconds{instance="users"}', values: 0x370}
   - {series: 'eventonight_oldest_verification_age_seconds{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_undecided_debts{namespace="etn",instance="ticketing"}', values: 0x370}
@@ -143,6 +144,7 @@ tests:
   - {series: 'eventonight_reconciliation_unmatched{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_reconciliation_timestamp_seconds{instance="ticketing"}', values: 0 60x59 3660x59 7260x59 10860x59 14460x59 18060x70}
   - {series: 'eventonight_pending_refunds{instance="ticketing"}', values: 0x370}
+  - {series: 'eventonight_orphaned_payments_listed{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_undecided_debts{instance="ticketing"}', values: 0x370}
   - {series: 'eventonight_stuck_payouts{instance="ticketing",state="failed"}', values: 0x370}
   - {series: 'eventonight_stuck_payouts{instance="ticketing",state="unknown"}', values: 0x370}

@@ -57,6 +57,22 @@ tests:
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 15m
+- name: EvenToNightOrphanedPayments fires
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_orphaned_payments_listed{namespace="n"}', values: 2x20}
+  promql_expr_test:
+  - expr: group by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 15m
+    exp_samples:
+    - {labels: '{alertname="EvenToNightOrphanedPayments"}', value: 1}
+- name: EvenToNightOrphanedPayments does not fire
+  interval: 1m
+  input_series:
+  - {series: 'eventonight_orphaned_payments_listed{namespace="n"}', values: 0x20}
+  promql_expr_test:
+  - expr: group by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 15m
 - name: EvenToNightPayoutFailed fires
   interval: 1m
   input_series:

@@ -114,7 +114,14 @@ class Recovery:
             marker = await database.marker()
             if marker is None or marker.target is None or marker.state not in {RESTORED, RECOVERED}:
                 raise RejectedError(f"{name.upper()}_MONGO_URL: the database has not been restored")
-            restores.add(Restore(id=marker.restore_id, target=marker.target, is_drill=marker.drill))
+            restores.add(
+                Restore(
+                    id=marker.restore_id,
+                    target=marker.target,
+                    is_drill=marker.drill,
+                    archive_end=marker.archive_end,
+                )
+            )
             states.add(marker.state)
         if len(restores) > 1:
             raise RejectedError("MONGO_URL: the databases come from different restores")

@@ -418,5 +418,11 @@ def _build_workers(
             snapshot=core.database.snapshot,
             clock=core.clock,
         ),
-        monitor=MoneyMonitor(queries=matches, debts=books.debts, sellers=sellers, clock=core.clock),
+        monitor=MoneyMonitor(
+            queries=matches,
+            debts=books.debts,
+            sellers=sellers,
+            lost_orders=lost_orders,
+            clock=core.clock,
+        ),
     )

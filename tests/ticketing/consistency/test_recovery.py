@@ -24,6 +24,7 @@ from services.kit.storage.mongo import Document
 from services.ticketing.__main__ import print_orphaned_payments
 from services.ticketing.catalog.application.ticket_types import Terms
 from services.ticketing.checkout.domain import Item, Purchase
+from services.ticketing.consistency.application.recovery import UNARCHIVED_SALES
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, Payment, WebhookEvent
 from services.ticketing.payments.gateways import stripe
@@ -84,7 +85,9 @@ class Shop(Replica):
         async def report(finding: Finding) -> None:
             findings.append(finding)
 
-        restore = Restore(id="restore", target=self.target, is_drill=is_drill)
+        restore = Restore(
+            id="restore", target=self.target, is_drill=is_drill, archive_end=self.target
+        )
         await self.lost_orders.prepare()
         action: Literal["refund", "list"] = "refund" if refunds else "list"
         settings = replace(self.core.settings, recovery_orphaned_payments=action)
@@ -233,7 +236,7 @@ async def test_orphaned_payment_is_refunded_only_after_opening(shop: Shop) -> No
     assert shop.refunded(payment_id) == 2 * PRICE
 
 
-@pytest.mark.parametrize("reason", ["list option", "another host", "drill"])
+@pytest.mark.parametrize("reason", ["list option", "another host", "drill", "agent down"])
 async def test_orphaned_payment_of_a_copy_is_listed_until_refund_is_requested(
     shop: Shop, mongo_url: str, capsys: pytest.CaptureFixture[str], reason: str
 ) -> None:
@@ -241,7 +244,11 @@ async def test_orphaned_payment_of_a_copy_is_listed_until_refund_is_requested(
     unpaid = await shop.order()
     if reason == "another host":
         shop.configure(host="copy.test")
-    await shop.restore(refunds=reason != "list option", is_drill=reason == "drill")
+    if reason == "agent down":
+        shop.target -= timedelta(minutes=11)
+    findings = await shop.restore(refunds=reason != "list option", is_drill=reason == "drill")
+    assert (UNARCHIVED_SALES in findings) == (reason == "agent down")
+    assert await shop.lost_orders.count_listed() == 1
     capsys.readouterr()
     await print_orphaned_payments(mongo_url, refund=False)
     line = json.loads(capsys.readouterr().out)
@@ -254,6 +261,7 @@ async def test_orphaned_payment_of_a_copy_is_listed_until_refund_is_requested(
     await shop.run_jobs()
     assert len(await shop.announced()) == 1
     assert shop.refunded(payment_id) == PRICE
+    assert await shop.lost_orders.count_listed() == 0
 
 
 async def test_refund_of_lost_order_is_announced_once_despite_outage_and_second_restore(

@@ -25,6 +25,13 @@ groups:
     annotations:
       summary: "refunds are waiting for funds, or have been pending for over 7 days (refunds: {{ $value }})"
       runbook_url: docs/alerts/money.md#eventonightrefundspending
+  - alert: EvenToNightOrphanedPayments
+    expr: max by (namespace) (eventonight_orphaned_payments_listed) > 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: "buyers paid for orders that a restore lost, and are not refunded (payments: {{ $value }})"
+      runbook_url: docs/alerts/money.md#eventonightorphanedpayments
   - alert: EvenToNightPayoutFailed
     expr: max by (namespace) (eventonight_stuck_payouts{state="failed"}) > 0
     for: 10m

@@ -12,6 +12,7 @@ from services.ticketing.accounting.storage.debts import MongoDebts
 from services.ticketing.accounting.storage.reconciliation import MongoMatches
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.core.domain.money import major
+from services.ticketing.payments.storage.lost_orders import MongoLostOrders
 
 INTERVAL_SECONDS = 300.0
 # A refund to a bank account is normally pending for a few days.
@@ -29,6 +30,10 @@ LAST_RECONCILED = Gauge(
 PENDING_REFUNDS = Gauge(
     "eventonight_pending_refunds",
     "Orders with a refund that is waiting for funds, or has been pending for more than 7 days.",
+)
+LISTED_PAYMENTS = Gauge(
+    "eventonight_orphaned_payments_listed",
+    "Payments of orders that a restore lost, whose refund waits for an administrator's approval.",
 )
 STUCK_PAYOUTS = Gauge(
     "eventonight_stuck_payouts",
@@ -61,6 +66,7 @@ class MoneyMonitor:
     queries: MongoMatches
     debts: MongoDebts
     sellers: MongoSellers
+    lost_orders: MongoLostOrders
     clock: Clock = utc_now
 
     async def run(self) -> None:
@@ -74,6 +80,7 @@ class MoneyMonitor:
         now = self.clock()
         UNMATCHED.set(await self.queries.count_mismatches_before(now - ALERT_AFTER))
         PENDING_REFUNDS.set(await self.queries.count_stuck_refunds(now - SLOW_REFUND))
+        LISTED_PAYMENTS.set(await self.lost_orders.count_listed())
         HELD_PAYOUTS.set(await self.queries.count_held_settlements())
         PENDING_VERIFICATIONS.set(await self.queries.count_pending_verifications())
         waiting_since = await self.sellers.oldest_pending_review() or now

@@ -23,6 +23,14 @@ from services.ticketing.refunds.application import RefundUseCases
 # Stripe retries a webhook for three days, so an event this old may have arrived after the target.
 MARGIN = timedelta(days=3)
 EVENT_RETENTION = timedelta(days=30)
+# A site that is lost stops selling about one archive interval after its last backup.
+MAX_UNARCHIVED_SALES = timedelta(minutes=10)
+UNARCHIVED_SALES = Finding(
+    kind="sales without backups",
+    subject="all",
+    detail="The original installation went on selling after its backups had stopped, and may "
+    "still be running. Its payments are only listed.",
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,6 +68,7 @@ class PaymentRecovery:
         # A refund states only its amount. Unless its tickets are revoked first, it could revoke
         # other tickets of the order, and the scheduled refund would then be sent again.
         await self.refunds.revoke_scheduled()
+        may_be_running = False
         async for record in self.provider.history(max(restore.target - MARGIN, oldest)):
             if record.order_id:
                 order = await self.orders.get(record.order_id)
@@ -67,10 +76,16 @@ class PaymentRecovery:
                 order = await self.orders.find_by_payment(record.payment.id)
             if order is None:
                 await self._apply_to_lost_order(record, restore, report)
+                may_be_running |= self._origin(record) == "own" and _outlived_backups(
+                    record, restore
+                )
             elif self._is_about(order, record):
                 await self._apply_to_order(order, record, report)
             else:
                 await _report_foreign(record, report)
+        if may_be_running:
+            await self.lost_order_use_cases.suspend_refunds()
+            await report(UNARCHIVED_SALES)
         await self.recover_payouts()
         async for lost_order in self.lost_orders.iter_all():
             if lost_order.payment.balance:
@@ -119,6 +134,17 @@ class PaymentRecovery:
             return payment
         refunded = await self.provider.refunded_amount(payment.id)
         return payment.merged(replace(payment, refunded=refunded))
+
+
+def _outlived_backups(record: ProviderRecord, restore: Restore) -> bool:
+    """Return whether a Checkout Session was created well after the last backup.
+
+    The repository cannot distinguish a lost site from one whose backup agent is down.
+    """
+    created_at = record.session.created_at if record.session else None
+    if created_at is None or restore.archive_end is None:
+        return False
+    return created_at > restore.archive_end + MAX_UNARCHIVED_SALES
 
 
 async def _report_foreign(record: ProviderRecord, report: Report) -> None:

@@ -356,6 +356,7 @@ class SessionTerms(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
     total: int
     cancel_url: str
+    created_at: datetime | None = None
 
 
 class WebhookEvent(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):

@@ -634,8 +634,11 @@ def _currency(resource: Mapping[str, Any]) -> str:
 def _session_terms(resource: Mapping[str, Any]) -> SessionTerms | None:
     if "payment_status" not in resource:  # Only a Checkout Session has this field.
         return None
+    created = resource.get("created")
     return SessionTerms(
-        total=resource.get("amount_total") or 0, cancel_url=resource.get("cancel_url") or ""
+        total=resource.get("amount_total") or 0,
+        cancel_url=resource.get("cancel_url") or "",
+        created_at=datetime.fromtimestamp(created, UTC) if created else None,
     )
 
 

@@ -81,6 +81,11 @@ class MongoLostOrders:
         row = await mongo.claim_due(self._rows, {}, now, until=now + CLAIM_TIMEOUT)
         return None if row is None else from_document(row, LostOrder)
 
+    async def count_listed(self) -> int:
+        """Count the payments that are neither refunded nor approved for a refund."""
+        rows = self._rows.find({"isRefundApproved": False}).batch_size(BATCH)
+        return sum([from_document(row, LostOrder).state == "listed" async for row in rows])
+
     async def iter_all(self) -> AsyncIterator[LostOrder]:
         """Return all lost orders, sorted by ID."""
         async for row in self._rows.find().sort("_id").batch_size(BATCH):
