@@ -28,6 +28,7 @@ from eventonight_operator.controller.updater import Updater
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.kube.access import from_kubeconfig
 from eventonight_operator.kube.client import Document, Kube
+from eventonight_operator.spec.status import Status
 from eventonight_operator.status.status_store import StatusStore
 from eventonight_operator.systems.rabbitmq import RabbitMQ
 from eventonight_operator.systems.rabbitmq.topology import QueueProgress
@@ -266,6 +267,31 @@ async def test_request_survives_crash_before_its_status_write(site: Site) -> Non
         )
     site.restart()
     await site.until(phase="Testing")
+
+
+@pytest.mark.parametrize("is_saved", [False, True])
+async def test_revert_is_applied_once_despite_crash(site: Site, is_saved: bool) -> None:
+    await site.until(version="0.1.1", phase="Idle")
+    site.activity = ""
+    site.registry.publish("0.1.2")
+    await site.annotate("update", "check")
+    await site.until(reason="EventOrSale")
+    await site.annotate("update", "revert")
+    save = StatusStore.save
+
+    async def crash(store: StatusStore, status: Status) -> None:
+        if is_saved:
+            await save(store, status)
+        raise OSError
+
+    with patch.object(StatusStore, "save", crash), pytest.raises(OSError):  # noqa: PT011 - stands for a crash
+        await Updater(site.operator, "0.1.0", AsyncMock(), lambda: site.now).run(
+            *await site.reconciler._read(await site.get())
+        )
+    site.restart()
+    state = await site.step()
+    assert (state["version"], state["skippedVersions"]) == ("0.1.1", ["0.1.2"])
+    assert "eventonight.io/update" not in (await site.get())["metadata"]["annotations"]
 
 
 async def test_errors_after_promotion_roll_back_deployments(site: Site) -> None:
