@@ -174,10 +174,11 @@ async def test_failure_and_cancellation_emails_explain_the_money(mailroom: Mailr
     ],
 )
 def test_dispute_digest_explains_the_money(metadata: dict[str, str], expected: str) -> None:
-    item = templates.Item("i", "payment-disputed", metadata)
+    item = templates.Item("i", "payment-disputed", {"orderId": "o", **metadata})
     content = templates.render_digest([item], "en", app_url="http://app/", unsubscribe_url="u")
     assert expected in content.text
     assert templates.render_line(item, "en") in content.text
+    assert "backup" not in templates.transactional_email(item, "en", "http://app/").text
 
 
 @pytest.mark.parametrize(("day", "address"), [(11, "Via Roma 1"), (10, "Via Po 2")])

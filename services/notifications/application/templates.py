@@ -230,7 +230,8 @@ def render_digest(
 def transactional_email(item: Item, language: str, app_url: str) -> EmailContent:
     """Return the email about an order, a booked event or a payout. `app_url` ends in a slash."""
     locale = supported_language(language)
-    if item.metadata.get("outcome") == LOST:
+    # A dispute can be lost too.
+    if item.kind in {"order-refunded", "tickets-refunded"} and item.metadata.get("outcome") == LOST:
         return _lost_order_email(item, locale, app_url)
     footer: list[Paragraph | Link] = []
     if item.kind == "organizer-message":
