@@ -10,8 +10,8 @@ from services.ticketing.core.domain.orders import Order, Payment, SessionTerms, 
 
 State = Literal["unpaid", "listed", "refund pending", "refund failed", "disputed", "returned"]
 # Who created a Checkout Session: this installation, a copy of its database under another host name,
-# or an unrelated user of the provider account.
-Origin = Literal["own", "copy", "foreign"]
+# a site with this host name and another key, or an unrelated user of the provider account.
+Origin = Literal["own", "copy", "unverified", "foreign"]
 
 # Why a report of the provider is not about an order. `early` is not final: the report names a
 # payment, and the order does not know its own payment yet.

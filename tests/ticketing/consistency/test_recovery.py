@@ -236,7 +236,9 @@ async def test_orphaned_payment_is_refunded_only_after_opening(shop: Shop) -> No
     assert shop.refunded(payment_id) == 2 * PRICE
 
 
-@pytest.mark.parametrize("reason", ["list option", "another host", "drill", "agent down"])
+@pytest.mark.parametrize(
+    "reason", ["list option", "another host", "drill", "agent down", "replaced key"]
+)
 async def test_orphaned_payment_of_a_copy_is_listed_until_refund_is_requested(
     shop: Shop, mongo_url: str, capsys: pytest.CaptureFixture[str], reason: str
 ) -> None:
@@ -244,6 +246,8 @@ async def test_orphaned_payment_of_a_copy_is_listed_until_refund_is_requested(
     unpaid = await shop.order()
     if reason == "another host":
         shop.configure(host="copy.test")
+    if reason == "replaced key":
+        shop.configure(key="new key")
     if reason == "agent down":
         shop.target -= timedelta(minutes=11)
     findings = await shop.restore(refunds=reason != "list option", is_drill=reason == "drill")
@@ -307,7 +311,7 @@ async def test_list_option_suspends_refunds_of_an_earlier_attempt(shop: Shop) ->
 
 async def test_payment_of_another_installation_is_never_refunded(shop: Shop) -> None:
     payment_id = await shop.pay(await shop.order())
-    shop.configure(key="another key")
+    shop.configure(host="other.test", key="another key")
     assert [finding.kind for finding in await shop.restore()] == ["foreign payment"]
     await shop.lost_order_use_cases.approve_refunds()
     await shop.run_jobs()

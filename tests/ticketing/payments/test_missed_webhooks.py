@@ -65,6 +65,22 @@ async def test_new_pod_applies_refund_that_was_ignored_days_ago(
     assert (await platform.order(order.id)).payment.refunded == order.total
 
 
+async def test_failed_refund_with_lost_webhook_raises_the_alert(
+    platform: Platform, order: Order
+) -> None:
+    platform.simulator.sessions.pay(order.checkout.id)
+    await platform.run_jobs()
+    payment_id = (await platform.order(order.id)).payment.id
+    await platform.provider.client.v1.refunds.create_async({"payment_intent": payment_id})
+    await platform.run_jobs()
+    before = await platform.metric("failed_refunds_total") or 0
+    platform.simulator.sessions.fail_refund(payment_id)
+    platform.take_webhooks()
+    platform.clock.advance(minutes=1)
+    await new_job(platform).check()
+    assert await platform.metric("failed_refunds_total") == before + 1
+
+
 async def test_delivered_events_are_not_applied_again_and_idle_site_rarely_asks(
     platform: Platform, order: Order
 ) -> None:

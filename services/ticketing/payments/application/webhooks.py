@@ -11,6 +11,7 @@ from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Transaction
 from services.ticketing.core.application.ports import Orders
 from services.ticketing.core.domain.orders import Order, WebhookEvent
+from services.ticketing.payments.application.failed_refunds import report_failed_refund
 from services.ticketing.payments.application.lost_orders import LostOrderUseCases
 from services.ticketing.payments.application.payments import PaymentUseCases
 from services.ticketing.payments.application.ports import (
@@ -123,11 +124,14 @@ class WebhookUseCases:
         order = await self._find_order(webhook_event)
         if not isinstance(order, Order) or self._mismatch(order, webhook_event):
             return
-        if order.payment.merged(webhook_event.payment) != order.payment:
+        payment = order.payment.merged(webhook_event.payment)
+        if payment != order.payment:
             await self.webhook_events.add(webhook_event)
             await self.transaction(partial(self._apply, webhook_event, order.id))
             RECOVERED.inc()
             log.warning("missed webhook recovered", webhook=webhook_event.id, order=order.id)
+            if payment.failed_refunds != order.payment.failed_refunds:
+                report_failed_refund(order.id, None)
 
     def _mismatch(self, order: Order | LostOrder | None, webhook_event: WebhookEvent) -> str:
         if order is None:

@@ -31,6 +31,7 @@ from services.ticketing.core.domain.orders import (
     SessionTerms,
     WebhookEvent,
 )
+from services.ticketing.payments.application.failed_refunds import report_failed_refund
 from services.ticketing.payments.domain import (
     LostOrder,
     ProviderBusyError,
@@ -106,10 +107,6 @@ MIN_CHARGES: Final = {
 }
 # Stripe errors that indicate a temporary outage or rate limiting.
 OUTAGES = (stripe.APIConnectionError, stripe.RateLimitError, stripe.APIError)
-FAILED_REFUNDS = Metric(
-    "eventonight_failed_refunds_total",
-    "Refunds that the payment provider rejected or later reported as failed.",
-)
 MISCONFIGURED_WEBHOOKS = Metric(
     "eventonight_misconfigured_webhooks_total",
     "Signed payment events with another API version or mode, or from a connected account.",
@@ -345,7 +342,7 @@ class StripePayments:
             created = await self.client.v1.refunds.create_async(params, options)
         except stripe.IdempotencyError as error:
             # The idempotency key was used with another amount, but Stripe lists no such refund.
-            _report_failed_refund(order.id, "an earlier refund had no effect")
+            report_failed_refund(order.id, "an earlier refund had no effect")
             raise UnavailableError("an earlier refund of this order is not recorded yet") from error
         except stripe.StripeError as error:
             if error.code == "charge_already_refunded":
@@ -353,7 +350,7 @@ class StripePayments:
             if error.code == "charge_disputed":  # The dispute's webhook event is still on its way.
                 raise UnavailableError("the payment is disputed") from error
             if not isinstance(error, OUTAGES) or _is_stored_failure(error):
-                _report_failed_refund(order.id, error.code)
+                report_failed_refund(order.id, error.code)
             unavailable = self.unavailable(error)
             if is_rejection(error):
                 raise RefundRejectedError(str(unavailable)) from error
@@ -531,19 +528,13 @@ def _is_stored_failure(error: stripe.StripeError) -> bool:
     return is_replayed and isinstance(error, stripe.APIError)
 
 
-def _report_failed_refund(order_id: str, reason: str | None) -> None:
-    """Log and count a failed refund. The metric triggers an alert for manual follow-up."""
-    FAILED_REFUNDS.inc()
-    log.error("refund failed", order=order_id, reason=reason)
-
-
 def _report_if_failed_refund(event: Any) -> None:
     if event["type"] in REFUND_EVENTS:
         refund = event["data"]["object"]
         # A failure is also sent as `refund.updated`, which must not be counted again.
         has_failed = event["type"] == "refund.failed" or refund["status"] == "canceled"
         if has_failed and (order_id := _order_id(refund)):
-            _report_failed_refund(order_id, refund.get("failure_reason"))
+            report_failed_refund(order_id, refund.get("failure_reason"))
 
 
 def _session_params(order: Order, cancel_url: str, email: str = "") -> "SessionCreateParams":

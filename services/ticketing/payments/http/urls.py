@@ -44,8 +44,12 @@ class SignedCancelLinks:
         """Return which installation issued an order's cancel URL, by its signature and host."""
         with suppress(ValueError):
             parts = urlsplit(url)
+            has_own_host = parts.hostname == urlsplit(self._base_url).hostname
             if self.order_id(dict(parse_qsl(parts.query)).get("token", "")) == order_id:
-                return "own" if parts.hostname == urlsplit(self._base_url).hostname else "copy"
+                return "own" if has_own_host else "copy"
+            # The key may have been replaced after a leak.
+            if has_own_host:
+                return "unverified"
         return "foreign"
 
 
