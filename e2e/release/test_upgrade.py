@@ -52,6 +52,12 @@ def test_published_version_cannot_be_overwritten() -> None:
 @pytest.fixture
 def stable_payment_provider(cluster: Cluster) -> Iterator[None]:
     """Exclude the payment simulator from upgrades. It stands in for Stripe, and has one pod."""
+    # Like Stripe, the newer simulator knows the parameters of both releases.
+    cluster.kubectl(
+        "set", "image", "--field-manager=helm", "deployment/payments", f"*={CURRENT.image()}"
+    )
+    cluster.kubectl("rollout", "status", "deployment/payments", seconds=180)
+    cluster.wait_for_terminations()
     cluster.kubectl("patch", "deployment/payments", "--patch", '{"spec": {"paused": true}}')
     yield
     cluster.kubectl("rollout", "resume", "deployment/payments")
