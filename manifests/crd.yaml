@@ -4146,7 +4146,8 @@ spec:
                           minLength: 1
                           pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                         partitions:
-                          description: Number of partitions. Message order is preserved per key.
+                          description: Number of partitions, which must be the one that the owner's release
+                            expects. Message order is preserved per key.
                           type: integer
                           minimum: 1
                           maximum: 32

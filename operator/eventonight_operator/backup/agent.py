@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from msgspec.structs import replace
 
 from eventonight_operator.backup import metrics
-from eventonight_operator.backup.api import BackupStatus, Status
+from eventonight_operator.backup.api import NO_BACKUP, BackupStatus, Status
 from eventonight_operator.backup.catalogue import DAY, HOUR, as_datetime
 from eventonight_operator.backup.errors import describe
 from eventonight_operator.backup.settings import AgentSettings
@@ -142,6 +142,9 @@ class Agent:
             *writer.store_errors.values(),
             *self._lagging_stores(),
         ]
+        # After a restore or a gap, the older base backups do not lead to the latest state.
+        if writer.catalogue.usable_bases and not writer.catalogue.current_bases():
+            errors.append(NO_BACKUP)
         status = writer.catalogue.status(self._clock(), next(filter(None, errors), ""))
         return replace(status, conflict=writer.has_conflict, loss=writer.inventory.loss)
 

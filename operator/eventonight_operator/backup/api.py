@@ -7,6 +7,8 @@ from typing import Literal
 
 import msgspec
 
+NO_BACKUP = "no base backup has completed yet"
+
 
 class Window(msgspec.Struct, frozen=True):
     """A period in which every second is a valid restore target, including both ends."""

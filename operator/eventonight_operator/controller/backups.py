@@ -69,21 +69,28 @@ class Backups:
         action = installation.resource.metadata.annotations.get(BACKUP)
         if action is not None:
             await self._forward(installation, action)
+        if request or action:
+            self._due = -math.inf
+        delay = await self.observe(installation, store)
+        if request is not None and progress is not None:
+            await self._report(request, progress)
+        return min(delay, SOON_SECONDS) if request else delay
+
+    async def observe(self, installation: Installation, store: StatusStore) -> float:
+        """Update only the status and the metrics, which is also allowed during a pause."""
         before = store.status.backup
         backup = installation.resource.spec.backup
         if backup is None or installation.is_fenced:
             if before is not None:
                 await store.save(replace(store.status, backup=None))
             self._due = math.inf
-        elif request or action or before is None or self._clock() >= self._due:
+        elif before is None or self._clock() >= self._due:
             await self._poll(installation, backup, store)
         after = store.status.backup
-        metrics.record_backups(name, after)
-        if request is not None and progress is not None:
-            await self._report(request, progress)
+        metrics.record_backups(installation.resource.metadata.name, after)
         if _summary(after) != _summary(before):
             return 0.0  # The next pass updates the condition.
-        return SOON_SECONDS if request else self._due - self._clock()
+        return self._due - self._clock()
 
     async def _poll(self, installation: Installation, backup: Backup, store: StatusStore) -> None:
         old = store.status.backup or BackupStatus()

@@ -131,7 +131,7 @@ class Reconciler:
             await self._updater.suspend(installation.resource, store, "reconciliation was paused")
             await self._selling.suspend("ReconcilePaused", "the journey does not run while paused")
             await self._reports.report_paused(installation, store, self._selling.condition)
-            return MAX_DELAY_SECONDS
+            return min(MAX_DELAY_SECONDS, await self._backups.observe(installation, store))
         await self._sync_finalizer(installation, document)
         await installation.volumes.reconcile()
         restorer = Restorer(

@@ -14,6 +14,9 @@ async def inputs_hash(installation: Installation, operator_version: str) -> str:
     values = {"generation": str(installation.generation), "operator": operator_version}
     # The operator writes these Secrets itself, so they must not make it retry.
     generated = {account.secret for account in accounts(resource.spec)}
+    generated |= {
+        name for name in installation.references if await installation.secrets.is_generated(name)
+    }
     for name in installation.references - generated:
         data = await installation.secrets.get(name) or {}
         values |= {f"{name}/{key}": value for key, value in data.items()}

@@ -173,7 +173,8 @@ class Restorer:
     ) -> RestoreStatus:
         """Start another attempt of a failed restore if the spec or a Secret has changed."""
         request = next((item for item in requests if item.metadata.uid == state.uid), None)
-        if request is None or state.phase != "Failed":
+        # Release 0.2.0 stored no hash, so nothing is known to have changed.
+        if request is None or state.phase != "Failed" or not state.inputs_hash:
             return state
         if await restore_inputs.inputs_hash(self._installation, self._version) == state.inputs_hash:
             return state

@@ -45,12 +45,14 @@ class SellingMonitor:
         self._failures = 0
         self._failed_step: tuple[str, str] | None = None
         self._passed_at = clock()
+        self._images: dict[str, str] | None = None
 
     async def run(self, installation: Installation) -> float:
         """Record a finished run, and start one if it is due. Return the seconds until the next."""
         if installation.is_fenced:
             await self.suspend("Fenced", "the journey does not run while the site is fenced")
             return math.inf
+        await self._follow_release(installation)
         if outcome := self._background.take():
             metrics.JOURNEYS.labels(installation.resource.metadata.name, outcome.state).inc()
             self._record(outcome)
@@ -77,12 +79,34 @@ class SellingMonitor:
         """Cancel the current run."""
         await self._background.stop()
 
+    async def _follow_release(self, installation: Installation) -> None:
+        """Discard the evidence for other images. A failure stands until a journey has passed."""
+        images = _desired_images(installation)
+        has_changed = self._images not in (None, images)
+        self._images = images
+        if has_changed:
+            await self._background.stop()
+            self._due = -math.inf
+            if self.condition is None or self.condition.status != "False":
+                await self.suspend("Progressing", "the journey has not run on this release yet")
+
     async def _start(self, installation: Installation) -> None:
         resource = installation.resource
         self._due = self._clock() + RETRY_SECONDS
-        self._run_number += 1
+        # A failure is repeated on the same pods, or a healthy replica would hide a broken one.
+        if not self._failures:
+            self._run_number += 1
         live = await journeys.list_pods(self._kube, resource)
-        urls = journeys.select_urls(resource, live, self._run_number)
+        images = _desired_images(installation)
+        current = {
+            service.name: [
+                pod
+                for pod in live[service.name]
+                if journeys.has_image(pod, service, images[service.name])
+            ]
+            for service in resource.spec.services
+        }
+        urls = journeys.select_urls(resource, current, self._run_number)
         if missing := [name for name in journey.SERVICES if name in live and name not in urls]:
             self._failures = 0
             self._set("Unknown", "Progressing", f"no ready pod: {', '.join(missing)}")
@@ -110,3 +134,8 @@ class SellingMonitor:
     def _set(self, status: ConditionStatus, reason: Reason, message: str) -> None:
         self._failed_step = None
         self.condition = ConditionDraft("Selling", status, reason, message[:MAX_MESSAGE])
+
+
+def _desired_images(installation: Installation) -> dict[str, str]:
+    spec = installation.workloads.resource.spec
+    return {service.name: service.image or spec.defaults.image or "" for service in spec.services}

@@ -65,6 +65,11 @@ class KubeSecrets:
         await self._write(secret, _encoded(data), self._labels)
         self._cache[name] = dict(data)
 
+    async def is_generated(self, name: str) -> bool:
+        """Return whether the ``create-secrets`` Job generated a Secret."""
+        secret = await self._kube.get("Secret", name)
+        return secret is not None and _is_written_with(secret, server_secrets.LABELS)
+
     async def update_generated(self, name: str, change: Mapping[str, str | None]) -> bool:
         """Change keys of a Secret that the ``create-secrets`` Job generated. ``None`` removes one.
 

@@ -69,7 +69,12 @@ class Queue(Camel, frozen=True, kw_only=True, rename="camel"):
     owner: Annotated[ServiceName, Meta(description="Service that consumes the queue.")]
     partitions: Annotated[
         int,
-        Meta(ge=1, le=32, description="Number of partitions. Message order is preserved per key."),
+        Meta(
+            ge=1,
+            le=32,
+            description="Number of partitions, which must be the one that the owner's release "
+            "expects. Message order is preserved per key.",
+        ),
     ] = 1
     group_size: Annotated[
         int,

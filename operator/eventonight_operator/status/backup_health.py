@@ -8,6 +8,7 @@ from cronsim import CronSim, CronSimError
 from msgspec import Struct, field
 from msgspec.structs import replace
 
+from eventonight_operator.backup.api import NO_BACKUP
 from eventonight_operator.spec.backup import Backup
 from eventonight_operator.spec.backup_resources import BackupState, BackupStatus, RestorableWindow
 from eventonight_operator.spec.update import MAX_MESSAGE
@@ -17,7 +18,6 @@ from eventonight_operator.status.conditions import BACKUP_CONDITIONS, EventKind
 GRACE = timedelta(minutes=2)
 BASE_BACKUP_DURATION = timedelta(hours=2)
 MIN_ARCHIVE_AGE_SECONDS = 60
-NO_BACKUP = "no base backup has completed yet"
 
 
 class AgentReport(Struct, frozen=True, kw_only=True, rename="camel"):

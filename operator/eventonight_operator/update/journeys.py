@@ -14,8 +14,9 @@ from eventonight_operator.journey.login import CLIENT_ID
 from eventonight_operator.kube.client import Document, Kube
 from eventonight_operator.runtime import logs
 from eventonight_operator.runtime.cancellation import cancel_and_wait
-from eventonight_operator.spec import EvenToNight
+from eventonight_operator.spec import EvenToNight, ServiceSpec
 from eventonight_operator.systems.workloads import pods
+from eventonight_operator.update import canaries
 
 Pods = Mapping[str, Sequence[Document]]
 T = TypeVar("T")
@@ -73,6 +74,12 @@ async def list_pods(kube: Kube, resource: EvenToNight) -> dict[str, list[Documen
         service.name: [pod for pod in live if pods.belongs_to(pod, service.name)]
         for service in resource.spec.services
     }
+
+
+def has_image(pod: Document, service: ServiceSpec, image: str) -> bool:
+    """Compare the digest, or else the name and tag. A webhook may rewrite the registry."""
+    actual: str = canaries.container_of(pod, service).get("image", "")
+    return actual.endswith(image.rpartition("@")[2].rpartition("/")[2])
 
 
 def select_urls(resource: EvenToNight, candidates: Pods, run_number: int = 0) -> dict[str, str]:

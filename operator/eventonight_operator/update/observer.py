@@ -77,8 +77,8 @@ class Observer:
         live = await journeys.list_pods(self._kube, resource)
 
         async def observe(service: ServiceSpec) -> Observation:
-            new = [pod for pod in live[service.name] if _has_digest(pod, service, image)]
-            old = [pod for pod in live[service.name] if not _has_digest(pod, service, image)]
+            new = [pod for pod in live[service.name] if journeys.has_image(pod, service, image)]
+            old = [pod for pod in live[service.name] if not journeys.has_image(pod, service, image)]
             observation = await self._compare(service, new, old)
             if observation.state != "passed":
                 return observation
@@ -109,7 +109,7 @@ class Observer:
             pod for pod in await self._kube.items("Pod", selector) if not pods.has_ended(pod)
         ]
         return await self.is_rolled_out(resource, image) and not any(
-            "deletionTimestamp" in pod["metadata"] and not _has_digest(pod, service, image)
+            "deletionTimestamp" in pod["metadata"] and not journeys.has_image(pod, service, image)
             for service in canaries.updated_services(resource)
             for pod in running
             if canaries.container_of(pod, service)
@@ -240,15 +240,9 @@ def _ready(candidates: Sequence[Document]) -> list[Document]:
     return [pod for pod in candidates if pods.is_ready(pod)]
 
 
-def _has_digest(pod: Document, service: ServiceSpec, image: str) -> bool:
-    """Compare images by digest, because an admission webhook may rewrite the registry."""
-    actual: str = canaries.container_of(pod, service).get("image", "")
-    return actual.endswith(image.rpartition("@")[2])
-
-
 def _is_rolled_out(deployment: Document | None, service: ServiceSpec, image: str) -> bool:
     """Return whether all old pods were replaced. Pods that an autoscaler is adding are ignored."""
-    if deployment is None or not _has_digest(deployment["spec"]["template"], service, image):
+    if deployment is None or not journeys.has_image(deployment["spec"]["template"], service, image):
         return False
     status = deployment.get("status", {})
     is_observed = status.get("observedGeneration", 0) >= deployment["metadata"]["generation"]

@@ -438,6 +438,29 @@ async def test_agent_mounts_only_known_keys_and_follows_secrets_and_updates(site
 
 
 @pytest.mark.long
+async def test_loss_of_backups_is_reported_during_a_pause(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    problem: Document = {}
+
+    async def serve(_: web.BaseRequest) -> web.Response:
+        return web.Response(body=msgspec.json.encode(agent_status(**problem)))
+
+    async with RawTestServer(serve) as server:
+        monkeypatch.setattr(backup_manifests, "AGENT_PORT", server.port)
+        await site.install(backup=SOURCE)
+        await site.step()
+        await site.start_agent()
+        assert await site.plugin("pause") == 0
+        await site.step()
+        problem["loss"] = "2 base"
+        for _ in range(3):
+            await site.step()
+    assert (await site.condition("BackupsHealthy"))["reason"] == "BackupsLost"
+    assert gauge("backups_lost") == 1
+
+
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("problem", "reason", "action"),
     [

@@ -77,7 +77,7 @@ class Site:
         return self.journeys[NEW_IP if NEW_IP in urls["ticketing"] else OLD_IP]
 
     async def progress(self) -> dict[str, QueueProgress]:
-        return {"ticketing_queue": self.queue}
+        return {"ticketing_queue": self.queue, "journey_ticketing": QueueProgress(0, 0, 0)}
 
     async def condition(self, name: str) -> tuple[str, str]:
         conditions = (await self.get())["status"]["conditions"]
@@ -178,6 +178,8 @@ async def create_resource(site: Site, stack: AsyncExitStack) -> None:
         "reconciliation": {"driftPolicy": "Report", "interval": "9999s"},
         "update": site.registry.settings | {"analysisSeconds": 30, "progressDeadlineSeconds": 60},
     }
+    queues = document["spec"]["messaging"]["queues"]
+    assert any(queue["name"] == "journey_ticketing" for queue in queues)
     for service in document["spec"]["services"]:
         if service["name"] not in UPDATED:
             service["image"] = "pinned:1"
@@ -270,7 +272,7 @@ async def test_request_survives_crash_before_its_status_write(site: Site) -> Non
 
 
 @pytest.mark.parametrize("is_saved", [False, True])
-async def test_revert_is_applied_once_despite_crash(site: Site, is_saved: bool) -> None:
+async def test_revert_is_applied_once_despite_crash(site: Site, *, is_saved: bool) -> None:
     await site.until(version="0.1.1", phase="Idle")
     site.activity = ""
     site.registry.publish("0.1.2")
@@ -349,6 +351,38 @@ async def test_unconsumed_queue_fails_release_after_rollout(
     failure = (await site.until(failedVersion="0.1.1"))["failure"]
     assert "RollingOut: ticketing: ticketing_queue" in failure
     assert cause in failure
+
+
+async def test_new_image_is_not_selling_on_the_evidence_of_the_old_one(site: Site) -> None:
+    site.activity = ""
+    await site.until(reason="EventOrSale")
+    await site.step()
+    assert await site.condition("Selling") == ("True", "JourneyPassed")
+
+    site.journeys[NEW_IP] = FAILED
+    await site.admin.merge(KIND, NAME, {"spec": {"defaults": {"image": "eventonight:broken"}}})
+    statuses = []
+    for _ in range(10):
+        await site.step()
+        statuses.append((await site.condition("Selling"))[0])
+    assert (statuses[0], statuses[-1]) == ("Unknown", "False")
+    assert "True" not in statuses
+
+
+async def test_broken_replica_is_not_hidden_by_a_healthy_one(site: Site) -> None:
+    site.activity = ""
+    await site.until(reason="EventOrSale")
+    pod = await site.get("Pod", "ticketing")
+    metadata = {key: pod["metadata"][key] for key in ("labels", "ownerReferences")}
+    await site.admin.create(pod | {"metadata": metadata | {"name": "second"}, "status": {}})
+    status = {"podIP": NEW_IP, "conditions": [{"type": "Ready", "status": "True"}]}
+    await site.admin.merge("Pod", "second", {"status": status}, "status")
+    site.journeys[NEW_IP] = FAILED
+    statuses = set()
+    for _ in range(22):
+        await site.step()
+        statuses.add((await site.condition("Selling"))[0])
+    assert "False" in statuses
 
 
 async def test_site_that_cannot_sell_is_not_ready_and_takes_fix_during_event(site: Site) -> None:

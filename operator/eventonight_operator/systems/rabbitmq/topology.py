@@ -91,10 +91,10 @@ class QueueProgress(NamedTuple):
 
 
 def read_by(spec: Messaging, service: str) -> list[str]:
-    """Return the names of the queues that a service consumes, with one name per partition."""
-    return [
-        name for queue in spec.queues if queue.owner == service for name in _partition_names(queue)
-    ]
+    """Return the names of the queues that a service always consumes, one for each partition."""
+    # A sandbox consumes its queue only during a journey (ADR 106).
+    queues = [queue for queue in spec.queues if queue.name != f"journey_{service}"]
+    return [name for queue in queues if queue.owner == service for name in _partition_names(queue)]
 
 
 def _partition_names(queue: Queue) -> list[str]:
