@@ -11,7 +11,6 @@ from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Transaction
 from services.ticketing.core.application.ports import Orders
 from services.ticketing.core.domain.orders import Order, WebhookEvent
-from services.ticketing.payments.application.failed_refunds import report_failed_refund
 from services.ticketing.payments.application.lost_orders import LostOrderUseCases
 from services.ticketing.payments.application.payments import PaymentUseCases
 from services.ticketing.payments.application.ports import (
@@ -20,6 +19,7 @@ from services.ticketing.payments.application.ports import (
     WebhookEvents,
 )
 from services.ticketing.payments.domain import LostOrder, find_mismatch
+from services.ticketing.payments.gateways.failed_refunds import report_failed_refund
 from services.ticketing.payments.storage.lost_orders import MongoLostOrders
 
 # Webhook events that are processed concurrently share one database transaction.

@@ -31,7 +31,6 @@ from services.ticketing.core.domain.orders import (
     SessionTerms,
     WebhookEvent,
 )
-from services.ticketing.payments.application.failed_refunds import report_failed_refund
 from services.ticketing.payments.domain import (
     LostOrder,
     ProviderBusyError,
@@ -39,6 +38,7 @@ from services.ticketing.payments.domain import (
     RefundRejectedError,
     SessionDetails,
 )
+from services.ticketing.payments.gateways.failed_refunds import report_failed_refund
 from services.ticketing.settings import LIVE_KEYS
 
 if TYPE_CHECKING:
