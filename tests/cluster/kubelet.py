@@ -1,7 +1,8 @@
 """Plays the kubelet and the Deployment and Job controllers for one namespace.
 
-The backup agent and the Jobs run as real processes. A service pod is only a Pod object and an HTTP
-server that responds to the operator's checks, until `Kubelet.real_services` runs it.
+The backup agent and the Jobs run as real processes. A service pod is only a Pod object, an HTTP
+server that responds to the operator's checks, and an idle consumer of its queues, until
+`Kubelet.real_services` runs it.
 """
 
 import asyncio
@@ -17,7 +18,10 @@ import uuid
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Container
 from pathlib import Path
+from unittest.mock import AsyncMock
 
+import aio_pika
+from aio_pika.exceptions import AMQPError
 from aiohttp import web
 from aiohttp.test_utils import RawTestServer
 
@@ -26,6 +30,8 @@ from cluster.installation import Document, Installation
 from eventonight_operator.systems.workloads.backup_manifests import AGENT
 from eventonight_operator.update.probes import DEFAULT_REQUEST, SYNTHETIC_REQUESTS
 from services.catalogue import CONTEXTS
+from services.contracts.topology import QUEUES
+from services.kit.runtime.cancellation import cancel_and_wait
 
 QUIET = 'eventonight_activity{kind="event"} 0\neventonight_activity{kind="sale"} 0\n'
 TERMINATION_LOG = "/dev/termination-log"
@@ -61,6 +67,7 @@ class Kubelet:
         self._environments: dict[str, dict[str, str]] = {}
         self._processes: dict[str, subprocess.Popen[bytes]] = {}
         self._servers: dict[tuple[str, int], RawTestServer] = {}
+        self._consumers: dict[str, asyncio.Task[None]] = {}
 
     async def stop(self) -> None:
         """Kill all pods without giving them time to shut down."""
@@ -69,6 +76,7 @@ class Kubelet:
             process.wait(timeout=20)
         for server in self._servers.values():
             await server.close()
+        await cancel_and_wait(*self._consumers.values())
 
     async def sync(self) -> None:
         """Advance each rollout, Job and canary pod by one step."""
@@ -78,6 +86,8 @@ class Kubelet:
             name = deployment["metadata"]["name"]
             await self._roll_out(deployment, [pod for pod in pods if _deployment_of(pod) == name])
         names = {"", *(deployment["metadata"]["name"] for deployment in deployments)}
+        # The rollouts have deleted some pods.
+        pods = await self._installation.items("pods")
         for pod in pods:
             if _deployment_of(pod) not in names:
                 await self._delete(pod)
@@ -127,6 +137,8 @@ class Kubelet:
 
     async def _delete(self, pod: Document) -> None:
         name = pod["metadata"]["name"]
+        if consumer := self._consumers.pop(pod["metadata"]["uid"], None):
+            await cancel_and_wait(consumer)
         if process := self._processes.pop(pod["metadata"]["uid"], None):
             process.terminate()
             await asyncio.to_thread(process.wait, 120)
@@ -152,6 +164,9 @@ class Kubelet:
         address = f"{self._network}.{2 if is_broken else 1}"
         if container.get("args", [""])[0] == "run":
             await self._serve(name, address, int(environment["PORT"]), is_broken=is_broken)
+            if _deployment_of(pod) and "AMQP_URL" in environment:
+                consume = _consume(name, environment["AMQP_URL"])
+                self._consumers[pod["metadata"]["uid"]] = asyncio.create_task(consume)
         else:
             if name != AGENT:
                 await self._before_job(name)
@@ -255,6 +270,7 @@ class Kubelet:
     @contextlib.asynccontextmanager
     async def real_services(self) -> AsyncIterator[None]:
         """Run the services in one process on 127.0.0.1, each with its current pod's variables."""
+        await cancel_and_wait(*self._consumers.values())
         environment: dict[str, str] = {}
         for pod in await self._installation.items("pods"):
             name = _deployment_of(pod)
@@ -277,6 +293,20 @@ def job_status(exit_code: int) -> Document:
     outcome: Document = {"failed": 1} if exit_code else {"succeeded": 1, "completionTime": TIME}
     conditions = [{"type": name, "status": "True"} for name in types]
     return {"status": {"startTime": TIME, "conditions": conditions, **outcome}}
+
+
+async def _consume(service: str, url: str) -> None:
+    """Subscribe to a service's queues, because the update analysis expects consumers."""
+    names = [name for queue in QUEUES if queue.owner == service for name in queue.physical_names]
+    while True:
+        with contextlib.suppress(AMQPError, OSError):
+            async with await aio_pika.connect(url) as connection:
+                channel = await connection.channel()
+                queues = [await channel.get_queue(name) for name in names]
+                for queue in queues:
+                    await queue.consume(AsyncMock())
+                await channel.closed()
+        await asyncio.sleep(1)
 
 
 def _python(arguments: list[str], variables: dict[str, str], log: str) -> subprocess.Popen[bytes]:

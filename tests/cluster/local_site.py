@@ -264,8 +264,9 @@ class LocalSite:
             assert len(order["tickets"]) == 1
 
             async def is_notified() -> bool:
-                response = await client.notifications("GET", "/unread-count", headers=buyer.auth)
-                return bool(response.raise_for_status().json())
+                page = await client.notifications("GET", "/v2/notifications", headers=buyer.auth)
+                items = page.raise_for_status().json()["items"]
+                return any(item["type"] == "order-confirmed" for item in items)
 
             await eventually(is_notified, seconds=60)
 
