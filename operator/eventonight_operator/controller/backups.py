@@ -66,10 +66,7 @@ class Backups:
         requests = await list_requests(self._kube, BACKUP_KIND, BackupRequest, name)
         request = next((request for request in requests if not request.is_finished), None)
         progress = await self._advance(installation, request) if request else None
-        action = installation.resource.metadata.annotations.get(BACKUP)
-        if action is not None:
-            await self._forward(installation, action)
-        if request or action:
+        if request:
             self._due = -math.inf
         delay = await self.observe(installation, store)
         if request is not None and progress is not None:
@@ -77,7 +74,14 @@ class Backups:
         return min(delay, SOON_SECONDS) if request else delay
 
     async def observe(self, installation: Installation, store: StatusStore) -> float:
-        """Update only the status and the metrics, which is also allowed during a pause."""
+        """Forward an administrator's decision, and update the status and the metrics.
+
+        This also runs during a pause. A delayed acknowledgement could apply to a later loss.
+        """
+        action = installation.resource.metadata.annotations.get(BACKUP)
+        if action is not None:
+            await self._forward(installation, action)
+            self._due = -math.inf
         before = store.status.backup
         backup = installation.resource.spec.backup
         if backup is None or installation.is_fenced:

@@ -12,7 +12,8 @@ from eventonight_operator.runtime import logs
 from eventonight_operator.spec.status import ConditionStatus, Reason
 from eventonight_operator.spec.update import MAX_MESSAGE
 from eventonight_operator.status.conditions import ConditionDraft
-from eventonight_operator.update import journeys
+from eventonight_operator.systems.workloads import pods
+from eventonight_operator.update import canaries, journeys, probes
 
 INTERVAL_SECONDS = 60.0
 RETRY_SECONDS = 10.0
@@ -55,7 +56,11 @@ class SellingMonitor:
         await self._follow_release(installation)
         if outcome := self._background.take():
             metrics.JOURNEYS.labels(installation.resource.metadata.name, outcome.state).inc()
+            outage = await self._find_outage(installation) if outcome.state == "passed" else ""
             self._record(outcome)
+            if outage:
+                # Not False, which would let an automatic update start during a sale.
+                self._set("Unknown", "Progressing", f"the journey passes, but {outage}")
         is_stale = self._clock() - self._passed_at > MAX_EVIDENCE_SECONDS
         if is_stale and (self.condition is None or self.condition.status == "True"):
             self._set("Unknown", "Progressing", "no journey has passed in the last five minutes")
@@ -112,6 +117,20 @@ class SellingMonitor:
             self._set("Unknown", "Progressing", f"no ready pod: {', '.join(missing)}")
         else:
             self._background.start(journeys.run(resource, installation.secrets, urls))
+
+    async def _find_outage(self, installation: Installation) -> str:
+        """Describe an outage of what buyers need and the journey bypasses, if there is one."""
+        resource = installation.resource
+        gateway = (await canaries.list_deployments(self._kube, resource)).get("gateway")
+        if gateway is not None and not gateway.get("status", {}).get("readyReplicas"):
+            return "the gateway has no ready pod"
+        live = await journeys.list_pods(self._kube, resource)
+        for service in resource.spec.services:
+            pod = next(filter(pods.is_ready, live[service.name]), None)
+            if service.name == "ticketing" and pod is not None:
+                probe = await probes.probe(pod, service)
+                return "the payment provider is unavailable" if "payments" in probe.down else ""
+        return ""
 
     def _record(self, outcome: Outcome) -> None:
         has_failed = outcome.state == "failed"

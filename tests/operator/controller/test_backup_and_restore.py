@@ -438,12 +438,14 @@ async def test_agent_mounts_only_known_keys_and_follows_secrets_and_updates(site
 
 
 @pytest.mark.long
-async def test_loss_of_backups_is_reported_during_a_pause(
+async def test_loss_of_backups_is_reported_and_acknowledged_during_a_pause(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     problem: Document = {}
 
-    async def serve(_: web.BaseRequest) -> web.Response:
+    async def serve(request: web.BaseRequest) -> web.Response:
+        if request.path == "/acknowledge":
+            problem.clear()
         return web.Response(body=msgspec.json.encode(agent_status(**problem)))
 
     async with RawTestServer(serve) as server:
@@ -456,8 +458,13 @@ async def test_loss_of_backups_is_reported_during_a_pause(
         problem["loss"] = "2 base"
         for _ in range(3):
             await site.step()
-    assert (await site.condition("BackupsHealthy"))["reason"] == "BackupsLost"
-    assert gauge("backups_lost") == 1
+        assert (await site.condition("BackupsHealthy"))["reason"] == "BackupsLost"
+        assert gauge("backups_lost") == 1
+
+        change = {"metadata": {"annotations": {"eventonight.io/backup": "acknowledge"}}}
+        await site.admin.merge("EvenToNight", (await site.get())["metadata"]["name"], change)
+        await site.step()
+    assert gauge("backups_lost") == 0
 
 
 @pytest.mark.long

@@ -369,6 +369,24 @@ async def test_new_image_is_not_selling_on_the_evidence_of_the_old_one(site: Sit
     assert "True" not in statuses
 
 
+@pytest.mark.parametrize("outage", ["gateway", "payment provider"])
+async def test_outage_that_the_journey_bypasses_is_not_selling(site: Site, outage: str) -> None:
+    site.activity = ""
+    await site.until(reason="EventOrSale")
+    if outage == "gateway":
+        deployment = await site.get("Deployment", "frontend")
+        labels = {"app.kubernetes.io/instance": NAME}
+        spec = deployment["spec"] | {"replicas": 0}
+        metadata = {"name": "gateway", "labels": labels}
+        await site.admin.create(deployment | {"metadata": metadata, "spec": spec})
+    else:
+        site.payments_up[OLD_IP] = 0
+    for _ in range(8):
+        await site.step()
+    assert await site.condition("Selling") == ("Unknown", "Progressing")
+    assert f"the journey passes, but the {outage}" in str((await site.get())["status"])
+
+
 async def test_broken_replica_is_not_hidden_by_a_healthy_one(site: Site) -> None:
     site.activity = ""
     await site.until(reason="EventOrSale")
