@@ -38,6 +38,8 @@ IGNORED = frozenset(
         *("converged", "managedFields", "deployment.kubernetes.io/revision"),
         # A restore signs out all users.
         "notBefore",
+        # Keycloak stores the default of this attribute when a realm is updated.
+        "scimApiEnabled",
         # This argument is fixed when a queue is created. Members are added to the queue later.
         "x-quorum-initial-group-size",
     }
@@ -150,6 +152,9 @@ def _without_duplicates(pairs: list[tuple[str, Any]]) -> Document:
 
 def _normalized(value: Any) -> Any:
     if isinstance(value, dict):
+        # This variable passes the history of updates to the backup agent.
+        if value.get("name") == "UPDATE_RECORD":
+            return {"name": value["name"]}
         # Keycloak stores a setting that was reset as an empty string.
         return {
             key: _normalized(item)
