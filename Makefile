@@ -393,7 +393,7 @@ web-speed: venv web web/speed/node_modules/.stamp $(SPEED_AGAINST:=/.stamp) ## m
 	@$(BIN)/python -m local browser
 	@$(FIND_APP) && cd web && AGAINST=$(SPEED_AGAINST) npm run --silent speed -- $(tests)
 
-bench: venv web ## measure performance ratios and fail on a regression [name="live sockets": only those] [name=costs against=COMMIT] [breakdown=1]
+bench: venv web ## measure performance ratios and fail on a regression [name="live sockets": only those] [name="costs onsale.email" against=COMMIT] [breakdown=1]
 	@$(BIN)/python -m local fetch
 	@$(BIN)/python -m benchmarks $(name) $(if $(against),--against $(against)) $(if $(breakdown),--breakdown)
 

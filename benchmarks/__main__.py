@@ -17,6 +17,10 @@ from benchmarks.measuring.environment import Environment, running_environments
 from benchmarks.measuring.results import Figure
 
 COSTS = ("costs.reads", "costs.rush", "costs.writes", "costs.rest")
+ONSALE = ("onsale.email", "onsale.replicas", "onsale.search", "onsale.crowd")
+GROUPS = {"costs": COSTS, "onsale": ONSALE}
+# These benchmarks can run another commit side by side.
+COMPARABLE = (*COSTS, "onsale.email")
 NAMES = (
     "idle",
     "accounts",
@@ -35,6 +39,7 @@ NAMES = (
     "live",
     "sales",
     "rush",
+    *ONSALE,
     "backup",
 )
 # Stops a benchmark that hangs. It is not a performance threshold.
@@ -100,7 +105,7 @@ def _parser() -> argparse.ArgumentParser:
         action="store_true",
         help="copy the medians of the latest run to medians.json instead of measuring",
     )
-    parser.add_argument("--against", metavar="COMMIT", help="compare the costs with this commit")
+    parser.add_argument("--against", metavar="COMMIT", help="compare the figures with this commit")
     parser.add_argument(
         "--breakdown",
         action="store_true",
@@ -115,7 +120,7 @@ def main() -> int:
     arguments = parser.parse_args()
     names: list[str] = []
     for name in arguments.names or NAMES:
-        names += COSTS if name == "costs" else [name]
+        names += GROUPS.get(name, [name])
     if unknown := sorted(set(names) - set(NAMES)):
         parser.error(f"unknown benchmarks: {', '.join(unknown)} (choose from {', '.join(NAMES)})")
     if arguments.record:
@@ -125,8 +130,8 @@ def main() -> int:
         return 0
     source_trees = [ROOT]
     if arguments.against:
-        if set(names) - set(COSTS):
-            parser.error(f"--against works only with these benchmarks: costs, {', '.join(COSTS)}")
+        if set(names) - set(COMPARABLE):
+            parser.error(f"--against works only with these benchmarks: {', '.join(COMPARABLE)}")
         try:
             source_trees.append(checkouts.export(arguments.against))
         except CalledProcessError:

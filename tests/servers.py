@@ -1,9 +1,12 @@
 """Starts the real servers of a test run on free ports, each on first use."""
 
 import dataclasses
+import os
 import shutil
+import signal
 import socket
 import tempfile
+import time
 from pathlib import Path
 
 import httpx
@@ -15,7 +18,8 @@ from eventonight_operator.runtime import ca_bundles
 from local import configuration, environment, fetch, ports, stack
 from local.components.managed_process import ManagedProcess
 from local.configuration import StackConfig
-from local.supervisor import Supervisor
+from local.supervisor import ProcessState, Supervisor
+from services.kit.runtime.cancellation import cancel_and_wait
 
 STOP_SECONDS = 2.0
 OPTIONS = {
@@ -129,6 +133,21 @@ class Servers:
             await self.supervisor.start([component.name for component in services])
             self._serving = True
         return self
+
+    async def hold(self, name: str) -> None:
+        """Kill a component with SIGKILL and keep it down until `release` is called."""
+        supervising_task = self.supervisor._tasks.pop(name)
+        await cancel_and_wait(supervising_task)
+        process = self.supervisor._processes[name]
+        os.killpg(process.pid, signal.SIGKILL)
+        await process.wait()
+        self.supervisor._healthy[name].clear()
+
+    async def release(self, name: str) -> float:
+        """Start a component that `hold` stopped, and return the monotonic time of its recovery."""
+        self.supervisor.states[name] = ProcessState()
+        await self.supervisor.start([name])
+        return time.monotonic()
 
     def url(self, service: str) -> str:
         """Return a service's direct URL, which bypasses the gateway."""

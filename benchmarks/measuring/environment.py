@@ -8,7 +8,6 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from benchmarks import ROOT
 from benchmarks.measuring import http_client, processes
 from client import PASSWORD, Client, Person, eventually
 from servers import Servers, free_port
@@ -64,7 +63,7 @@ class Environment:
         with (self.servers.setup.paths.folder("logs") / f"{service}-{port}.log").open("ab") as log:
             environment = {**os.environ, **component.environment, **settings, "PORT": str(port)}
             process = await asyncio.create_subprocess_exec(
-                *component.command, cwd=ROOT, env=environment, stdout=log
+                *component.command, cwd=component.cwd, env=environment, stdout=log
             )
         try:
             processes.pin(process.pid, processes.SERVER_CORE, processes.load_core())
@@ -74,17 +73,32 @@ class Environment:
             await processes.terminate(process)
 
     @asynccontextmanager
-    async def without_consumers(self, *services: str) -> AsyncIterator[None]:
+    async def stopped(self, name: str) -> AsyncIterator[None]:
+        """Stop a component for a block, so that a replacement can listen on its port."""
+        await self.servers.hold(name)
+        try:
+            yield
+        finally:
+            await self.servers.release(name)
+
+    @asynccontextmanager
+    async def without_consumers(
+        self, *services: str, wait_for: Sequence[int] = ()
+    ) -> AsyncIterator[None]:
         """Suspend services for a block, and discard the messages that queue up for them.
 
         Consuming that backlog would take many times as long as the measurement.
+
+        Args:
+            services: The services to suspend.
+            wait_for: Extra replicas that must be idle before and after the block.
         """
-        await self.wait_until_idle()
+        await self.wait_until_idle(*wait_for)
         vhost = self.servers.setup.resource.spec.messaging.vhost
         queues = [queue for queue in catalogue.queues() if queue.owner in services]
         with processes.suspended(*map(self.pid, services)):
             yield
-            await self.wait_until_idle()
+            await self.wait_until_idle(*wait_for)
             async with await self.servers.rabbitmq() as broker:
                 for name in (name for queue in queues for name in queue.physical_names):
                     (await broker.delete(f"queues/{vhost}/{name}/contents")).raise_for_status()

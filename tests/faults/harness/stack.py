@@ -23,7 +23,6 @@ from local.components import probes
 from local.components.managed_process import ManagedProcess
 from servers import Servers, free_port
 from services import catalogue
-from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.storage.mongo import Document, Mongo
 
 TESTS = Path(__file__).parents[2]
@@ -108,21 +107,6 @@ class FaultStack(Servers):
             return healthy and self.restarts(name) > restarts_before
 
         await eventually(has_restarted, seconds=RESTART_TIMEOUT_SECONDS, every=0.02)
-
-    async def hold(self, name: str) -> None:
-        """Kill a component with SIGKILL and keep it down until `release` is called."""
-        supervising_task = self.supervisor._tasks.pop(name)
-        await cancel_and_wait(supervising_task)
-        process = self.supervisor._processes[name]
-        os.killpg(process.pid, signal.SIGKILL)
-        await process.wait()
-        self.supervisor._healthy[name].clear()
-
-    async def release(self, name: str) -> float:
-        """Start a component that `hold` stopped, and return the monotonic time of its recovery."""
-        self.supervisor.states[name] = supervisor.ProcessState()
-        await self.supervisor.start([name])
-        return time.monotonic()
 
     async def change(
         self, name: str, command: tuple[str, ...] = (), environment: Mapping[str, str] | None = None

@@ -1,0 +1,1 @@
+"""An on-sale under realistic conditions: slow outside services, replicas and other traffic."""
