@@ -99,7 +99,8 @@ spec:
       {{- include "etn.podMetadata" $component | nindent 6 }}
     spec:
       {{- include "etn.podSpec" (append $component 65532) | nindent 6 }}
-      terminationGracePeriodSeconds: 30
+      # The preStop hook, Traefik's 20 s for open requests, and a margin.
+      terminationGracePeriodSeconds: 50
       containers:
       - name: traefik
         {{- include "etn.container" $component | nindent 8 }}
@@ -120,9 +121,10 @@ spec:
         - {name: http, containerPort: 8000}
         - {name: metrics, containerPort: 8082}
         lifecycle:
-          # Continue serving until the pod has been removed from the Service's endpoints.
+          # Continue serving until load balancers have stopped sending connections. During a drain,
+          # kube-proxy on a busy node has needed more than 10 s.
           preStop:
-            sleep: {seconds: 5}
+            sleep: {seconds: 25}
         # /ping is a dynamic route, so the pod is ready only after all routes are loaded.
         readinessProbe:
           httpGet: {path: /ping, port: http}
