@@ -33,7 +33,7 @@ class Environment:
     async def _renew_organizer_token(self) -> None:
         login = {"username": self.organizer.username, "password": PASSWORD}
         response = await self.client.users("POST", "/login", json=login)
-        self.organizer.access = response.json()["accessToken"]
+        self.organizer.access = response.raise_for_status().json()["accessToken"]
 
     def port(self, name: str) -> int:
         """Return the port of a component."""
