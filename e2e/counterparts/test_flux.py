@@ -133,8 +133,9 @@ def assert_upgrade_fails_until_site_is_ready(etn: Installation) -> None:
     etn.wait_for_condition("Paused")
     flux.patch(cluster, "etn", {"timeout": "1m"})
     ready = flux.reconcile(cluster, *RELEASE, force=True)
-    assert ready["status"] == "False", ready
-    assert f"EvenToNight/{NAMESPACE}/etn" in ready["message"]
+    # The message names the resource only if the timeout falls between two of Helm's polls. The
+    # success below shows that the pause was the cause.
+    assert (ready["status"], ready["reason"]) == ("False", "UpgradeFailed"), ready
 
     etn.annotate("eventonight.io/paused-")
     etn.wait_for_condition("Ready")
