@@ -51,6 +51,7 @@ async def test_service_exports_a_bounded_number_of_series(product: Client, servi
 
 async def test_service_exports_dead_letter_and_free_disk_metrics(product: Client) -> None:
     samples = await scrape(product, "ticketing")
-    assert len(samples["eventonight_dead_letters"]) == 1
+    # One series is for the service's own queue, and one for the queue of the synthetic journey.
+    assert len(samples["eventonight_dead_letters"]) == 2
     (free,) = samples["eventonight_database_disk_free_ratio"]
     assert 0 < free < 1
