@@ -6,6 +6,7 @@ caller never receives data that was read before its call.
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
+from contextlib import AbstractAsyncContextManager, nullcontext
 from typing import Generic, TypeVar
 
 # Limits how long a hung batch can delay the next batch.
@@ -13,6 +14,7 @@ PREVIOUS_BATCH_TIMEOUT_SECONDS = 0.05
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
+HoldLock = Callable[[], AbstractAsyncContextManager[None]]
 
 
 class Batcher(Generic[Item, Result]):
@@ -22,6 +24,7 @@ class Batcher(Generic[Item, Result]):
         work: Returns one result per item, in order. Must enforce its own timeout.
         max_size: Maximum number of items in a batch.
         max_wait: Maximum seconds that a batch waits for the previous batch.
+        hold_lock: Holds a lock while a batch runs. The batch accepts items until it has the lock.
     """
 
     def __init__(
@@ -30,10 +33,12 @@ class Batcher(Generic[Item, Result]):
         *,
         max_size: int,
         max_wait: float = PREVIOUS_BATCH_TIMEOUT_SECONDS,
+        hold_lock: HoldLock = nullcontext,
     ) -> None:
         self._work = work
         self._max_size = max_size
         self._max_wait = max_wait
+        self._hold_lock = hold_lock
         self._next_batch: list[tuple[Item, asyncio.Future[Result]]] = []
         self._latest: asyncio.Task[None] | None = None
 
@@ -54,19 +59,25 @@ class Batcher(Generic[Item, Result]):
     ) -> None:
         if previous is not None and not previous.done():
             await asyncio.wait([previous], timeout=self._max_wait)
-        if self._next_batch is batch:
-            self._next_batch = []
-        pending = [(item, future) for item, future in batch if not future.done()]
         try:
-            results = await self._work([item for item, _ in pending]) if pending else ()
-            for (_, future), result in zip(pending, results, strict=True):
-                if not future.done():
-                    future.set_result(result)
+            async with self._hold_lock():
+                self._close(batch)
+                pending = [(item, future) for item, future in batch if not future.done()]
+                results = await self._work([item for item, _ in pending]) if pending else ()
+                for (_, future), result in zip(pending, results, strict=True):
+                    if not future.done():
+                        future.set_result(result)
         except Exception as error:  # noqa: BLE001 - raised again for each caller
-            for _, future in pending:
+            for _, future in batch:
                 if not future.done():
                     future.set_exception(error)
         finally:
+            self._close(batch)
             # Release any callers that are still waiting, for example after a cancellation.
-            for _, future in pending:
+            for _, future in batch:
                 future.cancel()
+
+    def _close(self, batch: list[tuple[Item, asyncio.Future[Result]]]) -> None:
+        """Make later calls start a new batch."""
+        if self._next_batch is batch:
+            self._next_batch = []

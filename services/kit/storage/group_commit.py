@@ -6,13 +6,13 @@ Buffered inserts and increments cannot be read back before the commit (see `mong
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from contextvars import Context, copy_context
 from typing import Any, NamedTuple, TypeVar
 
 import pymongo
 
-from services.kit.runtime.batching import Batcher
+from services.kit.runtime.batching import Batcher, HoldLock
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo, WriteBuffer
 
@@ -38,14 +38,21 @@ class GroupCommit:
     Work that arrives while a group commits forms the next group. If a member fails, the group is
     rolled back and split in half until the failing member runs alone. The halves run sequentially,
     so that they do not conflict with each other.
+
+    Args:
+        database: The service's database.
+        hold_lock: Holds a lock while a group commits. Work joins the group until it has the lock.
     """
 
     max_group_size = MAX_GROUP_SIZE
 
-    def __init__(self, database: Mongo) -> None:
+    def __init__(self, database: Mongo, *, hold_lock: HoldLock = nullcontext) -> None:
         self._transaction = database.transaction
         self._batcher = Batcher(
-            self._commit, max_size=self.max_group_size, max_wait=PREVIOUS_GROUP_TIMEOUT_SECONDS
+            self._commit,
+            max_size=self.max_group_size,
+            max_wait=PREVIOUS_GROUP_TIMEOUT_SECONDS,
+            hold_lock=hold_lock,
         )
 
     async def __call__(self, work: Work[T]) -> T:

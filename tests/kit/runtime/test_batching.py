@@ -119,3 +119,19 @@ async def test_callers_do_not_hang_when_batch_is_cancelled_or_incomplete(
     async with asyncio.timeout(5):
         results = await asyncio.gather(*map(batcher, "ab"), return_exceptions=True)
     assert isinstance(results[1], ending)
+
+
+async def test_batch_accepts_calls_until_it_has_its_lock(work: Work) -> None:
+    lock = asyncio.Lock()
+    batcher = Batcher(work, max_size=10, hold_lock=lambda: lock)
+    tasks = []
+    async with lock:
+        for item in "ab":
+            tasks.append(asyncio.create_task(batcher(item)))
+            for _ in range(5):
+                await asyncio.sleep(0)
+    await work.wait_for_batches(1)
+    assert work.batches == [["a", "b"]]
+    assert lock.locked()
+    work.gates[0].set()
+    await asyncio.gather(*tasks)
