@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from services.kit.service import Job
+from services.kit.storage.leases import Lease
 from services.ticketing.accounting.application.bank_payouts import BankPayoutMonitor
 from services.ticketing.accounting.application.bank_refunds import BankRefunds
 from services.ticketing.accounting.application.bookkeeping import Bookkeeping
@@ -143,6 +144,7 @@ def build_books(core: Core, provider: StripePayments | None) -> Books:
         receipts=receipts,
         payment_settings=core.payment_settings,
         transaction=core.transaction,
+        lease=Lease(core.database, "bookkeeping"),
         clock=core.clock,
     )
     connect = refund_gate = None

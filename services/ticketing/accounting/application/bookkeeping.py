@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
+from services.kit.storage.leases import Lease
 from services.kit.storage.ports import Replica, Transaction
 from services.ticketing.accounting.application.settlement_writer import SettlementWriter
 from services.ticketing.accounting.domain import receipts, settlements
@@ -27,6 +28,7 @@ from services.ticketing.core.domain.fees import PaymentSettings
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.domain.totals import Booking, ReceiptLink, Totals, add_taxes
 
+BOOKINGS_PER_RENEWAL = 10
 BOOKINGS = Counter(
     "eventonight_bookings_total", "Payments, refunds and disputes booked to a settlement."
 )
@@ -34,7 +36,12 @@ BOOKINGS = Counter(
 
 @dataclass(frozen=True, kw_only=True)
 class Bookkeeping:
-    """Books the difference between an order's totals and what was last booked for it."""
+    """Books the difference between an order's totals and what was last booked for it.
+
+    Args:
+        lease: lets one replica run the background job, because the bookings of one seller conflict.
+            Bookings are correct without it.
+    """
 
     events: Events
     users: Replica[User]
@@ -46,11 +53,22 @@ class Bookkeeping:
     receipts: MongoReceipts
     payment_settings: PaymentSettings
     transaction: Transaction
+    lease: Lease
     clock: Clock = utc_now
 
     async def run(self) -> None:
         """Book orders in the background until cancelled."""
-        await self.bookings.poller.run(self.book_next)
+        await self.bookings.poller.run(self.book_batch)
+
+    async def book_batch(self) -> bool:
+        """Book several orders. Return False if none is left, or another replica is booking."""
+        if not await self.lease.claim():
+            return False
+        for _ in range(BOOKINGS_PER_RENEWAL):
+            if not await self.book_next():
+                await self.lease.release()
+                return False
+        return True
 
     async def book_next(self) -> bool:
         """Book one order. Return False if none is waiting."""
