@@ -347,7 +347,12 @@ class Platform:
         return (await self.pod.selling.create(as_user(user_id), event_id, name, all_terms)).id
 
     async def check_out(
-        self, type_ids: Sequence[str], buyer: str = "", code: str | None = None, **fields: Any
+        self,
+        type_ids: Sequence[str],
+        buyer: str = "",
+        code: str | None = None,
+        key: str = "key",
+        **fields: Any,
     ) -> Order:
         """Place an order with one ticket for each item of `type_ids`, by default as a new buyer.
 
@@ -360,7 +365,7 @@ class Platform:
         purchase = replace(purchase, **fields)
         caller = guest_identity("guest_address", buyer) if "@" in buyer else as_user(buyer)
         purchase = replace(purchase, user_id=caller.as_user())
-        return await self.pod.checkouts.place(caller, purchase, "key", check_login=fakes.signed_in)
+        return await self.pod.checkouts.place(caller, purchase, key, check_login=fakes.signed_in)
 
     async def buy(self, *type_ids: str) -> Order:
         """Place and pay an order, and run the jobs."""

@@ -45,6 +45,7 @@ MAX_BATCHED_CALLS = 100
 BATCH = 250
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 BY_BUYER = [("userId", ASCENDING), *NEWEST]
+BY_BUYER_AND_STATUS = [("userId", ASCENDING), ("status", ASCENDING), ("eventId", ASCENDING)]
 BY_HOLDER = [("tickets.holderId", ASCENDING), ("eventId", ASCENDING)]
 BY_MAILBOX = [("mailboxId", ASCENDING), ("eventId", ASCENDING)]
 REFUND_DUE: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
@@ -66,6 +67,7 @@ INDEXES: mongo.Indexes = {
         IndexModel("number"),
         IndexModel(["eventId", "ref"], partialFilterExpression={"ref": {"$exists": True}}),
         IndexModel(BY_BUYER),
+        IndexModel(BY_BUYER_AND_STATUS),
         IndexModel(BY_HOLDER, partialFilterExpression={"tickets.holderId": {"$exists": True}}),
         IndexModel([("eventId", ASCENDING), ("createdAt", ASCENDING), ("_id", ASCENDING)]),
         IndexModel("tickets.listedAt", partialFilterExpression=HAS_LISTED_TICKET),
@@ -181,8 +183,7 @@ class MongoOrders:
     async def save(self, order: Order) -> None:
         """Store an order that was read in the same transaction."""
         if (group := mongo.group_state()) is not None:
-            # Invalidate the event's orders that this transaction cached for the buyer limit check.
-            group.pop(_stored_key(order.event_id), None)
+            _invalidate(group.get(_stored_key(order.event_id), {}), order)
         if order.refundable_now:
             update = _update_preserving_claim(order)
             mongo.after_commit(self.refund_poller.wake)
@@ -268,7 +269,8 @@ class MongoOrders:
     async def _count_unpaid(self, user_ids: Sequence[str]) -> Sequence[int]:
         query = {"userId": {"$in": list(set(user_ids))}, "status": "PENDING"}
         count = {"_id": "$userId", "count": {"$sum": {"$size": "$tickets"}}}
-        rows = await self._rows.aggregate([{"$match": query}, {"$group": count}])
+        stages = [{"$match": query}, {"$group": count}]
+        rows = await self._rows.aggregate(stages, hint=dict(BY_BUYER_AND_STATUS))
         counts = {row["_id"]: int(row["count"]) async for row in rows}
         return [counts.get(user_id, 0) for user_id in user_ids]
 
@@ -300,8 +302,10 @@ class MongoOrders:
             return (await self._list_by_buyers({user_id}, event_id))[user_id]
         stored = group.setdefault(_stored_key(event_id), {})
         if user_id not in stored:
-            waiting = {user for user, event in self._waiting_buyers if event == event_id}
-            stored.update(await self._list_by_buyers({user_id, *waiting}, event_id))
+            # The buyers who have waited longest are those of the current group.
+            waiting = [user for user, event in self._waiting_buyers if event == event_id]
+            missing = {user_id, *waiting[:MAX_BATCHED_CALLS]} - stored.keys()
+            stored.update(await self._list_by_buyers(missing, event_id))
         return [*stored[user_id], *group.get(_buyer_key(user_id, event_id), [])]
 
     @contextmanager
@@ -318,18 +322,19 @@ class MongoOrders:
             self._waiting_buyers.remove((user_id, event_id))
 
     async def _list_by_buyers(self, user_ids: set[str], event_id: str) -> dict[str, list[Order]]:
-        query = {
-            "userId": {"$in": list(user_ids)},
+        counted = {
             "eventId": event_id,
             "$or": [{"status": {"$ne": "CANCELLED"}}, {"abandonedAt": {"$exists": True}}],
         }
+        query = {**counted, "userId": {"$in": list(user_ids)}}
         orders: dict[str, list[Order]] = {user_id: [] for user_id in user_ids}
-        async for row in self._rows.find(query, session=mongo.session()).hint(BY_BUYER):
+        async for row in self._rows.find(query, session=mongo.session()).hint(BY_BUYER_AND_STATUS):
             orders[row["userId"]].append(from_document(row, Order))
         mailboxes_by_user: dict[str, str] = {}
         if mailbox_ids := [user_id for user_id in user_ids if is_guest_buyer(user_id)]:
-            # These orders belong to an account, or their buyer was erased.
-            shared = {**query, "userId": {"$nin": mailbox_ids}, "mailboxId": {"$in": mailbox_ids}}
+            # These orders belong to an account, an unconfirmed address or an erased buyer.
+            is_other = {"$ne": ["$userId", "$mailboxId"]}
+            shared = {**counted, "mailboxId": {"$in": mailbox_ids}, "$expr": is_other}
             async for row in self._rows.find(shared, session=mongo.session()).hint(BY_MAILBOX):
                 orders[row["mailboxId"]].append(from_document(row, Order))
             users = self._users.find({"mailboxId": {"$in": mailbox_ids}}, session=mongo.session())
@@ -507,6 +512,16 @@ def held_by(user_id: str, condition: Document) -> Document:
 
 def _stored_key(event_id: str) -> str:
     return f"stored-{COLLECTION}:{event_id}"
+
+
+def _invalidate(orders_by_buyer: dict[str, list[Order]], order: Order) -> None:
+    """Remove the lists that a saved order changes from a group commit's cache of buyers' orders."""
+    # Only a query can find the mailbox that a received ticket counts for.
+    has_holders = any(ticket.holder_id for ticket in order.tickets)
+    for buyer_id, orders in list(orders_by_buyer.items()):
+        is_listed = any(cached.id == order.id for cached in orders)
+        if has_holders or is_listed or buyer_id in {order.user_id, order.mailbox_id}:
+            del orders_by_buyer[buyer_id]
 
 
 def _buyer_key(user_id: str, event_id: str) -> str:
