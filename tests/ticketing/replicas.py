@@ -19,8 +19,9 @@ from services.ticketing.consistency.application.check import ConsistencyReport
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.domain.ticket_types import TicketType
+from services.ticketing.core.storage.sales_commit import SalesCommit
 from ticketing.fakes import Provider, signed_in
-from ticketing.wiring import UseCases, all_indexes, core_on
+from ticketing.wiring import UseCases, all_indexes, core_on, without_lock
 
 EVENT = "event"
 URLS: dict[str, Any] = {"success_url": "http://localhost/x", "cancel_url": "http://localhost/y"}
@@ -49,10 +50,11 @@ class StandaloneProvider(Provider):
 class Replica(UseCases):
     """The use cases of one service replica, with its own MongoDB client."""
 
-    def __init__(self, url: str) -> None:
+    def __init__(self, url: str, commit: type[SalesCommit] | None = None) -> None:
         self.database = Mongo(url, service="test")
         core = core_on(self.database)
-        super().__init__(dataclasses.replace(core, sales_commit=GroupCommit(self.database)))
+        sales_commit = commit(self.database) if commit else without_lock(GroupCommit(self.database))
+        super().__init__(dataclasses.replace(core, sales_commit=sales_commit))
         self.wire(StandaloneProvider())
         consistency = self.build_consistency()
         self.check = consistency.check

@@ -18,13 +18,18 @@ from services.kit.messaging.outbox import Outbox
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.settings import load
 from services.kit.storage.mongo import Indexes, Mongo
+from services.kit.storage.ports import Transaction
 from services.ticketing.app import build_features
 from services.ticketing.catalog import wiring as catalog_wiring
 from services.ticketing.catalog.application.ports import PayoutAccounts, SettlementSchedule
 from services.ticketing.checkout import wiring as checkout_wiring
 from services.ticketing.checkout.application.quotes import QuoteUseCases
 from services.ticketing.consistency import wiring as consistency_wiring
-from services.ticketing.core.application.ports import EventFollower, SellerApprovals
+from services.ticketing.core.application.ports import (
+    EventFollower,
+    EventTransaction,
+    SellerApprovals,
+)
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.wiring import Core, build_core, build_order_writer
 from services.ticketing.door import wiring as door_wiring
@@ -44,6 +49,11 @@ from ticketing import fakes
 SETTINGS = load(TicketingSettings, {**EXAMPLE_ENVIRONMENT, "REQUIRE_VERIFIED_EMAIL": "false"})
 
 
+def without_lock(transaction: Transaction) -> EventTransaction:
+    """Return a sales commit without `FairLock`, so that concurrent transactions really conflict."""
+    return lambda _, work: transaction(work)
+
+
 def core_on(database: Mongo, clock: Clock = utc_now) -> Core:
     """Build the core without moderation measures or group commits, and with a fixed link key."""
     core = build_core(
@@ -56,7 +66,7 @@ def core_on(database: Mongo, clock: Clock = utc_now) -> Core:
     )
     return dataclasses.replace(
         core,
-        sales_commit=core.transaction,
+        sales_commit=without_lock(core.transaction),
         management_commit=core.transaction,
         link_tokens=Cursors(lambda: "key"),
     )
@@ -82,7 +92,7 @@ class UseCases:
         self.core = core
         self.clock = core.clock
         self.transaction = core.transaction
-        self.sales_transaction = core.sales_commit
+        self.sales_commit = core.sales_commit
         self.outbox = core.outbox
         self.event_store = core.events
         self.users = core.users

@@ -18,7 +18,7 @@ class Bulkhead:
     """
 
     def __init__(self, name: str, max_concurrent: int) -> None:
-        self._error_message = f"too many {name} are being generated: try again"
+        self._error_message = f"too many {name} are in progress: try again"
         self._slots = asyncio.Semaphore(max_concurrent)
 
     @asynccontextmanager

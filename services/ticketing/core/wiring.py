@@ -30,6 +30,7 @@ from services.ticketing.core.application.orders import OrderUseCases
 from services.ticketing.core.application.ports import (
     Allotments,
     Events,
+    EventTransaction,
     Ledger,
     OfferTracker,
     Orders,
@@ -57,6 +58,7 @@ from services.ticketing.core.storage.guest_links import MongoGuestLinks
 from services.ticketing.core.storage.ledger import MongoLedger
 from services.ticketing.core.storage.load_shedding import LoadSheddingCommit
 from services.ticketing.core.storage.orders import MongoOrders
+from services.ticketing.core.storage.sales_commit import SalesCommit
 from services.ticketing.core.storage.ticket_types import MongoTicketTypes
 from services.ticketing.settings import LIVE_KEYS, TicketingSettings
 
@@ -151,7 +153,7 @@ class Core:
 
     Args:
         transaction: runs one caller's work in its own transaction.
-        sales_commit: the group commit for checkouts and payments.
+        sales_commit: the group commits for checkouts and payments, one per event.
         management_commit: the group commit for organizers' edits and refunds. It is separate,
             because an error rolls back the whole group.
         link_tokens: signs the tokens in links and cursors.
@@ -163,7 +165,7 @@ class Core:
     clock: Clock
     database: Mongo
     transaction: Transaction
-    sales_commit: Transaction
+    sales_commit: EventTransaction
     management_commit: Transaction
     outbox: Outbox
     read_audit: ReadAudit
@@ -236,7 +238,7 @@ def build_core(
         clock=clock,
         database=database,
         transaction=database.transaction,
-        sales_commit=LoadSheddingCommit(database),
+        sales_commit=SalesCommit(database),
         management_commit=LoadSheddingCommit(database),
         outbox=outbox,
         read_audit=ReadAudit(outbox=outbox, transaction=database.transaction, clock=clock),

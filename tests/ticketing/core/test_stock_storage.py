@@ -116,7 +116,7 @@ async def test_group_commit_hands_out_each_allotted_ticket_once(
     async def invite(number: int) -> bool:
         order = as_guest(with_tickets(order_of(0, order_id=f"order_{number}"), type_id=type_id))
         write = partial(replica.order_writer.try_write, None, order)
-        return await replica.sales_transaction(write) is not None
+        return await replica.sales_commit(EVENT, write) is not None
 
     assert sum(await asyncio.gather(*map(invite, range(8)))) == 5
     statement = await replica.statement()
@@ -135,7 +135,7 @@ async def test_rejected_order_of_two_types_changes_nothing(
     order = as_guest(with_tickets(order_of(0, 0, 0), type_id=first_id))
     order = order.with_ticket(replace(order.tickets[2], type_id=last_id))
     write = partial(replica.order_writer.try_write, None, order)
-    writes = [replica.sales_transaction(write) for _ in range(3)]
+    writes = [replica.sales_commit(EVENT, write) for _ in range(3)]
     assert not any(await asyncio.gather(*writes))
     assert await replica.statement() == before
     assert await replica.allotments.get_many([allotment.id]) == [allotment]

@@ -1,6 +1,7 @@
 """The queue for Checkout Sessions, on a real MongoDB and the rate-limited payment simulator."""
 
 import asyncio
+import time
 from datetime import timedelta
 from functools import partial
 from typing import Any
@@ -15,7 +16,11 @@ from services.contracts.personal_data import Item as ExportItem
 from services.kit.storage.documents import to_document
 from services.ticketing.checkout.domain import Item, Purchase
 from services.ticketing.core.domain.orders import HOLD_DURATION, SESSION_DURATION, Order
-from services.ticketing.payments.application.sessions import MAX_QUEUE_TIME, PaymentSessions
+from services.ticketing.payments.application.sessions import (
+    MAX_QUEUE_TIME,
+    WAIT_SECONDS,
+    PaymentSessions,
+)
 from services.ticketing.payments.domain import ProviderBusyError
 from services.ticketing.payments.gateways import stripe, stripe_http
 from services.ticketing.payments.storage.session_queue import CLAIM_TIMEOUT, IDLE_TIMEOUT
@@ -108,6 +113,23 @@ async def test_rate_limited_buyers_keep_their_holds_and_are_served_in_order_by_a
     await platform.run_jobs()
     assert (await platform.order(third.id)).status == "COMPLETED"
     assert (await rush.check_out("dora")).checkout.url
+
+
+async def test_several_pods_share_the_rate_limit_and_create_each_session_once(
+    rush: Rush, platform: Platform
+) -> None:
+    orders = [await rush.check_out(f"buyer-{number}") for number in range(4)]
+    # Only the first checkout has called the provider.
+    assert platform.network.requests[CREATE_SESSION] == 1
+    pods = [platform.new_pod().payment_parts.sessions for _ in range(3)]
+    for second in range(1, len(orders) + 1):
+        platform.clock.advance(seconds=1)
+        results = await asyncio.gather(
+            *(pod.process_next() for pod in pods), return_exceptions=True
+        )
+        assert all(isinstance(result, bool | ProviderBusyError) for result in results)
+        assert len(platform.simulator.store.list_objects("sessions")) == second
+    assert await rush.positions(*orders) == [None] * len(orders)
 
 
 async def test_time_in_the_queue_does_not_shorten_the_time_to_pay(
@@ -329,3 +351,12 @@ async def test_rate_limited_call_is_retried_and_then_reported_as_429(
         await platform.provider.list_refunds("pi_1")
     assert platform.network.requests["GET /v1/refunds"] == 3
     await platform.provider.ping()  # The rate limit is not an outage, so this sends no request.
+
+
+async def test_wait_for_session_counts_the_time_since_the_request_arrived(
+    rush: Rush, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    order = await rush.check_out("anna")
+    monkeypatch.setattr(rush.sessions.orders, "get", AsyncMock(side_effect=AssertionError))
+    requested_at = time.monotonic() - WAIT_SECONDS
+    assert await rush.sessions.wait(order, requested_at=requested_at) == order

@@ -16,6 +16,7 @@ from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.ticketing.core.domain.orders import Due, Payment, WebhookEvent
 from services.ticketing.payments.application.payments import DUE_WORKERS
+from services.ticketing.payments.application.webhooks import WORKERS
 from services.ticketing.payments.storage.webhook_events import MongoWebhookEvents
 from ticketing.core.test_orders import order_of
 from ticketing.replicas import Replica, StandaloneProvider, as_caller, replicas, sell
@@ -209,3 +210,19 @@ async def test_webhook_event_is_stored_once_and_retried_until_processed(
     now += timedelta(seconds=11)
     await store.mark_processed("evt_1")
     assert await store.claim() is None
+
+
+async def test_replica_with_webhook_backlog_claims_no_overdue_events(
+    replicas: list[Replica],
+) -> None:
+    webhooks = replicas[0].webhooks
+    overdue = WebhookEvent(id="evt_1", order_id="order_1", payment=Payment(received=5))
+    received_at = utc_now() - timedelta(minutes=1)
+    await MongoWebhookEvents(replicas[0].database, clock=lambda: received_at).add(overdue)
+    for _ in range(WORKERS):
+        webhooks._queue.put_nowait(overdue)
+    await webhooks._queue_next_due()
+    assert webhooks._queue.qsize() == WORKERS
+    webhooks._queue.get_nowait()
+    await webhooks._queue_next_due()
+    assert webhooks._queue.qsize() == WORKERS

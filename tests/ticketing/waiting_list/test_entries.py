@@ -19,6 +19,7 @@ from services.ticketing.waiting_list.application import offers
 from ticketing import money_harness
 from ticketing.money_harness import CLUB, Platform, as_user, drain
 from ticketing.waiting_list.harness import EVENT, Sale
+from ticketing.wiring import without_lock
 
 pytestmark = pytest.mark.shared_database
 platform = money_harness.platform
@@ -218,9 +219,8 @@ async def test_concurrent_joins_in_group_commits_are_idempotent_and_limited(
     await other.buy("second", 6)
     pods = [platform.new_pod() for _ in range(2)]
     for pod in pods:
-        object.__setattr__(
-            pod.waiting_list.use_cases, "join_transaction", GroupCommit(platform.database)
-        )
+        commit = without_lock(GroupCommit(platform.database))
+        object.__setattr__(pod.waiting_list.use_cases, "join_transaction", commit)
     joined = await asyncio.gather(
         *(
             pod.waiting_list.use_cases.join(as_user(f"user-{number}"), sale.type_id, 6)

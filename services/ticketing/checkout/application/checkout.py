@@ -1,6 +1,5 @@
 """Checkout: turns a purchase into an order. See "Follow a purchase" in the service README."""
 
-import asyncio
 import uuid
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -18,6 +17,7 @@ from services.contracts.errors import (
 )
 from services.contracts.guest_buyers import is_guest_buyer, recipient_id
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
 from services.ticketing.checkout.application.ports import BuyerSecrets
@@ -60,8 +60,8 @@ class CheckoutUseCases:
     allows_guests: bool
     secrets: BuyerSecrets
     clock: Clock = utc_now
-    _slots: asyncio.Semaphore = field(
-        default_factory=lambda: asyncio.Semaphore(MAX_CONCURRENT_CHECKOUTS)
+    _bulkhead: Bulkhead = field(
+        default_factory=lambda: Bulkhead("purchases", MAX_CONCURRENT_CHECKOUTS)
     )
 
     async def create_cart(
@@ -218,7 +218,7 @@ class CheckoutUseCases:
         purchase = self._with_return_token(purchase, order_id)
         ticket_types: Mapping[str, TicketType] = {}
         try:
-            async with self._slots:
+            async with self._bulkhead.slot():
                 for _ in range(MAX_ATTEMPTS):
                     ticket_types = await self.ticket_types.get_many_batched(purchase.quantities)
                     code = await self.reservations.check_availability(purchase, ticket_types)

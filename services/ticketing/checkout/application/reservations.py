@@ -14,7 +14,7 @@ from services.contracts.errors import (
 )
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
-from services.kit.storage.ports import Replica, Restrictions, Transaction
+from services.kit.storage.ports import Replica, Restrictions
 from services.ticketing.checkout.domain import Purchase, is_open_cart, leaves_enough
 from services.ticketing.core.application import outgoing_messages
 from services.ticketing.core.application.buyer_orders import list_counted_orders
@@ -22,6 +22,7 @@ from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.ports import (
     Allotments,
     Events,
+    EventTransaction,
     LoginCheck,
     Orders,
     SellerApprovals,
@@ -81,7 +82,7 @@ class Reservations:
     code_lookup: PromoCodeLookup
     code_uses: PromoCodeUses
     restrictions: Restrictions
-    transaction: Transaction
+    transaction: EventTransaction
     collects_payment: bool
     min_charge: Callable[[str], int]
     seller_approvals: SellerApprovals
@@ -266,7 +267,7 @@ class Reservations:
             self.orders.prefetching(order.user_id, order.event_id),
             self.orders.prefetching(order.mailbox_id or order.user_id, order.event_id),
         ):
-            result = await self.transaction(work)
+            result = await self.transaction(order.event_id, work)
         if isinstance(result, RefusedError):
             if result.code in {"buyer-limit", "cool-down"}:
                 LIMITED_CHECKOUTS.inc()

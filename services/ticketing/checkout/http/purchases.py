@@ -1,5 +1,6 @@
 """Routes for purchases. See "Follow a purchase" in the service README."""
 
+import time
 from functools import partial
 from typing import Annotated
 
@@ -142,11 +143,12 @@ class CheckoutController(Controller):
         seconds, the response has a `queuePosition`, and `redirectUrl` opens a page that shows the
         progress and then forwards the buyer.
         """
+        requested_at = time.monotonic()
         check_login = partial(check_session, request)
         purchase = data.purchase(caller, client_address)
         order = await checkouts.place(caller, purchase, key, check_login=check_login)
         if "respond-async" not in (prefer or "").lower():
-            order = await payment_sessions.wait(order)
+            order = await payment_sessions.wait(order, requested_at=requested_at)
         # A repeated request must not turn a cart's revoked token into the current one.
         token = (data.cart_token or checkouts.order_token(order)) if order.guest_buyer else None
         return checkout_view(order, await payment_sessions.find_place(order), token)

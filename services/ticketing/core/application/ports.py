@@ -1,9 +1,9 @@
 """Interfaces of the shared repositories, and of the features that `core` calls."""
 
-from collections.abc import AsyncIterator, Collection, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Mapping, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime
-from typing import Protocol
+from typing import Protocol, TypeVar
 
 from services.kit.erasure import PersonalData
 from services.kit.http.paging import Window
@@ -17,6 +17,16 @@ from services.ticketing.core.domain.orders import Checkout, Due, Order, Ticket, 
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.stock import Allotment, StockChange
 from services.ticketing.core.domain.ticket_types import TicketType
+
+T = TypeVar("T")
+
+
+class EventTransaction(Protocol):
+    """A transaction that is shared with concurrent work on the same event's sales."""
+
+    async def __call__(self, event_id: str, work: Callable[[], Awaitable[T]], /) -> T:
+        """Run the work and return its result once its writes are majority-committed."""
+        ...
 
 
 class Events(Replica[Event], Protocol):

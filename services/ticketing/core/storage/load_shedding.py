@@ -1,12 +1,14 @@
 """Turns transaction timeouts caused by write contention into HTTP 429 responses."""
 
 from collections.abc import Awaitable, Callable
+from contextlib import nullcontext
 from typing import Final, TypeVar
 
 import pymongo
 from pymongo.errors import PyMongoError
 
 from services.contracts.errors import TooManyRequestsError
+from services.kit.runtime.batching import HoldLock
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Mongo
 
@@ -18,11 +20,11 @@ PING_SECONDS: Final = 2.0
 class LoadSheddingCommit(GroupCommit):
     """Runs concurrent requests in one transaction, and rejects them with a 429 under overload.
 
-    Overload means that the transaction times out although the database responds to a ping.
+    Overload means that the lock or the transaction times out while the database responds to a ping.
     """
 
-    def __init__(self, database: Mongo) -> None:
-        super().__init__(database)
+    def __init__(self, database: Mongo, *, hold_lock: HoldLock = nullcontext) -> None:
+        super().__init__(database, hold_lock=hold_lock)
         self._database = database
 
     async def __call__(self, work: Callable[[], Awaitable[T]]) -> T:

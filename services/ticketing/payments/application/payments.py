@@ -7,17 +7,17 @@ from functools import partial
 
 from msgspec.structs import replace
 
-from services.contracts.errors import UnavailableError
+from services.contracts.errors import TooManyRequestsError, UnavailableError
 from services.contracts.messages import DELETED_USER_ID, Message
 from services.kit import audit
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Outbox, Restrictions, Transaction
+from services.kit.storage.ports import Outbox, Restrictions
 from services.ticketing.core.application import outgoing_messages
 from services.ticketing.core.application.buyer_orders import list_counted_orders
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import Events, Orders, TicketTypes
+from services.ticketing.core.application.ports import Events, EventTransaction, Orders, TicketTypes
 from services.ticketing.core.domain import buyer_limits, check_ins, orders, stock, withdrawals
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Due, Order, Payment
@@ -56,7 +56,7 @@ class PaymentUseCases:
     cancel_links: CancelLinks
     restrictions: Restrictions
     outbox: Outbox
-    transaction: Transaction
+    transaction: EventTransaction
     clock: Clock = utc_now
 
     @property
@@ -72,7 +72,11 @@ class PaymentUseCases:
         self, order_id: str, payment: Payment, *, at: datetime | None = None
     ) -> Order | None:
         """Apply a payment update to an order in a new transaction. See `apply_payment`."""
-        return await self.transaction(partial(self.apply_payment, order_id, payment, at=at))
+        order = await self.orders.get(order_id)
+        if order is None:
+            return None
+        work = partial(self.apply_payment, order_id, payment, at=at)
+        return await self.transaction(order.event_id, work)
 
     async def apply_payment(
         self, order_id: str, payment: Payment, *, at: datetime | None = None
@@ -194,7 +198,7 @@ class PaymentUseCases:
             if not caller.is_account(order.buyer_id):
                 await audit.record_team_action(self.outbox, caller, "order.cancel", order.id)
 
-        await self.transaction(work)
+        await self.transaction(order.event_id, work)
 
     async def _expire_session(self, order: Order) -> Payment:
         if self.provider is None:
@@ -220,7 +224,7 @@ class PaymentUseCases:
         """Cancel one expired unpaid order (`due="hold"`) or send one refund (`due="refund"`).
 
         Returns:
-            False if no order is due. A provider outage is logged, and the order is retried later.
+            False if no order is due. After a provider outage or an overload, it is retried later.
         """
         order = await self.orders.claim_due(due, self.clock())
         if order is None:
@@ -232,6 +236,8 @@ class PaymentUseCases:
                 await self.settle(order.id, await self.provider.refund(order))
         except UnavailableError as error:
             log.warning("payment provider unavailable", order=order.id, error=str(error))
+        except TooManyRequestsError:
+            log.warning("sale overloaded, will retry the order", order=order.id)
         return True
 
     async def _may_refund(self, order: Order) -> bool:

@@ -6,6 +6,7 @@ joins a queue, and so does every later order until the queue is empty.
 
 import asyncio
 import random
+import time
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import timedelta
@@ -197,15 +198,17 @@ class PaymentSessions:
             raise purchase_ended_error()
         return order
 
-    async def wait(self, order: Order) -> Order:
-        """Return an order once it has left the queue, or after `WAIT_SECONDS`.
+    async def wait(self, order: Order, *, requested_at: float) -> Order:
+        """Return an order once it has left the queue, or `WAIT_SECONDS` after the request arrived.
+
+        Args:
+            order: the order that `open` returned.
+            requested_at: the value of `time.monotonic` when the request arrived.
 
         Raises:
             ConflictError: the order was cancelled while it waited.
         """
-        monotonic = asyncio.get_running_loop().time
-        deadline = monotonic() + WAIT_SECONDS
-        while order.awaits_session and monotonic() < deadline:
+        while order.awaits_session and time.monotonic() < requested_at + WAIT_SECONDS:
             await asyncio.sleep(POLL_SECONDS)
             order = await self._get(order.id)
         return order

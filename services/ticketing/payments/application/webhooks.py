@@ -8,8 +8,7 @@ from functools import partial
 from services.contracts.errors import InvalidError
 from services.kit.runtime import logs
 from services.kit.runtime.metrics import Counter
-from services.kit.storage.ports import Transaction
-from services.ticketing.core.application.ports import Orders
+from services.ticketing.core.application.ports import EventTransaction, Orders
 from services.ticketing.core.domain.orders import Order, WebhookEvent
 from services.ticketing.payments.application.lost_orders import LostOrderUseCases
 from services.ticketing.payments.application.payments import PaymentUseCases
@@ -22,9 +21,10 @@ from services.ticketing.payments.domain import LostOrder, find_mismatch
 from services.ticketing.payments.gateways.failed_refunds import report_failed_refund
 from services.ticketing.payments.storage.lost_orders import MongoLostOrders
 
-# Webhook events that are processed concurrently share one database transaction.
+# Webhook events that are processed concurrently share one database transaction per event.
 WORKERS = 32
 MAX_QUEUED = 1_000
+BACKLOG_PAUSE_SECONDS = 0.1
 UNMATCHED_PAYMENTS = Counter(
     "eventonight_unmatched_payments_total",
     "Payments that name an unknown order, or that do not match the order that they name.",
@@ -53,7 +53,7 @@ class WebhookUseCases:
     lost_order_use_cases: LostOrderUseCases
     link_origins: LinkOrigins
     provider: PaymentProvider | None
-    transaction: Transaction
+    transaction: EventTransaction
     _queue: asyncio.Queue[WebhookEvent] = field(default_factory=lambda: asyncio.Queue(MAX_QUEUED))
 
     async def receive(self, body: bytes, signature: str) -> bool:
@@ -82,6 +82,10 @@ class WebhookUseCases:
             await self.webhook_events.poller.run(self._queue_next_due)
 
     async def _queue_next_due(self) -> bool:
+        # During a backlog, most overdue events are already in the queue of some replica.
+        if self._queue.qsize() >= WORKERS:
+            await asyncio.sleep(BACKLOG_PAUSE_SECONDS)
+            return True
         webhook_event = await self.webhook_events.claim()
         if webhook_event is not None:
             await self._queue.put(webhook_event)
@@ -112,7 +116,7 @@ class WebhookUseCases:
             if lost_order is not None and lost_order.state == "listed":
                 _report_unmatched(webhook_event, "lost order")
         else:
-            await self.transaction(partial(self._apply, webhook_event, order.id))
+            await self.transaction(order.event_id, partial(self._apply, webhook_event, order.id))
         PROCESSED.inc()
 
     async def recover(self, webhook_event: WebhookEvent) -> None:
@@ -127,7 +131,7 @@ class WebhookUseCases:
         payment = order.payment.merged(webhook_event.payment)
         if payment != order.payment:
             await self.webhook_events.add(webhook_event)
-            await self.transaction(partial(self._apply, webhook_event, order.id))
+            await self.transaction(order.event_id, partial(self._apply, webhook_event, order.id))
             RECOVERED.inc()
             log.warning("missed webhook recovered", webhook=webhook_event.id, order=order.id)
             if payment.failed_refunds != order.payment.failed_refunds:

@@ -18,7 +18,13 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Replica, Restrictions, Transaction
 from services.ticketing.core.application.event_replica import get_event
-from services.ticketing.core.application.ports import Events, GuestIds, Orders, TicketTypes
+from services.ticketing.core.application.ports import (
+    Events,
+    EventTransaction,
+    GuestIds,
+    Orders,
+    TicketTypes,
+)
 from services.ticketing.core.domain import buyer_limits, emails
 from services.ticketing.core.domain.events import Event, User, check_sales_allowed, is_visible
 from services.ticketing.core.domain.guest_links import GuestLink
@@ -83,7 +89,7 @@ class WaitingListUseCases:
     outbox: Outbox
     read_audit: audit.ReadAudit
     transaction: Transaction
-    join_transaction: Transaction
+    join_transaction: EventTransaction
     require_verified_email: bool
     guest_links: MongoGuestLinks
     guest_ids: GuestIds
@@ -132,7 +138,7 @@ class WaitingListUseCases:
             raise NotFoundError("no such user")
         add = partial(self._add, user_id, ticket_type, event, quantity, link)
         with self.orders.prefetching(user_id, ticket_type.event_id):
-            result = await self.join_transaction(add)
+            result = await self.join_transaction(ticket_type.event_id, add)
         if isinstance(result, RefusedError):
             raise result
         if offerable(ticket_type) or ticket_type.declined:
