@@ -130,7 +130,8 @@ async def fewest(count: Callable[[], Awaitable[Commands]]) -> Commands:
         (draft, 8, 1),
         (uncached_read, 1, 0),
         (like, 31, 3),
-        (sale, 40, 4),
+        # Two of these commands acquire and release the lock of the event's sales.
+        (sale, 42, 4),
         (quote, 2, 0),
         # Up to three of these commands store webhook events, if the refund is sent quickly.
         (ticket_return, 45, 4),
