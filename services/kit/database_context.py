@@ -2,7 +2,9 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TypeVar
+from typing import Annotated, TypeVar
+
+import msgspec
 
 from services.contracts import journey
 from services.kit.caching.response_cache import InvalidationRule, ResponseCache
@@ -24,6 +26,7 @@ from services.kit.pictures import MediaClient
 from services.kit.restore_hooks import NO_HOOKS, RestoreHooks
 from services.kit.restored_database import RestoredDatabase
 from services.kit.runtime import sandboxing
+from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.health import Check
 from services.kit.runtime.settings import MongoUrl, Url
 from services.kit.service import RELAY, Job, RealtimeServer, SandboxSupport, Service
@@ -38,6 +41,7 @@ from services.kit.storage.tombstones import Tombstones
 U = TypeVar("U")
 
 SANDBOX_LEASE = "synthetic journey"
+EXPENSIVE_READ_WAIT_SECONDS = 5.0
 INDEXES: Indexes = {
     **outbox.INDEXES,
     **inbox.INDEXES,
@@ -51,6 +55,12 @@ class DatabaseSettings(ClientSettings, frozen=True, kw_only=True):
     """Settings of a service that has a MongoDB database."""
 
     mongo_url: MongoUrl
+    expensive_read_percent: Annotated[int, msgspec.Meta(ge=1, le=1_000)] = 20
+
+    @property
+    def expensive_read_share(self) -> float:
+        """The seconds per second that one replica may spend on expensive reads (ADR 116)."""
+        return self.expensive_read_percent / 100
 
 
 class DatabaseContext(Context):
@@ -59,6 +69,9 @@ class DatabaseContext(Context):
     Args:
         name: Service name.
         settings: The service's settings.
+
+    Attributes:
+        expensive_reads: Limits the reads that are cheap to request and expensive to answer.
     """
 
     def __init__(self, name: str, settings: DatabaseSettings) -> None:
@@ -72,6 +85,12 @@ class DatabaseContext(Context):
         self.intents = Intents(self.database)
         self.restrictions = MongoRestrictions(self.database)
         self.restrictions.on_change(self.cache.clear)
+        self.expensive_reads = Bulkhead(
+            "expensive reads",
+            2,
+            share=settings.expensive_read_share,
+            wait_seconds=EXPENSIVE_READ_WAIT_SECONDS,
+        )
         self._intent_grace = settings.intent_grace
         self._recovery_handlers: dict[str, RecoveryHandler] = {}
         self._balancer_jobs: dict[str, Job] = {}

@@ -250,6 +250,7 @@ _LASTING: dict[str, Mapping[str, Any]] = {
         "abuseProtection/messagesPer10Seconds": 10,
         "abuseProtection/conversationsPerHour": 10,
         "abuseProtection/unansweredMessagesPerDay": 10,
+        "abuseProtection/expensiveReadPercent": 50,
     },
     "legal": {"legal": {"contactEmail": "legal@example.org", "configMapName": "other-legal"}},
     "map": {

@@ -62,6 +62,8 @@ class _BackendServers(Servers):
             "TRUSTED_HOPS": "1",
             "DRAIN_SECONDS": "1",
             "REQUIRE_VERIFIED_EMAIL": "false",
+            # The speed of the machine must not decide whether a read is admitted.
+            "EXPENSIVE_READ_PERCENT": "1000",
             "PEERS": ",".join(peers),
             "KEYCLOAK_URL": self.url("keycloak"),
             "KEYCLOAK_REALM": "eventonight",

@@ -286,6 +286,7 @@ def _abuse_protection(spec: Spec) -> list[Variable]:
         Variable("MESSAGES_PER_10_SECONDS", str(limits.messages_per_10_seconds)),
         Variable("CONVERSATIONS_PER_HOUR", str(limits.conversations_per_hour)),
         Variable("UNANSWERED_MESSAGES_PER_DAY", str(limits.unanswered_messages_per_day)),
+        Variable("EXPENSIVE_READ_PERCENT", str(limits.expensive_read_percent)),
     ]
 
 

@@ -184,6 +184,15 @@ class AbuseProtection(Camel, frozen=True, kw_only=True, rename="camel"):
             description="Maximum messages per day in a conversation without a reply.",
         ),
     ] = 30
+    expensive_read_percent: Annotated[
+        int,
+        Meta(
+            ge=1,
+            le=1_000,
+            description="Time that each pod may spend on expensive reads, such as text searches, "
+            "in percent of one CPU core.",
+        ),
+    ] = 20
 
 
 class Legal(Camel, frozen=True, kw_only=True, rename="camel"):

@@ -12,6 +12,7 @@ from services.kit.runtime import sandboxing
 
 # The possible values of each label, for estimating cardinality in docs/metrics.md.
 LABELS = {
+    "bulkhead": "the limited work, such as expensive reads or calendars: at most 5 per service",
     "certificate": "wallet",
     "channel": "mail, push",
     "dependency": "dependency name: at most 6",
@@ -96,6 +97,16 @@ CACHED = Counter(
     "eventonight_response_cache_requests_total",
     "Response cache lookups by outcome: hit (cached or shared with a concurrent miss), miss.",
     ["service", "outcome"],
+)
+BULKHEAD_SECONDS = Counter(
+    "eventonight_bulkhead_seconds_total",
+    "Time spent on expensive work whose concurrency or share of time is limited.",
+    ["bulkhead"],
+)
+BULKHEAD_REJECTIONS = Counter(
+    "eventonight_bulkhead_rejections_total",
+    "Expensive work that was not admitted. It is omitted if optional, and otherwise gets a 429.",
+    ["bulkhead"],
 )
 OUTBOX_DEPTH = Gauge(
     "eventonight_outbox_pending_messages", "Outbox messages not yet published.", ["service"]
