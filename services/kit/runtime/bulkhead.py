@@ -9,8 +9,8 @@ import bisect
 from collections import Counter, OrderedDict
 from collections.abc import AsyncIterator, Hashable
 from contextlib import asynccontextmanager
-from dataclasses import dataclass
-from math import ceil
+from dataclasses import dataclass, field
+from math import ceil, inf
 from typing import Final
 
 from services.contracts.errors import TooManyRequestsError
@@ -22,6 +22,8 @@ MAX_WAITING: Final = 1_000
 BURST_PERIOD_SECONDS: Final = 15.0
 # The expected duration of a kind of work that has not been measured yet.
 UNKNOWN_SECONDS: Final = 0.05
+# Work that recently took at most this long may borrow time while the bucket is empty.
+SHORT_SECONDS: Final = 0.25
 MAX_KINDS: Final = 2_000
 
 
@@ -34,6 +36,7 @@ class _Caller:
     expected_seconds: float
     rank: float
     is_admitted: asyncio.Future[bool]
+    charged: list["_TokenBucket"] = field(default_factory=list)
 
 
 class Bulkhead:
@@ -88,7 +91,7 @@ class Bulkhead:
 
     async def _acquire(self, kind: Hashable, client: str) -> _Caller:
         expected_seconds = self._budget.expected_seconds(kind) if self._budget else 0.0
-        if self._budget and self._budget.delay(expected_seconds) > self._wait_seconds:
+        if self._budget and self._budget.delay(kind, expected_seconds) > self._wait_seconds:
             raise self._rejection()
         backlog = self._waiting_by_kind[kind] + self._waiting_by_client[client]
         caller = _Caller(
@@ -113,8 +116,9 @@ class Bulkhead:
     def _release(self, caller: _Caller, seconds: float) -> None:
         self._free_slots += 1
         metrics.BULKHEAD_SECONDS.labels(self._name).inc(seconds)
+        for bucket in caller.charged:
+            bucket.spend(seconds - caller.expected_seconds)
         if self._budget:
-            self._budget.spend(seconds - caller.expected_seconds)
             self._budget.record(caller.kind, seconds)
         self._admit()
 
@@ -146,11 +150,14 @@ class Bulkhead:
         while self._waiting and self._free_slots:
             caller = self._waiting[0]
             if self._budget:
-                # Expensive work pays in advance, so that it leaves no debt for cheap work.
-                if delay := self._budget.delay(caller.expected_seconds):
+                delay = self._budget.delay(caller.kind, caller.expected_seconds)
+                if delay > self._wait_seconds:
+                    self._dequeue(caller, is_admitted=False)
+                    continue
+                if delay:
                     self._refill_timer = asyncio.get_running_loop().call_later(delay, self._admit)
                     return
-                self._budget.spend(caller.expected_seconds)
+                caller.charged.extend(self._budget.pay(caller.expected_seconds))
             self._free_slots -= 1
             self._dequeue(caller, is_admitted=True)
 
@@ -162,19 +169,39 @@ class Bulkhead:
         )
 
 
-class _TimeBudget:
-    """A token bucket of seconds, and the recent duration of each kind of work."""
+class _TokenBucket:
+    """Seconds that accumulate at `share` per second."""
 
     def __init__(self, share: float) -> None:
         self._share = share
-        self._capacity = share * BURST_PERIOD_SECONDS
+        self.capacity = share * BURST_PERIOD_SECONDS
         # The bucket is full from this time on. Spending moves the time forward.
-        self._full_at = float("-inf")
+        self._full_at = -inf
+
+    def delay(self, seconds: float) -> float:
+        """Return how long it takes until the bucket holds this many seconds."""
+        return max(self._full_at - (self.capacity - seconds) / self._share - _now(), 0.0)
+
+    def spend(self, seconds: float) -> None:
+        """Take seconds out of the bucket, which can go into debt. A negative amount is a refund."""
+        self._full_at = max(self._full_at, _now()) + seconds / self._share
+
+
+class _TimeBudget:
+    """A share of time, and the recent duration of each kind of work.
+
+    Work pays its expected duration in advance, so only unexpectedly slow work leaves a debt. Short
+    work can then borrow at half the rate, and the other half repays the debt.
+    """
+
+    def __init__(self, share: float) -> None:
+        self._total = _TokenBucket(share)
+        self._loans = _TokenBucket(share / 2)
         self._seconds_by_kind: OrderedDict[Hashable, float] = OrderedDict()
 
     def expected_seconds(self, kind: Hashable) -> float:
         """Return the expected duration of a kind of work, at most the bucket's capacity."""
-        return min(self._seconds_by_kind.get(kind, UNKNOWN_SECONDS), self._capacity)
+        return min(self._seconds_by_kind.get(kind, UNKNOWN_SECONDS), self._total.capacity)
 
     def record(self, kind: Hashable, seconds: float) -> None:
         """Update the moving average of a kind's duration."""
@@ -182,13 +209,18 @@ class _TimeBudget:
         if len(self._seconds_by_kind) > MAX_KINDS:
             self._seconds_by_kind.popitem(last=False)
 
-    def delay(self, seconds: float) -> float:
-        """Return how long it takes until the bucket holds this many seconds."""
-        return max(self._full_at - (self._capacity - seconds) / self._share - _now(), 0.0)
+    def delay(self, kind: Hashable, seconds: float) -> float:
+        """Return how long work of this kind must wait until it can pay this many seconds."""
+        delay = self._total.delay(seconds)
+        is_short = self._seconds_by_kind.get(kind, inf) <= SHORT_SECONDS
+        return min(delay, self._loans.delay(seconds)) if is_short else delay
 
-    def spend(self, seconds: float) -> None:
-        """Take seconds out of the bucket, which can go into debt. A negative amount is a refund."""
-        self._full_at = max(self._full_at, _now()) + seconds / self._share
+    def pay(self, seconds: float) -> list[_TokenBucket]:
+        """Spend seconds, borrowing them if necessary. Return the buckets that were charged."""
+        buckets = [self._total, self._loans] if self._total.delay(seconds) else [self._total]
+        for bucket in buckets:
+            bucket.spend(seconds)
+        return buckets
 
 
 def _decrement(counts: Counter[Hashable], key: Hashable) -> None:

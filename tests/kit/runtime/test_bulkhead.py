@@ -94,7 +94,23 @@ def test_flood_from_many_clients_gets_only_the_share_and_a_venue_is_served(
     assert traffic.rejected["flood"]
     assert not traffic.rejected["honest"]
     assert traffic.seconds >= SHARE * FLOOD_SECONDS
-    assert traffic.seconds <= SHARE * (FLOOD_SECONDS + BURST_PERIOD_SECONDS + 5) + flood_cost
+    assert traffic.seconds <= SHARE * (FLOOD_SECONDS + 1.5 * BURST_PERIOD_SECONDS + 5) + flood_cost
+
+
+def test_short_work_is_served_while_unexpectedly_slow_work_is_repaid(simulate: Simulate) -> None:
+    traffic = Traffic(Bulkhead("searches", 2, share=SHARE, wait_seconds=5))
+
+    async def run() -> None:
+        await traffic.send("honest", 0.02)
+        async with asyncio.TaskGroup() as tasks:
+            tasks.create_task(traffic.sustain(2, "honest", 0.02, "venue"))
+            for number in range(10 * FLOOD_SECONDS):
+                tasks.create_task(traffic.send(f"new kind {number}", 3, str(number)))
+                await asyncio.sleep(0.1)
+
+    simulate(run())
+    assert not traffic.rejected["honest"]
+    assert traffic.seconds <= SHARE * (FLOOD_SECONDS + 1.5 * BURST_PERIOD_SECONDS + 5) + 2 * 3
 
 
 def test_flood_from_one_client_does_not_block_the_same_kind_for_others(simulate: Simulate) -> None:
