@@ -1,4 +1,4 @@
-"""Renders the web app's HTML pages with their metadata and content, and lists the sitemap URLs."""
+"""Renders the web app's HTML pages with their metadata and content, and the sitemap."""
 
 import asyncio
 import time
@@ -7,6 +7,7 @@ from collections.abc import Callable, Coroutine, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, Protocol, runtime_checkable
+from xml.sax.saxutils import escape
 
 import msgspec
 
@@ -91,9 +92,9 @@ class _CachedPage:
 
 @dataclass
 class _SitemapCache:
-    """Cached page paths for the public sitemap."""
+    """The rendered sitemap, which has thousands of URLs."""
 
-    paths: Sequence[str] | None = None
+    xml: bytes | None = None
     expires_at: float = 0.0
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
 
@@ -150,8 +151,8 @@ class Pages:
         html = render_page(self.shell, self.origin, route, shown, theme, self.scripts, texts, body)
         return Page(html, exists=head is not None)
 
-    async def sitemap(self) -> Sequence[str]:
-        """Return the sitemap URLs: main pages, upcoming events and organizers, in every language.
+    async def sitemap(self) -> bytes:
+        """Return the XML sitemap: main pages, upcoming events and organizers, in every language.
 
         Raises:
             UnavailableError: the upcoming events could not be loaded.
@@ -161,13 +162,19 @@ class Pages:
         async with cache.lock:
             if cache.expires_at <= requested_at:
                 # After a failure, queued requests fail too. The old paths may be hidden by now.
-                cache.paths = None
+                cache.xml = None
                 cache.expires_at = time.monotonic() + SITEMAP_SECONDS
-                cache.paths = await self.page_data.sitemap_paths()
-        if cache.paths is None:
+                cache.xml = self._render_sitemap(await self.page_data.sitemap_paths())
+        if cache.xml is None:
             raise UnavailableError("upcoming events are not loaded yet")
-        paths = ["", "/explore", "/about", "/help", *cache.paths]
-        return [f"{self.origin}/{language}{path}" for path in paths for language in self.texts]
+        return cache.xml
+
+    def _render_sitemap(self, page_paths: Sequence[str]) -> bytes:
+        paths = ["", "/explore", "/about", "/help", *page_paths]
+        urls = (f"{self.origin}/{language}{path}" for path in paths for language in self.texts)
+        links = "".join(f"<url><loc>{escape(url)}</loc></url>" for url in urls)
+        namespace = "http://www.sitemaps.org/schemas/sitemap/0.9"
+        return f'<urlset xmlns="{namespace}">{links}</urlset>'.encode()
 
     def _cached(self, route: Route, load: Loader) -> _CachedPage:
         """Return a page's cache entry, and start to load its data if the entry is new."""

@@ -8,7 +8,6 @@ from collections.abc import Sequence
 from http import HTTPStatus
 from typing import Final
 from urllib.parse import quote
-from xml.sax.saxutils import escape
 
 from litestar import Litestar, MediaType, Response, Router, get
 from litestar.di import NamedDependency
@@ -65,10 +64,9 @@ def robots(pages: NamedDependency[Pages]) -> str:
 
 
 @get("/sitemap.xml", media_type=MediaType.XML)
-async def sitemap(pages: NamedDependency[Pages]) -> str:
+async def sitemap(pages: NamedDependency[Pages]) -> bytes:
     """Return the XML sitemap."""
-    links = "".join(f"<url><loc>{escape(url)}</loc></url>" for url in await pages.sitemap())
-    return f'<urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9">{links}</urlset>'
+    return await pages.sitemap()
 
 
 @get("/")
