@@ -33,6 +33,7 @@ services:
 
 mongodb:
   members: 1
+  cacheGB: 0.25
   oplogMB: 200
   storage: {size: 2Gi}
   resources:

@@ -19,11 +19,11 @@ serviceDefaults:
 
 mongodb:
   members: 3
-  cacheGB: 1
+  cacheGB: 2
   storage: {size: 50Gi}
   resources:
-    requests: {cpu: 500m, memory: 2Gi}
-    limits: {memory: 3Gi}
+    requests: {cpu: 500m, memory: 3Gi}
+    limits: {memory: 4Gi}
 
 rabbitmq:
   nodes: 3

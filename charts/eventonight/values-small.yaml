@@ -61,9 +61,11 @@ services:
 
 mongodb:
   members: 1
+  cacheGB: 0.25
   storage: {size: 10Gi}
   resources:
     requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 1Gi}
 
 rabbitmq:
   nodes: 1

@@ -121,12 +121,14 @@ createSecrets:
 mongodb:
   enabled: true
   members: 3 # 1, 3, 5 or 7; the operator adds and removes one at a time
-  cacheGB: 0.25 # WiredTiger cache size; must be below the memory limit
+  # WiredTiger cache size, at most half of the memory limit. 1 GB fits about 100,000 events and
+  # their sales; see docs/scale.md.
+  cacheGB: 1
   oplogMB: 1024
   storage: {size: 20Gi, class: ""}
   resources:
-    requests: {cpu: 250m, memory: 512Mi}
-    limits: {memory: 1Gi}
+    requests: {cpu: 250m, memory: 1536Mi}
+    limits: {memory: 2Gi}
   # Used if `enabled` is false. The operator manages only databases and users, never the members.
   external:
     srvHost: "" # host name of a mongodb+srv:// URL; implies TLS

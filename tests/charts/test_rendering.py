@@ -219,7 +219,7 @@ INVALID_VALUES = [
             (["a:1", "b:1", "c:65536"], "c:65536: expected a port"),
         )
     ),
-    ({"mongodb__cacheGB": 1}, "mongodb.cacheGB is not below mongodb.resources.limits.memory"),
+    ({"mongodb__cacheGB": 2}, "mongodb.cacheGB is not below mongodb.resources.limits.memory"),
     ({"mongodb__oplogMB": 20480}, "mongodb.oplogMB is not below mongodb.storage.size (20Gi)"),
     ({"rabbitmq__memoryMB": 1100}, "rabbitmq.memoryMB is not below"),
     ({"rabbitmq__diskFreeMB": 11000}, "rabbitmq.diskFreeMB is not below rabbitmq.storage.size"),
