@@ -7,10 +7,8 @@ import type { components, paths } from "@/api/types/events";
 import { useIsPainted } from "@/kit/frames";
 
 export type Event = components["schemas"]["EventView"];
-/** The available values of each search filter, with the number of matching events. */
-export type Facets = Record<string, components["schemas"]["FacetValue"][]>;
 export type Filters = NonNullable<paths["/search"]["get"]["parameters"]["query"]>;
-type Page = paths["/search"]["get"]["responses"][200]["content"]["application/json"];
+export type SearchPage = paths["/search"]["get"]["responses"][200]["content"]["application/json"];
 
 const PAGE_SIZE = 20;
 
@@ -18,7 +16,7 @@ const PAGE_SIZE = 20;
 export function useSearch(filters: () => Filters, enabled = () => true) {
   const withLimit = (params: Filters) => ({ limit: PAGE_SIZE, ...params });
   const embedded = (take: typeof takePlaceholder) => {
-    const page = take<Page>("/api/events/search", withLimit(filters()));
+    const page = take<SearchPage>("/api/events/search", withLimit(filters()));
     return page && { pages: [page], pageParams: [""] };
   };
   return useInfiniteQuery({
@@ -72,15 +70,21 @@ export const useGenres = defineQuery(() => {
   return { genres };
 });
 
-/** Returns the names of the cities that have events. */
+/** Returns the names of the cities that have the most upcoming events. */
 export function useCities() {
   const { data } = useQuery({
     key: ["events", "cities"],
-    query: () => body(events.GET("/search", { params: { query: { facets: "cities", limit: 1 } } })),
+    async query() {
+      const query = { facets: "cities", limit: 1 };
+      const { facets } = await body(events.GET("/search", { params: { query } }));
+      // The service omits facets under load. A failed query runs again when it is next needed.
+      if (!facets?.cities) throw new Error("the response has no cities");
+      return facets.cities.map(({ value }) => value);
+    },
     enabled: useIsPainted(),
     staleTime: Infinity,
   });
-  return computed(() => data.value?.facets?.cities?.map(({ value }) => value) ?? []);
+  return computed(() => data.value ?? []);
 }
 
 /** Formats an event's venue as `name, city`. */

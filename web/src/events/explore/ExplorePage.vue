@@ -5,13 +5,19 @@ import { useRouter } from "vue-router";
 import CardSkeletons from "@/events/CardSkeletons.vue";
 import EventGrid from "@/events/EventGrid.vue";
 import { filterLabel } from "@/events/explore/filterLabels";
+import {
+  countLabel,
+  exactCount,
+  filterOptions,
+  type FilterOptions,
+} from "@/events/explore/filterOptions";
 import FilterPanel from "@/events/explore/FilterPanel.vue";
 import FilterSheet from "@/events/explore/FilterSheet.vue";
 import NoResults from "@/events/explore/NoResults.vue";
 import { MapView } from "@/events/map/lazy";
 import { mapAvailable } from "@/events/map/source";
 import { spotsOf } from "@/events/map/spots";
-import { useSearch, type Facets } from "@/events/queries";
+import { useGenres, useSearch } from "@/events/queries";
 import { useFilters } from "@/events/search";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
@@ -37,10 +43,14 @@ const results = useSearch(
 const loadedEvents = computed(() => results.data.value?.pages.flatMap((page) => page.items) ?? []);
 const events = useIncrementalList(() => loadedEvents.value);
 const firstPage = computed(() => results.data.value?.pages[0]);
-// Keep the previous facets while results load, so that the focused filter is not removed.
-const facets = computed<Facets>((previous) => firstPage.value?.facets ?? previous ?? {});
-const count = computed<number>((previous) => firstPage.value?.total ?? previous ?? 0);
-const total = computed(() => t("explore.count", { count: count.value }));
+const { genres } = useGenres();
+// Keep the previous options while results load, so that the focused filter is not removed.
+const options = computed<FilterOptions>((previous = {}) =>
+  firstPage.value ? filterOptions(firstPage.value, previous, genres.value ?? []) : previous,
+);
+const count = computed<number | undefined>((previous) =>
+  firstPage.value ? exactCount(firstPage.value) : previous,
+);
 
 const hasSidebar = useMediaQuery("(width >= 60rem)");
 const showsMap = computed(() => mapAvailable.value && query.value.view === "map");
@@ -57,7 +67,7 @@ function search(): void {
   void router.push({ query: { ...query.value, query: searchText.value || undefined } });
 }
 
-watch(firstPage, (page) => page && announce(total.value));
+watch(firstPage, (page) => page && announce(countLabel(page)));
 // User search runs while typing. Store the text in the URL so that going back restores it.
 watch(searchText, (text) => {
   if (showsPeople.value)
@@ -108,14 +118,14 @@ watch(
           <AppIcon name="pin" />{{ t("map") }}
         </RouterLink>
       </nav>
-      <FilterSheet v-if="!hasSidebar && !showsPeople" :facets="facets" :total="count" />
+      <FilterSheet v-if="!hasSidebar && !showsPeople" :options="options" :total="count" />
     </div>
     <UserSearchResults v-if="showsPeople" :name="searchText" />
     <div v-else class="results" :class="{ mapped: showsMap }">
-      <FilterPanel v-if="hasSidebar" :facets="facets" />
+      <FilterPanel v-if="hasSidebar" :options="options" />
       <div class="stack">
         <p ref="summary" tabindex="-1" class="row small">
-          <strong v-if="firstPage">{{ total }}</strong>
+          <strong v-if="firstPage">{{ countLabel(firstPage) }}</strong>
           <RouterLink
             v-for="filter in activeFilters"
             :key="filter.name + filter.value"

@@ -3,12 +3,13 @@
 import { computed } from "vue";
 import { useRouter } from "vue-router";
 import { filterLabel, isDate, priceRangeLabel } from "@/events/explore/filterLabels";
-import { useGenres, type Facets } from "@/events/queries";
+import type { FacetOptions, FilterOptions } from "@/events/explore/filterOptions";
+import { useGenres } from "@/events/queries";
 import { useFilters } from "@/events/search";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
 
-const { facets } = defineProps<{ facets: Facets }>();
+const { options } = defineProps<{ options: FilterOptions }>();
 
 const TIME_FILTERS = ["now", "tonight", "weekend"] as const;
 
@@ -27,7 +28,9 @@ const groups = computed(() => {
   return all.filter(({ values }) => values.length);
 });
 const priceBands = computed(
-  () => facets.price?.filter(({ count, value }) => count || isActive("price", value)) ?? [],
+  () =>
+    options.price?.values.filter(({ count, value }) => count !== 0 || isActive("price", value)) ??
+    [],
 );
 const date = computed({
   get: () => (isDate(String(query.value.when)) ? String(query.value.when) : ""),
@@ -39,12 +42,12 @@ const date = computed({
 });
 
 /** Returns a facet's values, including selected ones without results so they can be deselected. */
-function withSelected(name: string): { value: string; count: number }[] {
-  const values = facets[name] ?? [];
+function withSelected(name: keyof FilterOptions): FacetOptions["values"] {
+  const { values = [], hasCounts = false } = options[name] ?? {};
   const missing = activeFilters.value.filter(
     (filter) => filter.name === name && !values.some(({ value }) => value === filter.value),
   );
-  return [...values, ...missing.map(({ value }) => ({ value, count: 0 }))];
+  return [...values, ...missing.map(({ value }) => (hasCounts ? { value, count: 0 } : { value }))];
 }
 
 function isActive(name: string, value: string): boolean {
@@ -86,7 +89,8 @@ function toggleLink(name: string, value: string) {
           class="chip"
           :aria-current="isActive(name, facet.value)"
         >
-          {{ filterLabel(name, facet.value) }} <span class="number">{{ facet.count }}</span>
+          {{ filterLabel(name, facet.value) }}
+          <span v-if="facet.count !== undefined" class="number">{{ facet.count }}</span>
         </RouterLink>
       </p>
     </section>
@@ -100,7 +104,8 @@ function toggleLink(name: string, value: string) {
           class="chip"
           :aria-current="isActive('price', facet.value)"
         >
-          {{ priceRangeLabel(facet.value) }} <span class="number">{{ facet.count }}</span>
+          {{ priceRangeLabel(facet.value) }}
+          <span v-if="facet.count !== undefined" class="number">{{ facet.count }}</span>
         </RouterLink>
       </p>
     </section>

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 /** A button that opens the search filters in a bottom sheet, for small screens. */
 import { computed, ref } from "vue";
+import type { FilterOptions } from "@/events/explore/filterOptions";
 import FilterPanel from "@/events/explore/FilterPanel.vue";
-import type { Facets } from "@/events/queries";
 import { useFilters } from "@/events/search";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 
-const { facets, total } = defineProps<{ facets: Facets; total: number }>();
+const { options, total } = defineProps<{ options: FilterOptions; total: number | undefined }>();
 
 const isOpen = ref(false);
 const { query, activeFilters } = useFilters();
@@ -23,13 +23,13 @@ const activeCount = computed(
     <strong v-if="activeCount">({{ activeCount }})</strong>
   </button>
   <ModalDialog v-model="isOpen" :title="t('filters')" class="sheet">
-    <FilterPanel :facets="facets" />
+    <FilterPanel :options="options" />
     <div class="row apart actions">
       <RouterLink :to="{ query: { query: query.query, view: query.view } }" class="button plain">
         {{ t("explore.clearFilters") }}
       </RouterLink>
       <button type="button" class="button main" @click="isOpen = false">
-        {{ t("filter.showResults", { count: total }) }}
+        {{ total === undefined ? t("filter.show") : t("filter.showResults", { count: total }) }}
       </button>
     </div>
   </ModalDialog>
