@@ -60,12 +60,14 @@ class Plan:
         command: The explained command.
         stages: The names of all plan stages.
         keys: The number of index keys examined.
+        documents: The number of documents fetched.
         returned: The number of documents returned.
     """
 
     command: Document
     stages: frozenset[str]
     keys: int
+    documents: int
     returned: int
 
 
@@ -91,6 +93,7 @@ async def _explain_statement(database: Mongo, command: Document) -> Plan:
         command,
         frozenset(str(node["stage"]) for node in _documents_with_field(output, "stage")),
         sum(node["totalKeysExamined"] for node in executed),
+        sum(node["totalDocsExamined"] for node in executed),
         sum(node["nReturned"] for node in executed[:1]),
     )
 

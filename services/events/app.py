@@ -1,6 +1,7 @@
 """Builds the events service from its storage, gateways and use cases."""
 
 from dataclasses import replace
+from functools import partial
 
 import httpx
 
@@ -30,6 +31,7 @@ from services.events.storage.cities import SqliteCities
 from services.events.storage.events import (
     COLLECTION,
     INDEXES,
+    OBSOLETE_INDEXES,
     PRIVACY_SETTINGS,
     PROFILES,
     MongoEvents,
@@ -46,9 +48,11 @@ from services.events.storage.user_relations import RELATION_INDEXES, MongoUserRe
 from services.events.storage.venues import MongoSavedVenues
 from services.kit.database_context import PictureContext, PictureSettings
 from services.kit.delegations import Delegations
+from services.kit.http.client_address import ProxyCount, TrustedProxies
 from services.kit.http.cursors import Cursors
 from services.kit.restore_hooks import RestoreHooks, in_order
 from services.kit.runtime import http_client
+from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.settings import Url
 from services.kit.sequences import Sequences
 from services.kit.service import Service
@@ -59,6 +63,8 @@ from services.kit.storage.revocations import Revocations
 from services.kit.storage.shared_key import SharedKey
 
 CURSOR_KEY = "cursors"
+# How long search results wait for a slot for their counts.
+COUNT_WAIT_SECONDS = 0.2
 
 
 class Settings(PictureSettings, frozen=True, kw_only=True):
@@ -68,6 +74,7 @@ class Settings(PictureSettings, frozen=True, kw_only=True):
     users_url: Url
     geocoder_url: Url = ""
     geocoder_api: GeocoderApi = "nominatim"
+    trusted_hops: ProxyCount = 0
 
 
 def build_place_search(
@@ -143,6 +150,7 @@ def build(settings: Settings) -> Service:
         transaction=database.transaction,
         group_commit=GroupCommit(database),
         restrictions=context.restrictions,
+        expensive_reads=context.expensive_reads,
     )
     collaborations = CollaborationUseCases(
         events=events,
@@ -153,7 +161,14 @@ def build(settings: Settings) -> Service:
         outbox=context.outbox,
         transaction=database.transaction,
     )
-    search = SearchEvents(events=events, cursors=cursors, restrictions=context.restrictions)
+    half_share = settings.expensive_read_share / 2
+    search = SearchEvents(
+        events=events,
+        cursors=cursors,
+        restrictions=context.restrictions,
+        expensive_reads=context.expensive_reads,
+        optional_reads=Bulkhead("counts", 2, share=half_share, wait_seconds=COUNT_WAIT_SECONDS),
+    )
     feed = FeedUseCases(
         events=events,
         feeds=feeds,
@@ -162,6 +177,7 @@ def build(settings: Settings) -> Service:
         privacy=privacy,
         cursors=cursors,
         restrictions=context.restrictions,
+        expensive_reads=context.expensive_reads,
     )
     calendars = CalendarUseCases(
         base_url=f"{settings.public_url('events')}/calendar",
@@ -170,6 +186,8 @@ def build(settings: Settings) -> Service:
         profiles=profiles,
         calendar_secrets=calendar_secrets,
         restrictions=context.restrictions,
+        public=Bulkhead("public calendars", 2, share=half_share),
+        personal=Bulkhead("personal calendars", 2, share=half_share),
     )
     background = BackgroundChanges(
         events=events, profiles=profiles, outbox=context.outbox, transaction=database.transaction
@@ -234,8 +252,13 @@ def build(settings: Settings) -> Service:
             ),
             places=build_place_search(settings, database, geocoder_client),
             media=MediaUrl(settings.public_url("media")),
+            trusted_proxies=TrustedProxies(settings.trusted_hops),
         ),
-        prepare=[cursor_key.prepare, events.index_maintenance.prepare],
+        prepare=[
+            cursor_key.prepare,
+            events.index_maintenance.prepare,
+            partial(database.drop_indexes, COLLECTION, OBSOLETE_INDEXES),
+        ],
         jobs={
             "completion": background.run_completion,
             "delayed cancellations": cancellations.run,

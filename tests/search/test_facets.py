@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from search.corpus import NOW, SearchCorpus
+from search.corpus import COUNT, NOW, SearchCorpus
 from services.contracts.folding import fold
 from services.events.domain.event import Event, Status
 from services.events.domain.search import criteria as parse
@@ -44,6 +44,11 @@ CLEARED_FILTERS: dict[str, dict[str, Any]] = {
     "price": {"price": None},
     "date": {"start": None, "end": None},
 }
+
+
+@pytest.fixture(autouse=True)
+def count_whole_corpus(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(counting, "MAX_COUNTED", 2 * COUNT)
 
 
 def prices_of(corpus: SearchCorpus) -> dict[str, tuple[float, ...]]:

@@ -2,7 +2,7 @@
 
 import secrets
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import timedelta
 
 import msgspec
@@ -51,10 +51,10 @@ class CalendarUseCases:
     profiles: Replica[Profile]
     calendar_secrets: CalendarSecrets
     restrictions: Restrictions
+    # Calendars need no login, and a large one takes a second to render.
+    public: Bulkhead
+    personal: Bulkhead
     clock: Clock = utc_now
-    # Limit concurrency: calendars need no login, and a large one takes a second to render.
-    public: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
-    personal: Bulkhead = field(default_factory=lambda: Bulkhead("calendars", 2))
 
     async def get_organization_calendar(self, organization_id: str) -> CalendarContent:
         """Return the calendar of the events that an organization created or collaborates on.

@@ -94,8 +94,8 @@ class EventUseCases:
     co_hosts: CoHosts
     restrictions: Restrictions
     clock: Clock = utc_now
-    # Limit concurrency: listing all events needs no login and takes up to 60 MB per request.
-    listing: Bulkhead = field(default_factory=lambda: Bulkhead("lists", 2))
+    # Listing all events needs no login and takes up to 60 MB per request.
+    expensive_reads: Bulkhead = field(default_factory=lambda: Bulkhead("lists", 2))
 
     @cached_property
     def poster(self) -> OwnedPicture[Event]:
@@ -301,13 +301,13 @@ class EventUseCases:
             raise NotFoundError("no such event")
         return outgoing_messages.created(event)
 
-    async def list_published(self) -> Page[Event]:
+    async def list_published(self, client_address: str = "") -> Page[Event]:
         """Return up to 1,000 published events, newest first.
 
         Raises:
-            TooManyRequestsError: too many requests are listing events concurrently.
+            TooManyRequestsError: the read was not admitted in time.
         """
-        async with self.listing.slot():
+        async with self.expensive_reads.slot("list", client_address):
             visibility = self._visibility()
             page = await self.events.list_published(MAX_LISTED, visibility)
             now = self.clock()

@@ -7,7 +7,7 @@ are no longer published, and users who were deleted, are blocked or hide their a
 import asyncio
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Final
 
@@ -33,6 +33,7 @@ from services.events.domain.search.criteria import Criteria
 from services.events.domain.visibility import Visibility
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.models import Change
 from services.kit.storage.ports import Replica, Restrictions
@@ -71,6 +72,7 @@ class FeedUseCases:
     privacy: Replica[Privacy]
     cursors: Cursors
     restrictions: Restrictions
+    expensive_reads: Bulkhead = field(default_factory=lambda: Bulkhead("feeds", 2))
     clock: Clock = utc_now
 
     @property
@@ -92,6 +94,7 @@ class FeedUseCases:
             ForbiddenError: the caller is a service.
             NotFoundError: the caller's account was deleted.
             InvalidError: the cursor belongs to another feed or to an expired feed.
+            TooManyRequestsError: the feed must be built, which was not admitted in time.
         """
         user_id = caller.as_user()
         scope = repr((user_id, origin, city)).encode()
@@ -209,15 +212,16 @@ class FeedUseCases:
     ) -> tuple[str, Sequence[Entry]]:
         """Rank and store a new feed. Return its ID and its first `limit` entries."""
         await self._check_not_deleted(user_id)
-        now = self.clock()
-        signals = await self._load_signals(user_id, origin, city, muted)
-        events, popular = await self.feeds.candidates(signals, now)
-        if origin is not None:
-            criteria = Criteria(
-                near=origin, cities=(city,) if city else (), visibility=signals.visibility
-            )
-            near = await self.events.search(criteria, MAX_NEAR, now)
-            events = [*events, *near.items]
+        async with self.expensive_reads.slot(("feed", origin is None), user_id):
+            now = self.clock()
+            signals = await self._load_signals(user_id, origin, city, muted)
+            events, popular = await self.feeds.candidates(signals, now)
+            if origin is not None:
+                criteria = Criteria(
+                    near=origin, cities=(city,) if city else (), visibility=signals.visibility
+                )
+                near = await self.events.search(criteria, MAX_NEAR, now)
+                events = [*events, *near.items]
         entries = ranked(events, replace(signals, popular=popular), now)[:MAX_ENTRIES]
         feed_id = await self.feeds.store(user_id, origin, now, entries, city=city, version=version)
         return feed_id, entries[:limit]
@@ -329,9 +333,9 @@ class FeedUseCases:
         """
         user_id = caller.as_user()
         await self._check_not_deleted(user_id)
-        for field, values in (("organizations", organizations), ("tags", tags)):
+        for name, values in (("organizations", organizations), ("tags", tags)):
             if len(values) > MAX_MUTED:
-                raise InvalidError(f"{field}: at most {MAX_MUTED}", field=field)
+                raise InvalidError(f"{name}: at most {MAX_MUTED}", field=name)
         profiles = await self.profiles.get_many(self._visibility.visible_users(organizations))
         for muted_id in organizations:
             if muted_id not in profiles:

@@ -1,31 +1,36 @@
 """Event search, with cursors, facet counts and a suggestion when there are no results."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
-from datetime import datetime
+from contextlib import nullcontext
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
 from itertools import islice
 from typing import Final
 
-from services.contracts.errors import ForbiddenError, UnauthenticatedError
+from services.contracts.errors import ForbiddenError, TooManyRequestsError, UnauthenticatedError
 from services.contracts.roles import ORGANIZATION
 from services.events.application.models import SitemapEvent
 from services.events.application.ports import Cursors, EventRepository
 from services.events.domain import times
 from services.events.domain.event import Event, Status, naive
-from services.events.domain.search import list_parameters
+from services.events.domain.search import cost, list_parameters
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
 from services.events.domain.search.relaxation import relaxations
 from services.events.domain.visibility import Visibility
 from services.kit.http.paging import Page, Window
 from services.kit.identity.verifier import Identity
+from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
+from services.kit.runtime.outages import is_outage
 from services.kit.runtime.time_zones import zone_at
 from services.kit.storage.ports import Restrictions
 
 MAX_RELAXATIONS: Final = 8
 MAX_SITEMAP_EVENTS: Final = 1_000
 PUBLISHED_OR_COMPLETED: Final = frozenset({Status.PUBLISHED, Status.COMPLETED})
+# A page without its counts or its suggestion is cached only this long.
+INCOMPLETE_FOR: Final = timedelta(seconds=1)
 
 
 @dataclass(frozen=True)
@@ -35,7 +40,7 @@ class SearchResult:
     Attributes:
         page: the events, each with its current status.
         cursor: the cursor of the next page, or None on the last page.
-        facets: the facet counts, if requested.
+        facets: the facet counts, if requested and not omitted under load.
         suggestion: parameter changes that would give results, if the search has none.
         zone: the time zone used for `when` and the date facet, if either was requested.
         changes_at: when the page becomes stale as time passes (naive UTC), or None for never.
@@ -52,11 +57,18 @@ class SearchResult:
 
 @dataclass(frozen=True, kw_only=True)
 class SearchEvents:
-    """Searches events on behalf of a visitor, enforcing who may see drafts and unlisted events."""
+    """Searches events on behalf of a visitor, enforcing who may see drafts and unlisted events.
+
+    Attributes:
+        expensive_reads: limits the searches that may read much more than one page.
+        optional_reads: limits facet counts and suggestions, which are omitted under load.
+    """
 
     events: EventRepository
     cursors: Cursors
     restrictions: Restrictions
+    expensive_reads: Bulkhead = field(default_factory=lambda: Bulkhead("searches", 2))
+    optional_reads: Bulkhead = field(default_factory=lambda: Bulkhead("counts", 2))
     clock: Clock = utc_now
 
     async def search(
@@ -66,7 +78,8 @@ class SearchEvents:
         window: Window,
         *,
         cursor: str | None = None,
-        facets: Sequence[str] | None = None,
+        facets: tuple[str, ...] | None = None,
+        client_address: str = "",
     ) -> SearchResult:
         """Return a page of matching events. Drafts are visible only to their organization.
 
@@ -74,38 +87,80 @@ class SearchEvents:
             UnauthenticatedError: an anonymous visitor requested drafts.
             ForbiddenError: the visitor requested another organization's drafts.
             InvalidError: the cursor belongs to a different search, or can no longer be continued.
+            TooManyRequestsError: the search is expensive, and was not admitted in time.
         """
         effective = _authorize(visitor, criteria)
         owner_id = effective.organization_id if effective.includes_unlisted else None
-        visibility = Visibility(self.restrictions.active, owner_id)
-        effective = replace(effective, visibility=visibility)
+        effective = replace(effective, visibility=Visibility(self.restrictions.active, owner_id))
         scope = effective.scope()
         position = self.cursors.decode(scope, cursor) if cursor else None
-        now = self.clock()
-        effective = await self._with_cities(effective)
-        zone = await self._zone(effective, facets or (), now)
-        effective = _with_time_range(effective, now, zone)
-        if effective.unparsable:
-            page: Page[Event] = Page([], window, has_more=False)
-        else:
-            page = await self.events.search(effective, window, now, position)
+        client = (visitor.user_id if visitor else None) or client_address
+        is_cheap = cost.is_cheap(effective, window.offset)
+        kind = cost.kind(effective, window.offset)
+        async with nullcontext() if is_cheap else self.expensive_reads.slot(kind, client):
+            # A measure may have started while the search waited for its slot.
+            visibility = Visibility(self.restrictions.active, owner_id)
+            now = self.clock()
+            effective = await self._with_cities(replace(effective, visibility=visibility))
+            zone = await self._zone(effective, facets or (), now)
+            effective = _with_time_range(effective, now, zone)
+            page = await self._page(effective, window, now, position)
         # Convert to naive UTC once, instead of three times per event.
         now = naive(now)
         events = [visibility.redact(event).with_current_status(now) for event in page.items]
-        is_first_page = position is None and window.offset == 0
-        return SearchResult(
+        result = SearchResult(
             Page(events, window, page.has_more),
-            self.cursors.encode(scope, page.position) if page.has_more else None,
-            None if facets is None else await self._facets(effective, facets, zone),
-            await self._suggestion(effective) if is_first_page and not events else None,
-            zone,
-            _changes_at(effective, page.items, now) if criteria.is_cacheable(facets) else None,
+            cursor=self.cursors.encode(scope, page.position) if page.has_more else None,
+            zone=zone,
+            changes_at=_changes_at(effective, page.items, now)
+            if criteria.is_cacheable(facets)
+            else None,
         )
+        is_empty = position is None and window.offset == 0 and not events
+        if facets is None and not is_empty:
+            return result
+        return await self._with_extras(result, effective, facets, client, is_empty=is_empty)
 
     async def sitemap(self) -> Sequence[SitemapEvent]:
-        """Return the next public events, up to `MAX_SITEMAP_EVENTS`."""
-        visibility = Visibility(self.restrictions.active)
-        return await self.events.for_sitemap(visibility, self.clock(), MAX_SITEMAP_EVENTS)
+        """Return the next public events, up to `MAX_SITEMAP_EVENTS`.
+
+        Raises:
+            TooManyRequestsError: the read was not admitted in time.
+        """
+        async with self.expensive_reads.slot("sitemap"):
+            visibility = Visibility(self.restrictions.active)
+            return await self.events.for_sitemap(visibility, self.clock(), MAX_SITEMAP_EVENTS)
+
+    async def _page(
+        self, criteria: Criteria, window: Window, now: datetime, position: bytes | None
+    ) -> Page[Event]:
+        if criteria.unparsable:
+            return Page([], window, has_more=False)
+        return await self.events.search(criteria, window, now, position)
+
+    async def _with_extras(
+        self,
+        result: SearchResult,
+        criteria: Criteria,
+        facets: tuple[str, ...] | None,
+        client: str,
+        *,
+        is_empty: bool,
+    ) -> SearchResult:
+        """Add the facet counts and the suggestion, unless they are not admitted or time out."""
+        try:
+            async with self.optional_reads.slot((cost.kind(criteria, 0), facets, is_empty), client):
+                if facets is not None:
+                    counts = await self._facets(criteria, facets, result.zone)
+                    result = replace(result, facets=counts)
+                if is_empty:
+                    result = replace(result, suggestion=await self._suggestion(criteria))
+        except Exception as error:
+            if not (isinstance(error, TooManyRequestsError) or is_outage(error)):
+                raise
+            retry_at = naive(self.clock()) + INCOMPLETE_FOR
+            return replace(result, changes_at=min(result.changes_at or retry_at, retry_at))
+        return result
 
     async def _zone(self, criteria: Criteria, facets: Sequence[str], now: datetime) -> str | None:
         """Return the time zone for `when` and the date facet, or None if neither is requested.

@@ -13,6 +13,8 @@ from services.contracts.nights import instant, morning_after, night_of
 WHEN_VALUES: Final = ("now", "tonight", "weekend")
 EVENING: Final = time(18)
 MAX_LENGTH: Final = timedelta(days=14)
+# An event without an end date ends at the next 06:00, on a day of up to 26 hours.
+MAX_DEFAULT_LENGTH: Final = timedelta(hours=26)
 MILLISECOND: Final = timedelta(milliseconds=1)
 FRIDAY: Final = 4
 # Years are bounded so that time zone conversions cannot overflow `datetime`.

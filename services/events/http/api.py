@@ -31,6 +31,7 @@ from services.kit.http.api_docs.openapi import (
     integer_parameter,
 )
 from services.kit.http.app import Api
+from services.kit.http.client_address import TrustedProxies
 from services.kit.http.error_responses import error_object
 from services.kit.http.leftovers import LEFTOVER_PARAMETERS
 
@@ -236,3 +237,4 @@ class RouteDependencies(TypedDict):
     venues: VenueUseCases
     places: PlaceSearch
     media: MediaUrl
+    trusted_proxies: TrustedProxies

@@ -10,9 +10,11 @@ from services.contracts.errors import NotFoundError
 from services.contracts.teams import Permission
 from services.events.application.calendars import CalendarContent, CalendarEntry, CalendarUseCases
 from services.events.application.events import EventUseCases
+from services.events.http.controllers import CLIENT_ADDRESS
 from services.events.http.schemas import CalendarView
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, Visitor
+from services.kit.http.client_address import ClientAddress
 from services.kit.http.teams import team_permission
 
 MEDIA_TYPE = "text/calendar"
@@ -47,12 +49,16 @@ class CalendarController(Controller):
         responses=documented(404, 429, 503),
         summary="Get an organization's calendar",
         operation_id="getOrganizationCalendar",
+        dependencies=CLIENT_ADDRESS,
     )
     async def organization(
-        self, organization_id: FromPath[str], calendars: NamedDependency[CalendarUseCases]
+        self,
+        organization_id: FromPath[str],
+        calendars: NamedDependency[CalendarUseCases],
+        client_address: ClientAddress,
     ) -> Response[bytes]:
         """Return an organization's events from 30 days ago onwards, including cancelled events."""
-        async with calendars.public.slot():
+        async with calendars.public.slot(client=client_address):
             return await _calendar(await calendars.get_organization_calendar(organization_id))
 
     @get(
@@ -66,7 +72,7 @@ class CalendarController(Controller):
         self, secret: FromPath[str], calendars: NamedDependency[CalendarUseCases]
     ) -> Response[bytes]:
         """Return the events that the calendar's owner attends or likes, in iCalendar format."""
-        async with calendars.personal.slot():
+        async with calendars.personal.slot(client=secret):
             # Forbid caching explicitly: this private response is requested without a token.
             return await _calendar(
                 await calendars.get_personal_calendar(secret), {"Cache-Control": "no-store"}

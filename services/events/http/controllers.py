@@ -5,7 +5,7 @@ from typing import Annotated
 
 import msgspec
 from litestar import Controller, Response, delete, get, post, put
-from litestar.di import NamedDependency
+from litestar.di import NamedDependency, Provide
 from litestar.openapi.datastructures import ResponseSpec
 from litestar.params import FromPath, FromQuery, JSONBody, MultipartBody, QueryParameter
 
@@ -28,6 +28,7 @@ from services.events.http.schemas import (
 from services.kit.caching.response_cache import cacheable, invalidating
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, IdempotencyKey, Visitor
+from services.kit.http.client_address import ClientAddress, provide_client_address
 from services.kit.http.multipart import file_limit, json_part
 from services.kit.http.schemas import Confirmation
 from services.kit.http.teams import team_permission
@@ -37,6 +38,7 @@ from services.kit.runtime.clock import instant_text, utc_now
 FORM_BYTES = MAX_PICTURE_BYTES + 1_500_000
 POSTER_LIMIT = file_limit(MAX_PICTURE_BYTES)
 DEFAULT_LIMIT = 10
+CLIENT_ADDRESS = {"client_address": Provide(provide_client_address, sync_to_thread=False)}
 CREATED_WITHOUT_POSTER = {
     207: ResponseSpec(
         CreatedView,
@@ -96,13 +98,17 @@ class EventController(Controller):
         responses=documented(429, 503),
         summary="List published events",
         operation_id="listEvents",
+        dependencies=CLIENT_ADDRESS,
         legacy=True,
     )
     async def list_all(
-        self, events: NamedDependency[EventUseCases], media: NamedDependency[MediaUrl]
+        self,
+        events: NamedDependency[EventUseCases],
+        media: NamedDependency[MediaUrl],
+        client_address: ClientAddress,
     ) -> EventPage:
         """Return up to 1,000 published events, newest first."""
-        page = await events.list_published()
+        page = await events.list_published(client_address)
         page_view = EventPage.of(page, lambda event: schemas.view(event, media.url))
         return msgspec.structs.replace(page_view, limit=DEFAULT_LIMIT, offset=0)
 

@@ -33,7 +33,7 @@ class FeedController(Controller):
     @get(
         "/",
         security=BEARER,
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(400, 401, 403, 404, 429, 503),
         summary="Get your feed",
         opt=LOW_RISK,
         operation_id="getFeed",

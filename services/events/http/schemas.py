@@ -276,12 +276,17 @@ class SearchPage(EventPage, frozen=True, kw_only=True):
     next_cursor: Annotated[
         str | None, about("The `cursor` of the next page. Absent on the last page.")
     ] = None
-    total: Annotated[int | None, about("Number of matches. Present if facets were requested.")] = (
-        None
-    )
-    total_is_exact: Annotated[bool | None, about("False if counting stopped at 20,000.")] = None
+    total: Annotated[
+        int | None, about("Number of matches. Present if facets were requested, except under load.")
+    ] = None
+    total_is_exact: Annotated[bool | None, about("False if counting stopped at 1,000.")] = None
     facets: Annotated[
-        dict[str, list[FacetValue]] | None, about("Result counts for each requested facet.")
+        dict[str, list[FacetValue]] | None,
+        about("Result counts for each requested facet. Absent under load."),
+    ] = None
+    sampled_facets: Annotated[
+        list[str] | None,
+        about("The facets whose counting stopped at 1,000 events. Their counts are lower bounds."),
     ] = None
     did_you_mean: Annotated[
         dict[str, str] | None,

@@ -18,12 +18,13 @@ from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Count, Facets
 from services.events.http import schemas
 from services.events.http.cache_policy import cache_list_response
-from services.events.http.controllers import DEFAULT_LIMIT, MediaUrl
+from services.events.http.controllers import CLIENT_ADDRESS, DEFAULT_LIMIT, MediaUrl
 from services.events.http.schemas import FacetValue, SearchPage
 from services.kit.caching.response_cache import cacheable_unless
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import Visitor
+from services.kit.http.client_address import ClientAddress
 from services.kit.http.paging import Window
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import local_text
@@ -103,13 +104,14 @@ class SearchController(Controller):
         middleware=[
             cacheable_unless(lambda scope: bool(UNCACHEABLE_QUERY.search(scope["query_string"])))
         ],
-        responses=documented(400, 401, 403, 503),
+        responses=documented(400, 401, 403, 429, 503),
+        dependencies=CLIENT_ADDRESS,
         summary="Search events",
         opt=team_permission(Permission.READ_EVENTS, checks_event=True),
         operation_id="searchEvents",
         legacy=True,
     )
-    async def search(
+    async def search(  # noqa: PLR0913 - one argument per query parameter or dependency
         self,
         visitor: Visitor,
         search: NamedDependency[SearchEvents],
@@ -120,6 +122,7 @@ class SearchController(Controller):
         facets: FromQuery[str | None] = None,
         *,
         criteria: NamedDependency[Criteria],
+        client_address: ClientAddress,
     ) -> SearchPage:
         """Search events by text, filters and distance. Text search tolerates accents and typos.
 
@@ -129,11 +132,20 @@ class SearchController(Controller):
         To get the next page, repeat the request with `nextCursor` as `cursor`. Added or removed
         events do not shift later pages, but an event whose rank changes may be repeated or skipped.
 
-        Use `facets` to get the total and the result counts by tag, city, price or date.
+        Use `facets` to get the total and the result counts by tag, city, price or date. Counting
+        stops at 1,000 events. Under load, the response has no counts and no `didYouMean`, and a
+        search that is expensive to answer can get a 429.
         """
         window = _window(limit, offset, cursor)
         names = None if facets is None else search_facets.names(facets)
-        result = await search.search(visitor, criteria, window, cursor=cursor or None, facets=names)
+        result = await search.search(
+            visitor,
+            criteria,
+            window,
+            cursor=cursor or None,
+            facets=names,
+            client_address=client_address,
+        )
         if criteria.is_cacheable(names) and not cursor:
             cache_list_response(result.changes_at, by_popularity=criteria.other == "popular")
         return _view(result, media.url)
@@ -155,6 +167,7 @@ def _view(result: SearchResult, media: str) -> SearchPage:
         total=None if facets is None else facets.total,
         total_is_exact=None if facets is None else facets.exact,
         facets=None if facets is None else _facets(facets),
+        sampled_facets=list(facets.sampled) if facets and facets.sampled else None,
         time_zone=result.zone,
         did_you_mean=None if result.suggestion is None else dict(result.suggestion),
     )

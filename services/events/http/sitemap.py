@@ -37,7 +37,7 @@ class SitemapView(View, frozen=True, kw_only=True):
     middleware=[cacheable],
     # An arbitrary query string would bypass the response cache.
     guards=[reject_unknown_parameters],
-    responses=documented(400, 503),
+    responses=documented(400, 429, 503),
     operation_id="listSitemapEvents",
     summary="List events for the sitemap",
 )

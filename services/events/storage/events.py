@@ -23,6 +23,7 @@ from services.events.storage.search.facets import FacetCounter
 from services.events.storage.search.index_scan import EVENT_PROJECTION
 from services.events.storage.search.maintenance import IndexMaintenance
 from services.events.storage.search.places import Places
+from services.events.storage.search.sort_keys import EARLIEST
 from services.events.storage.search.term_index import TermIndex
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.runtime import write_budget
@@ -38,14 +39,21 @@ COLLECTION = "events"
 PROFILES = "profiles"
 PRIVACY_SETTINGS = "privacy_settings"
 SEARCH_SECONDS = 3.0
+# The results wait for their counts, but are also returned without them.
+COUNT_SECONDS = 1.0
 # Number of search results sampled to find their most common time zone.
-ZONE_SAMPLE_SIZE = 200
+ZONE_SAMPLE_SIZE = 100
 HAS_TIME_ZONE: Document = {"timeZone": {"$gt": ""}}
 
 
 INDEXES: Indexes = {
     COLLECTION: [
         IndexModel(["status", "date", "_id"]),
+        # This index serves `StartAndEnd`. The partial filter hides it from other searches' plans.
+        IndexModel(
+            ["status", "date", "endsAt", "_id"],
+            partialFilterExpression={"endsAt": {"$gt": EARLIEST}},
+        ),
         IndexModel(["status", "createdAt", "_id"]),
         IndexModel(["status", "popularity", "_id", "date"]),
         IndexModel(["status", "titleKey", "_id"]),
@@ -55,10 +63,8 @@ INDEXES: Indexes = {
         IndexModel(["cityKey", "status", "date", "_id"]),
         IndexModel(["terms", "date", "_id"], name=TERMS_INDEX),
         IndexModel([term_pairs.FIELD, "date", "_id"], name=PAIRS_INDEX),
-        IndexModel(["creatorId", "status"]),
         IndexModel(["creatorId", "creatorName"]),
         IndexModel("slugCode", unique=True, partialFilterExpression={"slugCode": {"$gt": ""}}),
-        IndexModel("collaboratorIds"),
         IndexModel("inviters.userId", sparse=True),
         IndexModel(["invitedIds", "createdAt"]),
         # This index serves narrow price ranges, for which `priceBins` matches too many events.
@@ -72,6 +78,8 @@ INDEXES: Indexes = {
     **term_index.INDEXES,
     **places.INDEXES,
 }
+# Release 0.2.0 creates these indexes. It also works without them, because it hints at neither.
+OBSOLETE_INDEXES = ("creatorId_1_status_1", "collaboratorIds_1")
 
 
 class MongoEvents:
@@ -193,19 +201,19 @@ class MongoEvents:
 
         The date facet uses the days of time zone `zone`, or of UTC if `zone` is None.
         """
-        with pymongo.timeout(SEARCH_SECONDS):
+        with pymongo.timeout(COUNT_SECONDS):
             search = self._search(criteria, now)
             return await FacetCounter(self._rows, search, criteria, now, zone).count(names)
 
     async def most_common_zone(self, criteria: Criteria, now: datetime) -> str | None:
         """Return the most common time zone in a sample of the search results."""
         with pymongo.timeout(SEARCH_SECONDS):
-            query = filters.all_of([await self._search(criteria, now).query(), HAS_TIME_ZONE])
             count: Document = {"$group": {"_id": "$timeZone", "count": {"$sum": 1}}}
             most_frequent: list[Document] = [{"$sort": {"count": -1, "_id": 1}}, {"$limit": 1}]
             stages: list[Document] = [
-                {"$match": query},
-                {"$limit": ZONE_SAMPLE_SIZE},
+                *await self._search(criteria, now).sample_stages(ZONE_SAMPLE_SIZE),
+                # Filtering before the limit would read every event if none has a time zone.
+                {"$match": HAS_TIME_ZONE},
                 count,
                 *most_frequent,
             ]

@@ -83,7 +83,7 @@ class MongoUserEvents:
         lists = dict.fromkeys(("collaboratorIds", "invitedIds", "organizations"), user_id)
         return await mongo.update_within_budget(
             self._rows,
-            {"$or": [{"collaboratorIds": user_id}, {"invitedIds": user_id}]},
+            {"$or": [_collaborated_by(user_id), {"invitedIds": user_id}]},
             {"$pull": {**lists, "inviters": {"collaboratorId": user_id}}},
             write_budget.LARGE_ROW,
         )
@@ -94,7 +94,7 @@ class MongoUserEvents:
 
     def collaborated_by(self, user_id: str) -> AsyncIterator[Event]:
         """Return every event that a user collaborates on."""
-        return self._each({"collaboratorIds": user_id})
+        return self._each(_collaborated_by(user_id))
 
     def iter_by_invitee(self, user_id: str) -> AsyncIterator[Event]:
         """Return every event with a pending invitation for a user."""
@@ -108,3 +108,8 @@ class MongoUserEvents:
     async def _each(self, query: mongo.Document) -> AsyncIterator[Event]:
         async for row in self._rows.find(query, EVENT_PROJECTION).sort("_id"):
             yield documents.event(row)
+
+
+def _collaborated_by(user_id: str) -> mongo.Document:
+    """Select a collaborator's events. Only `organizations`, which includes them, is indexed."""
+    return {"organizations": user_id, "collaboratorIds": user_id}

@@ -43,6 +43,7 @@ COMMIT_SECONDS = 1.0
 # Timeout for snapshot reads. Must be below MongoDB's five minutes of snapshot history.
 SNAPSHOT_SECONDS = 60.0
 WRITE_CONFLICT = 112
+INDEX_NOT_FOUND = 27
 # Maximum random delay before a transaction is retried after a write conflict.
 CONFLICT_PAUSE_SECONDS = 0.02
 # A transaction that has been retrying for this long gets a smaller `write_budget`.
@@ -411,6 +412,17 @@ class Mongo:
         with pymongo.timeout(INDEXING_SECONDS):
             for name, models in indexes.items():
                 await self[name].create_indexes(list(models))
+
+    async def drop_indexes(self, collection: str, names: Sequence[str]) -> None:
+        """Drop those of the named indexes that exist. Replicas may call this concurrently."""
+        # Dropping locks the collection, so do not try it at every start.
+        for name in set(names).intersection(await self[collection].index_information()):
+            try:
+                with pymongo.timeout(INDEXING_SECONDS):
+                    await self[collection].drop_index(name)
+            except errors.OperationFailure as error:
+                if error.code != INDEX_NOT_FOUND:
+                    raise
 
     async def clear_prefixed(self, *, except_id: str) -> None:
         """Delete the documents of all collections with this client's prefix, except for one ID.

@@ -41,11 +41,13 @@ class Facets:
         total: the number of matching events.
         exact: False if counting stopped at the limit.
         counts: the values of each facet, counted without the search's filter on that facet.
+        sampled: the facets that were counted over only the first events, up to the limit.
     """
 
     total: int
     exact: bool
     counts: Mapping[str, Sequence[Count]] = field(default_factory=dict)
+    sampled: Sequence[str] = ()
 
 
 def names(text: str | None) -> tuple[str, ...]:

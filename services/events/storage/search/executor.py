@@ -21,7 +21,7 @@ from services.events.storage.search.buckets import EXACT, TYPOS
 from services.events.storage.search.distance_scan import DistanceScan
 from services.events.storage.search.index_scan import EVENT_PROJECTION, Hit, IndexScan, ResultStream
 from services.events.storage.search.places import Places
-from services.events.storage.search.sort_keys import EARLIEST, SortKey
+from services.events.storage.search.sort_keys import EARLIEST, SortKey, StartAndEnd
 from services.events.storage.search.term_index import TermIndex
 from services.events.storage.search.text_query import TextQuery
 from services.kit.http.paging import Page, Window
@@ -191,11 +191,23 @@ class Search:
         conditions = await self.conditions()
         if criteria.other is not None:
             return self._preset_streams(conditions, as_of)
-        sort_key = SortKey(SORT_FIELDS[criteria.sort_by or "date"], criteria.descending)
+        sort_key = self._sort_key()
         if criteria.near is None:
             return [self._scan(sort_key, conditions)]
         nearest = DistanceScan(self._scan(sort_key, conditions), self._places, criteria.near)
         return [nearest, self._scan(sort_key, [*conditions, {"placeId": None}])]
+
+    def _sort_key(self) -> SortKey:
+        criteria = self._criteria
+        field = SORT_FIELDS[criteria.sort_by or "date"]
+        is_overlap = criteria.time_range is not None and not criteria.time_range.by_start
+        # The index of any other filter has no end date.
+        is_narrowed = (
+            criteria.texts or criteria.near or filters.conditions(criteria, exclude=["date"])
+        )
+        if field == "date" and is_overlap and not is_narrowed:
+            return StartAndEnd(descending=criteria.descending)
+        return SortKey(field, criteria.descending)
 
     @property
     def alternatives(self) -> list[Document]:
@@ -208,12 +220,28 @@ class Search:
         plain = filters.conditions(self._criteria, exclude=[exclude])
         return [*plain, await text.filter()] if text else plain
 
-    async def query(self, *, exclude: str = "") -> Document:
-        """Return the whole search as a single MongoDB filter, without its sort order."""
+    async def _match_conditions(self, *, exclude: str = "") -> list[Document]:
+        """Return `conditions` and the filter that the preset list "upcoming" implies."""
         conditions = await self.conditions(exclude=exclude)
         if self._criteria.other == "upcoming":
             conditions.append({"date": {"$gte": self._now}})
-        return filters.all_of([filters.any_of(self.alternatives), *conditions])
+        return conditions
+
+    async def sample_stages(self, limit: int, *, exclude: str = "") -> list[Document]:
+        """Return pipeline stages that select up to `limit` results, upcoming events first."""
+        conditions = await self._match_conditions(exclude=exclude)
+        upcoming: Document = {"date": {"$gte": self._now}}
+        limit_stage: Document = {"$limit": limit}
+        stages: list[Document] = []
+        for span, direction in ((upcoming, 1), ({"$nor": [upcoming]}, -1)):
+            # The sort keeps the planner on a date index. Text matches could need a sort in memory.
+            order = [] if self._criteria.texts else [{"$sort": {"date": direction}}]
+            for alternative in self.alternatives:
+                query = filters.all_of([alternative, *conditions, span])
+                branch = [{"$match": query}, *order, limit_stage]
+                union = {"$unionWith": {"coll": self._rows.name, "pipeline": branch}}
+                stages += [union, limit_stage] if stages else branch
+        return stages
 
     async def has_results(self) -> bool:
         """Return whether the search has at least one result.
@@ -224,7 +252,8 @@ class Search:
         text = await self._text_query(Position(self._now))
         if text and text.may_scan_all and self._criteria.organization_id is None:
             return False
-        return await self._rows.find_one(await self.query(), {"_id": 1}) is not None
+        query = filters.all_of([filters.any_of(self.alternatives), *await self._match_conditions()])
+        return await self._rows.find_one(query, {"_id": 1}) is not None
 
     def _scan(
         self,

@@ -4,7 +4,6 @@ Each facet ignores the search's own filter on that facet. For example, the count
 number of results after switching to that city.
 """
 
-import asyncio
 from collections import defaultdict
 from collections.abc import Sequence
 from datetime import UTC, datetime
@@ -13,11 +12,12 @@ from typing import Any, Final
 from services.events.domain.search import facets
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import PRICE_BANDS, Count, DateRange, Facets
-from services.events.storage.search import filters, price_bins
+from services.events.storage.search import price_bins
 from services.events.storage.search.executor import Search
 from services.kit.storage.mongo import Collection, Document
 
-MAX_COUNTED: Final = 20_000
+# Counting reads every counted event, so this limit keeps its cost independent of the catalogue.
+MAX_COUNTED: Final = 1_000
 MAX_VALUES_SHOWN: Final = 40
 TOTAL: Final = "total"
 FIELDS: Final = dict.fromkeys(
@@ -43,20 +43,29 @@ class FacetCounter:
         self._rows = rows
         self._search = search
         self._criteria = criteria
-        self._now = now
         self._date_ranges = facets.date_ranges(now.astimezone(UTC).replace(tzinfo=None), zone)
 
     async def count(self, names: Sequence[str]) -> Facets:
         """Return the total number of results and the counts of the named facets."""
-        groups: defaultdict[str, list[str]] = defaultdict(list)
-        for name in (TOTAL, *names):
+        groups: defaultdict[str, list[str]] = defaultdict(list, {"": []})
+        for name in names:
             groups[name if name in self._active_filters() else ""].append(name)
-        rows_by_facet: dict[str, list[Document]] = {}
-        for result in await asyncio.gather(*(self._aggregate(*group) for group in groups.items())):
-            rows_by_facet |= result
-        total = rows_by_facet[TOTAL][0]["count"] if rows_by_facet[TOTAL] else 0
-        counts = {name: self._counts(name, rows_by_facet[name]) for name in names}
-        return Facets(min(total, MAX_COUNTED), total <= MAX_COUNTED, counts)
+        totals: dict[str, int] = {}
+        counts: dict[str, list[Count]] = {}
+        sampled: set[str] = set()
+        # Concurrent aggregations would use more of MongoDB's time than the bulkhead measures.
+        for without, group in groups.items():
+            rows_by_facet = await self._aggregate(without, [TOTAL, *group])
+            totals[without] = sum(row["count"] for row in rows_by_facet[TOTAL])
+            counts |= {name: self._counts(name, rows_by_facet[name]) for name in group}
+            if totals[without] > MAX_COUNTED:
+                sampled.update(group)
+        return Facets(
+            total=min(totals[""], MAX_COUNTED),
+            exact=totals[""] <= MAX_COUNTED,
+            counts={name: counts[name] for name in names},
+            sampled=[name for name in names if name in sampled],
+        )
 
     def _active_filters(self) -> set[str]:
         """Return the names of the facets that the search filters on."""
@@ -78,7 +87,6 @@ class FacetCounter:
             without: the name of a search filter to ignore, such as "cities", or "" to apply all.
             names: the facets to count.
         """
-        query = await self._search.query(exclude=without)
         bands = {
             facets.band_text(band): _within(*price_bins.dollar_range(band, self._criteria.currency))
             for band in PRICE_BANDS
@@ -91,20 +99,9 @@ class FacetCounter:
             "date": [_sums({span.name: _during(span) for span in self._date_ranges})],
         }
         facet_stage = {"$facet": {name: stages[name] for name in names}}
-        cursor = await self._rows.aggregate(
-            [*self._match_stages(query), {"$project": FIELDS}, facet_stage]
-        )
+        matches = await self._search.sample_stages(MAX_COUNTED + 1, exclude=without)
+        cursor = await self._rows.aggregate([*matches, {"$project": FIELDS}, facet_stage])
         return dict((await cursor.to_list())[0])
-
-    def _match_stages(self, query: Document) -> list[Document]:
-        """Return pipeline stages that select matches up to the count limit, upcoming first."""
-        upcoming, past = (
-            filters.all_of([query, span])
-            for span in ({"date": {"$gte": self._now}}, {"$nor": [{"date": {"$gte": self._now}}]})
-        )
-        limit_stage = {"$limit": MAX_COUNTED + 1}
-        others = {"coll": self._rows.name, "pipeline": [{"$match": past}, limit_stage]}
-        return [{"$match": upcoming}, limit_stage, {"$unionWith": others}, limit_stage]
 
     def _counts(self, name: str, rows: Sequence[Document]) -> list[Count]:
         if name in {"tags", "cities"}:

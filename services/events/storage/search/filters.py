@@ -6,7 +6,7 @@ from typing import Final
 
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import Criteria
-from services.events.domain.times import MAX_LENGTH, TimeRange
+from services.events.domain.times import MAX_DEFAULT_LENGTH, MAX_LENGTH, TimeRange
 from services.events.domain.visibility import Visibility
 from services.events.storage.search import price_bins
 from services.kit.storage.mongo import Document
@@ -41,7 +41,23 @@ def alternatives(criteria: Criteria, now: datetime) -> list[Document]:
     """Return disjoint filters for a search's statuses and visibility. An event must match one."""
     listed = {} if criteria.includes_unlisted else LISTED
     visible = not_hidden(criteria.visibility, criteria.organization_id)
-    return [option | listed | visible for option in _by_status(criteria.statuses, now)]
+    options = _by_status(criteria.statuses, now)
+    if criteria.time_range and not criteria.time_range.by_start:
+        options = _with_recent_completed(options, criteria.time_range.start.replace(tzinfo=UTC))
+    return [option | listed | visible for option in options]
+
+
+def _with_recent_completed(options: Sequence[Document], moment: datetime) -> list[Document]:
+    """Limit the completed events to those that can still be in progress at a current or later time.
+
+    An event with an end date is not completed before its end. The others last at most a day, so
+    the scan skips the completed events of the preceding two weeks.
+    """
+    recent = {"date": {"$gt": moment - MAX_DEFAULT_LENGTH}}
+    return [
+        option | recent if option["status"] in (COMPLETED, {"$in": [COMPLETED]}) else option
+        for option in isolate_status(options, COMPLETED)
+    ]
 
 
 def not_hidden(visibility: Visibility, organization_id: str | None = None) -> Document:

@@ -16,7 +16,6 @@ EVENT_PROJECTION = dict.fromkeys(
         "placeId",
         "cityKey",
         "organizations",
-        "endsAt",
         "priceBins",
         "termPairs",
         "request",

@@ -45,3 +45,32 @@ class SortKey:
         if self.descending:
             return [(equal, by_id)]
         return [(equal, by_id), ({self.field: {"$gte": EARLIEST}}, self.sort)]
+
+
+@dataclass(frozen=True)
+class StartAndEnd(SortKey):
+    """The order by start date in which the end breaks ties, for events that overlap a time range.
+
+    An index in this order skips all the ended events of one start time with a single seek.
+    """
+
+    field: str = "date"
+
+    @property
+    def sort(self) -> dict[str, int]:
+        """The MongoDB sort specification."""
+        return dict.fromkeys((self.field, "endsAt", "_id"), -1 if self.descending else 1)
+
+    def position(self, row: Document) -> list[Any]:
+        """Return a document's cursor position: its start and end, and its ID."""
+        return [[row[self.field], row["endsAt"]], row["_id"]]
+
+    def seek(self, position: Sequence[Any]) -> list[tuple[Document, dict[str, int]]]:
+        """Return the (filter, sort) queries that read, in sequence, everything after a position."""
+        value, last_id = position
+        if not isinstance(value, list):  # Release 0.2.0 issued this cursor.
+            return super().seek(position)
+        start, end = value
+        ties = SortKey("endsAt", self.descending).seek([end, last_id])
+        later = {self.field: {"$lt" if self.descending else "$gt": start}}
+        return [*(({self.field: start, **query}, sort) for query, sort in ties), (later, self.sort)]
