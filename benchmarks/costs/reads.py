@@ -19,7 +19,7 @@ from benchmarks.costs.meter import Meter, open_meter
 from benchmarks.costs.rounds import Round, Sample
 from benchmarks.data import load_events
 from benchmarks.measuring import http_client
-from benchmarks.measuring.environment import Environment
+from benchmarks.measuring.environment import UNLIMITED_READS, Environment
 from benchmarks.measuring.http_client import UnexpectedResultError
 from benchmarks.measuring.results import Figure
 from benchmarks.reads import CONCURRENCY
@@ -55,7 +55,7 @@ async def _scenario(env: Environment) -> AsyncIterator[dict[str, Round]]:
     await env.wait_until_idle()
     if event_id not in (await env.client.events("GET", UPCOMING)).text:
         raise UnexpectedResultError("the event to like is not on the page of upcoming events")
-    async with open_meter(env) as meter:
+    async with env.reconfigured("events", **UNLIMITED_READS), open_meter(env) as meter:
         hits = partial(_hits, env, meter)
         misses = partial(_misses, env, meter)
         yield {

@@ -5,7 +5,7 @@ import gc
 import os
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from benchmarks.measuring import http_client, processes
@@ -18,6 +18,8 @@ STORES = ("mongod", "rabbitmq")
 # The services count as idle when together they use less than this fraction of one CPU core.
 IDLE_CPU_SHARE = 0.15
 IDLE_TIMEOUT_SECONDS = 600
+# For benchmarks that measure the cost of expensive reads, which they send without pauses.
+UNLIMITED_READS = {"EXPENSIVE_READ_PERCENT": "1000"}
 
 
 @dataclass(frozen=True)
@@ -80,6 +82,24 @@ class Environment:
             yield
         finally:
             await self.servers.release(name)
+
+    @asynccontextmanager
+    async def reconfigured(self, service: str, **settings: str) -> AsyncIterator[None]:
+        """Restart a service with overridden settings for a block."""
+        components = self.servers.supervisor.components
+        original = components[service]
+
+        async def restart(**overrides: str) -> None:
+            async with self.stopped(service):
+                environment = {**original.environment, **overrides}
+                components[service] = replace(original, environment=environment)
+            processes.pin(self.pid(service), processes.SERVER_CORE, processes.load_core())
+
+        await restart(**settings)
+        try:
+            yield
+        finally:
+            await restart()
 
     @asynccontextmanager
     async def without_consumers(

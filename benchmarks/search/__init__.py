@@ -21,7 +21,7 @@ import pymongo.monitoring
 from benchmarks.data.bulk_load import fill
 from benchmarks.data.corpus import Corpus, GeneratedEvent
 from benchmarks.measuring import http_client, interleave, results
-from benchmarks.measuring.environment import Environment
+from benchmarks.measuring.environment import UNLIMITED_READS, Environment
 from benchmarks.measuring.explain_plans import CommandRecorder, Plan, explained
 from benchmarks.measuring.http_client import Connection
 from benchmarks.measuring.results import Check, Figure, Ratio
@@ -265,7 +265,10 @@ async def _matches_brute_force(dataset: Dataset, origin: tuple[float, float]) ->
 
 
 async def _latencies(dataset: Dataset, env: Environment) -> list[Figure]:
-    async with http_client.connections(env.port("events"), 1) as (connection,):
+    async with (
+        env.reconfigured("events", **UNLIMITED_READS),
+        http_client.connections(env.port("events"), 1) as (connection,),
+    ):
         variants = {
             kind: partial(_measure_round, dataset, connection, cases)
             for kind, cases in search_cases(dataset.now).items()

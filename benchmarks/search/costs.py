@@ -3,6 +3,9 @@
 The CPU time includes the service and the database. The reference is the raw driver, which runs
 ``$geoNear`` for distance searches and otherwise fetches the events of the result page by ID.
 The "mixed-text" queries include typos, multiple words and suggestions.
+
+The first screens are measured with the requests that the web app sends. The generated events have
+no time zone, which is the worst case for "tonight".
 """
 
 import itertools
@@ -21,11 +24,12 @@ import pymongo
 from benchmarks.data.bulk_load import fill
 from benchmarks.data.corpus import Corpus
 from benchmarks.measuring import http_client, interleave, processes, results
-from benchmarks.measuring.environment import Environment
+from benchmarks.measuring.environment import UNLIMITED_READS, Environment
 from benchmarks.measuring.http_client import UnexpectedResultError
-from benchmarks.measuring.results import Figure, Ratio
+from benchmarks.measuring.results import Check, Figure, Ratio
 from benchmarks.search import BASELINE_GEO_INDEX, COORDINATES, PAGE, PRICES, TEXT_QUERIES
 from services.events.storage.search.index_scan import EVENT_PROJECTION
+from services.frontend.domain.pages import EXPLORE_SEARCH, HOME_SEARCHES, PUBLIC_LISTS
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Collection, Document, Mongo
 
@@ -35,6 +39,11 @@ ROUND_SECONDS = 0.6
 ROUNDS = 5
 WORDS = ("techno", "jazz", "notte", "bologna", "karaoke")
 CITIES = ("Bologna", "Milano", "Roma", "Berlin", "Cesena")
+# Ten times as many events may make the home page and Explore this much more expensive.
+MAX_SCREEN_GROWTH = 1.5
+# The home page sends these searches in addition to those whose results its HTML contains.
+NEWEST = "limit=20&other=recently_added"
+CITY_LIST = "facets=cities&limit=1"
 
 Query = dict[str, str]
 Operation = Callable[[], Awaitable[Any]]
@@ -56,11 +65,60 @@ async def measure(env: Environment) -> list[Figure]:
     ):
         await env.wait_until_idle(small.pid, large.pid)
         database = env.pid("mongod")
-        return [
-            figure
-            for kind, queries in _queries().items()
-            for figure in await _figures(kind, queries, (small, large), database)
-        ]
+        figures: list[Figure] = []
+        for name, searches in first_screens().items():
+            figures += await _screen_figures(name, searches, (small, large), database)
+        for kind, queries in _queries().items():
+            figures += await _figures(kind, queries, (small, large), database)
+        return figures
+
+
+def first_screens() -> dict[str, list[str]]:
+    """Return the query strings of the searches that the home page and Explore send."""
+    rows = [*HOME_SEARCHES, NEWEST]
+    return {
+        "home": [*rows, CITY_LIST],
+        "home in a city": [
+            search
+            for city in CITIES
+            for search in (*(f"{row}&cities={city}" for row in rows), CITY_LIST)
+        ],
+        "tonight": [HOME_SEARCHES[0]],
+        "city list": [CITY_LIST],
+        "Explore": [EXPLORE_SEARCH],
+        "Explore in a city": [f"{EXPLORE_SEARCH}&cities={city}" for city in CITIES],
+        "Explore, linked lists": [f"{EXPLORE_SEARCH}&{link}" for link in sorted(PUBLIC_LISTS)],
+    }
+
+
+async def _screen_figures(
+    name: str, searches: Sequence[str], sizes: Sequence[Replica], database: int
+) -> list[Figure]:
+    """Measure the mean cost of a screen's searches at both sizes.
+
+    Raises:
+        UnexpectedResultError: The service omitted counts, which would make a search look cheap.
+    """
+    queries = [dict(urllib.parse.parse_qsl(search)) for search in searches]
+    for replica, query in itertools.product(sizes, queries):
+        page = json.loads(await http_client.once(replica.port, _request(query), 200))
+        if "facets" in query and "facets" not in page:
+            raise UnexpectedResultError(f"no counts for {query}")
+    variants: dict[str, Operation] = {
+        f"{count:,} events": partial(_product, replica, queries, database)
+        for count, replica in zip((SMALL_SIZE, LARGE_SIZE), sizes, strict=True)
+    }
+    costs = await interleave.interleaved(variants, ROUNDS)
+    small, large = costs.values()
+    label = f"{name}, CPU time per search"
+    return [
+        Check(
+            f"{label}, {LARGE_SIZE:,} / {SMALL_SIZE:,} events",
+            results.ratios(large, small),
+            at_most=MAX_SCREEN_GROWTH,
+        ),
+        *(Figure(f"{label}, {variant}", cost, "µs") for variant, cost in costs.items()),
+    ]
 
 
 def _queries() -> dict[str, list[Query]]:
@@ -88,7 +146,7 @@ async def _replica_with_events(env: Environment, count: int) -> AsyncIterator[Re
         await fill(database, Corpus(utc_now().replace(tzinfo=None)).events(count))
         geo_index = pymongo.IndexModel([("geo", pymongo.GEOSPHERE)], name=BASELINE_GEO_INDEX)
         await database.ensure_indexes({"events": [geo_index]})
-        async with env.process("events", 0, MONGO_URL=url) as (port, pid):
+        async with env.process("events", 0, MONGO_URL=url, **UNLIMITED_READS) as (port, pid):
             processes.pin(pid, processes.SERVER_CORE)
             yield Replica(database["events"], port, pid)
     finally:
