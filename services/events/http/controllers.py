@@ -27,7 +27,15 @@ from services.events.http.schemas import (
 )
 from services.kit.caching.response_cache import cacheable, invalidating
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, IdempotencyKey, Visitor
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    AnyRequest,
+    Caller,
+    IdempotencyKey,
+    Visitor,
+    dependency,
+)
 from services.kit.http.client_address import ClientAddress, provide_client_address
 from services.kit.http.multipart import file_limit, json_part
 from services.kit.http.schemas import Confirmation
@@ -144,17 +152,16 @@ class EventController(Controller):
         legacy=True,
     )
     async def get_event(
-        self,
-        event_id: FromPath[str],
-        visitor: Visitor,
-        events: NamedDependency[EventUseCases],
-        media: NamedDependency[MediaUrl],
+        self, request: AnyRequest, event_id: FromPath[str], visitor: Visitor
     ) -> EventView:
         """Return an event by its ID, or by its current or any earlier slug.
 
         Drafts are visible only to their creator and collaborators. The nil UUID, which public
         reviews of unlisted events refer to, returns a fixed placeholder.
         """
+        # Injecting several objects starts a task for each, which is a quarter of this route's cost.
+        events: EventUseCases = await dependency(request, "events")
+        media: MediaUrl = await dependency(request, "media")
         if event_id == HIDDEN_EVENT.id:
             return schemas.view(HIDDEN_EVENT, media.url)
         requested_at = utc_now()
