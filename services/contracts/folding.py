@@ -50,11 +50,21 @@ def is_same_name(query: str, name: str) -> bool:
     return fold(query).split() == fold(name).split()
 
 
+def searchable(text: str) -> str:
+    """Return a text without case, accents and apostrophes, in which to look for `search_words`."""
+    return fold(text).replace("'", "")
+
+
+def search_words(query: str) -> list[str]:
+    """Return the distinct words of a query, in their `searchable` form."""
+    return list(dict.fromkeys(re.findall(r"[^\s,\x00-]+", searchable(query))))
+
+
 def matches_words(query: str, text: str) -> bool:
     """Return whether every word of a query occurs in a text, in any order.
 
     Case, accents and apostrophes are ignored. A query without any word matches nothing.
     """
-    words = re.findall(r"[^\s,-]+", fold(query).replace("'", ""))
-    folded_text = fold(text).replace("'", "")
-    return bool(words) and all(word in folded_text for word in words)
+    words = search_words(query)
+    searchable_text = searchable(text)
+    return bool(words) and all(word in searchable_text for word in words)

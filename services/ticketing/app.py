@@ -44,6 +44,7 @@ class Features:
     order_writer: OrderWriter
     catalog: catalog_wiring.Catalog
     accounting: accounting_wiring.Accounting
+    reports: reports_wiring.Reports
 
 
 def build(settings: Settings) -> Service:
@@ -76,6 +77,7 @@ def build(settings: Settings) -> Service:
         verifications=features.accounting.verifications,
         payout_guard=features.accounting.payout_guard,
         withdrawals=features.catalog.withdrawals,
+        summaries=features.reports.summaries,
     )
     context.sandbox = replace(context.sandbox, jobs=["payments", "bookkeeping"])
     return context.service(
@@ -248,5 +250,9 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         accounting.feature,
     )
     return Features(
-        merged=merged, order_writer=order_writer, catalog=catalog, accounting=accounting
+        merged=merged,
+        order_writer=order_writer,
+        catalog=catalog,
+        accounting=accounting,
+        reports=reports,
     )

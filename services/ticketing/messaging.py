@@ -33,6 +33,7 @@ from services.ticketing.catalog.application.events import EventUseCases
 from services.ticketing.catalog.application.withdrawals import Withdrawals
 from services.ticketing.core.domain import events
 from services.ticketing.core.domain.events import Event, User
+from services.ticketing.reports.storage.summaries import MongoSummaries
 
 PAYOUT_CHANGES = frozenset(
     {
@@ -54,6 +55,7 @@ class UseCases(NamedTuple):
     verifications: VerificationUseCases
     payout_guard: PayoutGuard
     withdrawals: Withdrawals
+    summaries: MongoSummaries
 
 
 subscriptions = Subscriptions[UseCases]("ticketing_queue", owner="ticketing")
@@ -67,7 +69,8 @@ async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Del
         username=message.username,
         mailbox_key=mailbox_key(message.email),
     )
-    await use_cases.users.put(message.id, user, delivery.version)
+    if stored := await use_cases.users.put(message.id, user, delivery.version):
+        await use_cases.summaries.apply_profile(message.id, stored)
     if isinstance(message, UserUpdated) and message.role == ORGANIZATION:
         await use_cases.verifications.apply_profile_change(message.id)
 

@@ -169,6 +169,7 @@ class Context(UseCases):
             verifications=AsyncMock(),
             payout_guard=AsyncMock(),
             withdrawals=self.selling.withdrawals,
+            summaries=AsyncMock(),
         )
         self._version = 0
 

@@ -56,6 +56,7 @@ from services.ticketing.core.storage.events import MongoEvents
 from services.ticketing.core.storage.guest_links import MongoGuestLinks
 from services.ticketing.core.storage.ledger import MongoLedger
 from services.ticketing.core.storage.load_shedding import LoadSheddingCommit
+from services.ticketing.core.storage.order_changes import ChangedEvents
 from services.ticketing.core.storage.orders import MongoOrders
 from services.ticketing.core.storage.ticket_types import MongoTicketTypes
 from services.ticketing.settings import LIVE_KEYS, TicketingSettings
@@ -176,6 +177,7 @@ class Core:
     allotments: Allotments
     stock: Stock
     orders: Orders
+    changed_events: ChangedEvents
     guest_links: MongoGuestLinks
     ledger: Ledger
     bulk_guard: BulkGuard
@@ -249,6 +251,7 @@ def build_core(
         allotments=allotment_repository,
         stock=Stock(ticket_types=type_repository, allotments=allotment_repository),
         orders=order_repository,
+        changed_events=order_repository.changed_events,
         guest_links=MongoGuestLinks(database),
         ledger=MongoLedger(database),
         bulk_guard=bulk_guard,

@@ -13,6 +13,7 @@ from services.ticketing.order_management.application.search import OrganizerOrde
 from services.ticketing.order_management.storage.search import MongoOrganizerOrders
 from services.ticketing.payments.application.payments import PaymentUseCases
 from services.ticketing.payments.gateways.stripe import StripePayments
+from services.ticketing.reports.storage.summaries import MongoSummaries
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -31,13 +32,14 @@ def build(
     money_reports: MoneyReports,
 ) -> Disputes:
     """Build the use cases that list disputes and respond to them."""
+    summaries = MongoSummaries(core.database, core.changed_events)
     use_cases = DisputeUseCases(
         events=core.events,
         orders=core.orders,
         queries=MongoDisputeQueries(core.database),
         organizer_orders=OrganizerOrderUseCases(
             events=core.events,
-            queries=MongoOrganizerOrders(core.database),
+            queries=MongoOrganizerOrders(core.database, summaries),
             read_audit=core.read_audit,
         ),
         money_reports=money_reports,

@@ -16,6 +16,7 @@ from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.core.domain.emails import DAILY_LIMIT, LIMIT_PERIOD
 from services.ticketing.core.domain.orders import SOLD, GuestKind, Order
 from services.ticketing.core.storage import events, orders
+from services.ticketing.core.storage.order_changes import OUTDATED_FIELDS
 from services.ticketing.guest_list.domain import DAILY_EMAIL_LIMIT, GuestTotals, SentEmail
 
 NOT_ERASED: Document = {**orders.GIVEN_AWAY, "guest.isErased": None}
@@ -115,7 +116,9 @@ class MongoGuestList:
         change = {
             "$set": {"tickets.$[].attendeeName": "", "guest.isErased": True},
             # The digest is a hash of the name and the email address.
-            "$unset": {"guest.email": "", "guest.eraseAt": "", "purchaseDigest": ""},
+            "$unset": dict.fromkeys(
+                ["guest.email", "guest.eraseAt", "purchaseDigest", *OUTDATED_FIELDS], ""
+            ),
             "$inc": {"version": 1},
         }
         await self._rows.update_many({**NOT_ERASED, "$or": is_due}, change)

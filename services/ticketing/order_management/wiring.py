@@ -15,6 +15,7 @@ from services.ticketing.order_management.application.ticket_emails import Ticket
 from services.ticketing.order_management.http import Dependencies
 from services.ticketing.order_management.storage.messages import INDEXES, MongoOrganizerMessages
 from services.ticketing.order_management.storage.search import MongoOrganizerOrders
+from services.ticketing.reports.storage.summaries import MongoSummaries
 from services.ticketing.tickets.application import TicketUseCases
 from services.ticketing.tickets.gateways.flyers import HttpFlyers
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
@@ -40,11 +41,12 @@ def build(
     sellers: MongoSellers,
 ) -> OrderManagement:
     """Build the use cases with which organizers look up orders and contact their buyers."""
+    summaries = MongoSummaries(core.database, core.changed_events)
     messages = MongoOrganizerMessages(core.database)
     dependencies = Dependencies(
         organizer_orders=OrganizerOrderUseCases(
             events=core.events,
-            queries=MongoOrganizerOrders(core.database),
+            queries=MongoOrganizerOrders(core.database, summaries),
             read_audit=core.read_audit,
         ),
         resends=ResendUseCases(

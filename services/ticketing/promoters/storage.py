@@ -10,9 +10,9 @@ from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.revocations import Revocations
+from services.ticketing.core.domain.orders import SOLD
 from services.ticketing.core.storage import orders
 from services.ticketing.promoters.domain import MAX_PROMOTERS, Promoter, PromoterTotals
-from services.ticketing.reports.storage.sales_overview import sum_orders
 
 COLLECTION = "promoters"
 INDEXES: mongo.Indexes = {
@@ -20,6 +20,15 @@ INDEXES: mongo.Indexes = {
         IndexModel(["eventId", "ref"], unique=True),
         IndexModel("organizationId"),
         IndexModel("tokenDigest", sparse=True),
+    ]
+}
+_IS_SOLD: Document = {"$in": ["$$this.status", list(SOLD)]}
+# A returned ticket is not sold, but the refund policy may have retained part of its price.
+_HAS_SALES: Document = {
+    "$or": [
+        {"tickets.status": {"$in": list(SOLD)}},
+        {"tickets.usedAt": {"$type": "date"}},
+        {"tickets.retained": {"$gt": 0}},
     ]
 }
 
@@ -98,5 +107,30 @@ class MongoPromoters:
                 for promoter in promoters
             ],
         }
-        rows = await sum_orders(self._orders, query, {"ref": "$ref"})
-        return {row["ref"]: msgspec.convert(row, PromoterTotals) for row in rows}
+        sold = _count({"$or": [_IS_SOLD, "$$this.usedAt"]})
+        sums = {
+            "orders": {"$sum": {"$min": [sold, 1]}},
+            "sold": {"$sum": sold},
+            "revenue": {"$sum": _revenue()},
+        }
+        stages: list[Document] = [
+            {"$match": {"$and": [query, _HAS_SALES]}},
+            {"$group": {"_id": "$ref", **sums}},
+        ]
+        rows = await self._orders.aggregate(stages)
+        return {row["_id"]: msgspec.convert(row, PromoterTotals) async for row in rows}
+
+
+def _count(condition: object) -> Document:
+    return {"$size": {"$filter": {"input": "$tickets", "cond": condition}}}
+
+
+def _revenue() -> Document:
+    """Return an expression for an order's revenue, as in the sales report."""
+    price = {"$cond": [_IS_SOLD, "$$this.price", "$$this.retained"]}
+    prices = {"$sum": {"$map": {"input": "$tickets", "in": price}}}
+    lost_amount = {"$cond": [{"$eq": ["$$this.state", "lost"]}, "$$this.amount", 0]}
+    lost = {"$sum": {"$map": {"input": "$payment.disputes", "in": lost_amount}}}
+    returned = {"$add": [{"$max": ["$payment.refunded", "$refundDue", 0]}, lost]}
+    balance = {"$max": [{"$subtract": ["$payment.received", returned]}, 0]}
+    return {"$cond": ["$payment.received", {"$min": [prices, balance]}, prices]}

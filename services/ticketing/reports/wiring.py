@@ -9,18 +9,21 @@ from services.ticketing.reports.application.sales_overview import SalesOverviewU
 from services.ticketing.reports.http import Dependencies
 from services.ticketing.reports.storage.sales import MongoSales
 from services.ticketing.reports.storage.sales_overview import MongoSalesOverview
+from services.ticketing.reports.storage.summaries import INDEXES, MongoSummaries
 
 
 @dataclass(frozen=True, kw_only=True)
 class Reports:
-    """The reports feature."""
+    """The reports feature, and the summaries that other features use."""
 
     feature: Feature
+    summaries: MongoSummaries
 
 
 def build(core: Core) -> Reports:
     """Build the read-only use cases on sales and orders."""
-    sales_queries = MongoSales(core.database)
+    summaries = MongoSummaries(core.database, core.changed_events)
+    sales_queries = MongoSales(core.database, summaries)
     dependencies = Dependencies(
         order_lists=OrderLists(
             order_search=sales_queries,
@@ -36,6 +39,10 @@ def build(core: Core) -> Reports:
             door_access=core.door_access,
             read_audit=core.read_audit,
         ),
-        sales_overview=SalesOverviewUseCases(queries=MongoSalesOverview(core.database)),
+        sales_overview=SalesOverviewUseCases(queries=MongoSalesOverview(core.database, summaries)),
     )
-    return Reports(feature=Feature(dependencies=dependencies))
+    jobs = {"order summaries": summaries.run, "erasure check": summaries.run_erasure_check}
+    return Reports(
+        feature=Feature(dependencies=dependencies, indexes=[INDEXES], jobs=jobs),
+        summaries=summaries,
+    )

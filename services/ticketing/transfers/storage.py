@@ -19,6 +19,7 @@ from services.kit.storage.revocations import Revocations
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.orders import Order, Ticket
 from services.ticketing.core.storage import guest_links, orders
+from services.ticketing.core.storage.order_changes import OUTDATED_FIELDS
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
 from services.ticketing.transfers.domain import MAX_OFFERS, TicketTransfer
 
@@ -138,7 +139,7 @@ class MongoReceivedTickets:
         fields = {"tickets.$[held].holderId": DELETED_USER_ID, "tickets.$[held].attendeeName": ""}
         result = await self._orders.update_many(
             query,
-            {"$set": fields},
+            {"$set": fields, "$unset": dict.fromkeys(OUTDATED_FIELDS, ""), "$inc": {"version": 1}},
             array_filters=[{"held.holderId": user_id}],
             session=mongo.session(),
         )

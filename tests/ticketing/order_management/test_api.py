@@ -25,6 +25,7 @@ from services.ticketing.order_management.domain.messages import is_messaging_clo
 from services.ticketing.order_management.domain.search import OrderCriteria
 from services.ticketing.order_management.storage import search as organizer_orders
 from ticketing.core.test_orders import NOW, order_of
+from ticketing.reports.harness import Reports
 
 MESSAGE = {"subject": "New entrance", "text": "Please use the garden gate."}
 
@@ -123,12 +124,13 @@ async def test_name_search_continues_after_scan_limit(
     database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(organizer_orders, "MAX_SCANNED", 2)
+    reports = await Reports.open(database)
     await MongoOrders(database).insert(order_of(0, order_id="order_1"))
     for order_id in ("order_2", "order_3"):
         order = order_of(0, order_id=order_id)
         ticket = msgspec.structs.replace(order.tickets[0], attendee_name="Bruno")
         await MongoOrders(database).insert(msgspec.structs.replace(order, tickets=(ticket,)))
-    search = organizer_orders.MongoOrganizerOrders(database).search
+    search = organizer_orders.MongoOrganizerOrders(database, reports.summaries).search
     criteria = OrderCriteria("club", query="ada")
     first = await search(["event"], criteria, None, 10)
     second = await search(["event"], criteria, first.position, 10)

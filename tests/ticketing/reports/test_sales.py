@@ -2,6 +2,7 @@
 
 import csv
 import io
+from unittest.mock import Mock
 
 import pytest
 from msgspec.structs import replace
@@ -12,9 +13,9 @@ from services.kit.http.paging import Window
 from services.kit.storage.mongo import Mongo
 from services.ticketing.core.domain.orders import SOLD, Dispute, Payment, balances, refunded
 from services.ticketing.core.http.csv import escape_formulas
-from services.ticketing.core.storage.orders import MongoOrders
-from services.ticketing.reports.storage.sales import MongoSales
+from services.ticketing.promoters.storage import MongoPromoters
 from ticketing.core.test_orders import order_of, with_updates
+from ticketing.reports.harness import UTC_ZONE, Reports
 
 
 @pytest.mark.parametrize(
@@ -138,14 +139,16 @@ async def test_reported_revenue_matches_ledger_balance(database: Mongo, payment:
     """One of three tickets is revoked, combined with various refunds and disputes."""
     order = with_updates(order_of(1_500, 1_500, 1_500), Payment(id="pi", received=4_500))
     order = replace(refunded(order, ["order_1_0"], "REFUNDED"), payment=payment)
-    await MongoOrders(database).insert(order)
-    sales = MongoSales(database)
+    reports = await Reports.open(database)
+    await reports.orders.insert(replace(order, ref="bob"))
     booked = -balances(order)["tickets"] if payment.received else 3_000
-    revenues = [total.amount for total in await sales.totals("event") if total.status in SOLD]
-    assert (revenues, [day.amount for day in await sales.days("event", "UTC")]) == (
-        [booked],
-        [booked],
-    )
+    for _ in ("before the summary", "after the summary"):
+        totals, days = await reports.sales.report("event", UTC_ZONE)
+        revenues = [total.amount for total in totals if total.status in SOLD]
+        assert (revenues, [day.amount for day in days]) == ([booked], [booked])
+        await reports.summarize()
+    promoter = Mock(event_id="event", ref="bob", created_at=order.created_at)
+    assert (await MongoPromoters(database).totals([promoter]))["bob"].revenue == booked
 
 
 async def test_sales_report_shows_no_free_tickets_for_withdrawn_type(backend: Backend) -> None:
@@ -172,6 +175,9 @@ async def test_daily_sales_work_in_time_zone_unknown_to_mongodb(backend: Backend
         ("ZOE", 0, ["Zoë Ng", "Ann Zoe"], 2),
         ("zoë", 1, ["Ann Zoe"], 2),
         ("lukasz", 0, ["Łukasz"], 1),
+        ("ng OE", 0, ["Zoë Ng"], 1),
+        ("ann ng", 0, [], 0),
+        ("\x00", 0, [], 0),
         (".*", 0, [], 0),
         ("\u0301", 0, [], 0),
     ],
@@ -184,6 +190,9 @@ async def test_attendee_search_matches_partial_name_ignoring_case_and_accents(
     order = replace(
         order, tickets=tuple(replace(ticket, attendee_name=attendee) for ticket, attendee in names)
     )
-    await MongoOrders(database).insert(refunded(order, ["order_1_0"], "REFUNDED"))
-    guests, count = await MongoSales(database).search_attendees("event", name, Window(10, offset))
-    assert ([ticket.attendee_name for _, ticket in guests], count) == (expected, total)
+    reports = await Reports.open(database)
+    await reports.orders.insert(refunded(order, ["order_1_0"], "REFUNDED"))
+    for _ in ("before the summary", "after the summary"):
+        guests, count = await reports.sales.search_attendees("event", name, Window(10, offset))
+        assert ([ticket.attendee_name for _, ticket in guests], count) == (expected, total)
+        await reports.summarize()

@@ -10,9 +10,9 @@ from services.kit.storage.mongo import Mongo
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Payment
 from services.ticketing.core.storage.events import MongoEvents
-from services.ticketing.core.storage.orders import MongoOrders
 from services.ticketing.reports.storage.sales_overview import MongoSalesOverview
 from ticketing.core.test_orders import NOW, PAID, REFUNDED, order_of, with_updates
+from ticketing.reports.harness import Reports
 
 
 async def test_daily_sales_are_net_of_refunds_and_separate_currencies(database: Mongo) -> None:
@@ -32,13 +32,18 @@ async def test_daily_sales_are_net_of_refunds_and_separate_currencies(database: 
         replace(paid, created_at=NOW - timedelta(days=1)),
         replace(paid, created_at=NOW + timedelta(days=1)),
     )
+    reports = await Reports.open(database)
     for number, order in enumerate(orders):
-        await MongoOrders(database).insert(replace(order, id=f"order_{number}"))
-    days = await MongoSalesOverview(database).by_day("club", NOW.date(), NOW.date())
-    assert list(map(astuple, days)) == [
-        ("2026-05-01", "EUR", 2, 4, 5_500),
-        ("2026-05-01", "GBP", 1, 2, 3_000),
-    ]
+        ticket_ids = (f"ticket_{number}_{index}" for index in range(2))
+        tickets = tuple(replace(ticket, id=next(ticket_ids)) for ticket in order.tickets)
+        await reports.orders.insert(replace(order, id=f"order_{number}", tickets=tickets))
+    overview = MongoSalesOverview(database, reports.summaries)
+    for _ in ("before the summary", "after the summary"):
+        assert list(map(astuple, await overview.by_day("club", NOW.date(), NOW.date()))) == [
+            ("2026-05-01", "EUR", 2, 4, 5_500),
+            ("2026-05-01", "GBP", 1, 2, 3_000),
+        ]
+        await reports.summarize()
 
 
 async def test_event_totals_are_reported_only_to_the_creator(backend: Backend) -> None:

@@ -16,11 +16,11 @@ from services.ticketing.door.domain.projection import projected
 from services.ticketing.door.domain.scans import fold
 from services.ticketing.promo_codes.application.management import CodeTerms
 from services.ticketing.promo_codes.domain import Reservation, Rules
-from services.ticketing.reports.storage.sales import MongoSales
 from services.ticketing.waiting_list.application.resales import ResaleUseCases
 from ticketing import money_harness
 from ticketing.money_audit import audit
 from ticketing.money_harness import CLUB, WITH_FEE, Platform, as_user, drain
+from ticketing.reports.harness import UTC_ZONE, Reports
 from ticketing.waiting_list.harness import EVENT, Sale
 
 pytestmark = pytest.mark.shared_database
@@ -54,7 +54,7 @@ async def test_payer_is_refunded_once_with_booking_fee_after_the_next_buyer_has_
     await asyncio.gather(list_ticket(platform, order), list_ticket(platform, order))
     await sale.run_jobs()
     assert await platform.pod.orders.event_ids("anna") == [EVENT]
-    totals = await MongoSales(platform.database).totals(EVENT)
+    totals, _ = await Reports(platform.database).sales.report(EVENT, UTC_ZONE)
     assert [(total.status, total.amount) for total in totals] == [("ACTIVE", order.total)]
 
     unpaid = await sale.check_out("bruno")

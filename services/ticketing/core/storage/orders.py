@@ -29,6 +29,7 @@ from services.ticketing.core.domain.bookings import needs_booking
 from services.ticketing.core.domain.orders import SOLD, Checkout, Due, Order, Ticket
 from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.core.storage import guest_links
+from services.ticketing.core.storage.order_changes import OUTDATED_FIELDS, SETTLED, ChangedEvents
 
 COLLECTION = "orders"
 # One document per event. Transactions that check a buyer's limit write it, so that they conflict.
@@ -48,7 +49,8 @@ BY_BUYER = [("userId", ASCENDING), *NEWEST]
 BY_HOLDER = [("tickets.holderId", ASCENDING), ("eventId", ASCENDING)]
 BY_MAILBOX = [("mailboxId", ASCENDING), ("eventId", ASCENDING)]
 REFUND_DUE: Document = {"dueAt": {"$exists": True}, "refundDue": {"$gt": 0}}
-SETTLED: Document = {"status": {"$in": ["COMPLETED", "CANCELLED"]}}
+# Every unpaid order has a `dueAt`. Naming the field lets MongoDB use its partial index.
+UNPAID: Document = {"status": "PENDING", "dueAt": {"$exists": True}}
 HAS_PENDING_REFUND: Document = {"payment.refunds.state": "pending"}
 HAS_LISTED_TICKET: Document = {"tickets.listedAt": {"$exists": True}}
 GIVEN_AWAY: Document = {"guest.kind": {"$exists": True}}
@@ -97,6 +99,7 @@ class MongoOrders:
         self.hold_poller = Poller(partial(mongo.next_due, self._rows, {"status": "PENDING"}))
         self.refund_poller = Poller(partial(mongo.next_due, self._rows, SETTLED))
         self.booking_poller = Poller(partial(mongo.next_due, self._rows, {}, "bookAt"))
+        self.changed_events = ChangedEvents()
 
     async def get(self, order_id: str) -> Order | None:
         """Return an order, or None. Concurrent calls outside a transaction share one query."""
@@ -136,6 +139,7 @@ class MongoOrders:
                 group.setdefault(_buyer_key(str(order.mailbox_id), order.event_id), []).append(
                     order
                 )
+        self.changed_events.add(order.event_id)
         try:
             await mongo.insert(self._rows, [_document(order)])
         except DuplicateKeyError as error:
@@ -191,6 +195,8 @@ class MongoOrders:
         if needs_booking(order):
             update.append({"$set": {"bookAt": IMMEDIATELY}})
             mongo.after_commit(self.booking_poller.wake)
+        update.append({"$unset": OUTDATED_FIELDS})
+        self.changed_events.add(order.event_id)
         await self._rows.update_one({"_id": order.id}, update, session=mongo.session())
 
     async def shorten_hold(
@@ -481,7 +487,8 @@ class MongoOrders:
         anonymize = {
             "$set": {"userId": DELETED_USER_ID, "tickets.$[own].attendeeName": ""},
             # The digest of a claimed order is a hash of the email address and the names.
-            "$unset": {"mailboxId": "", "purchaseDigest": ""},
+            "$unset": dict.fromkeys(["mailboxId", "purchaseDigest", *OUTDATED_FIELDS], ""),
+            "$inc": {"version": 1},
         }
         result = await self._rows.update_many(
             await mongo.within_budget(self._rows, {"userId": user_id}),

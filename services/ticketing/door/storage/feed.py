@@ -1,8 +1,8 @@
 """Numbers the changes to an event's orders, so that devices can read them as deltas (ADR 75).
 
-Writers of orders know nothing about the feed. Instead, a sync compares each order with the hash in
-its ``feed`` field, and stamps the changed orders with the event's next position. A transaction
-increments the position and stamps the orders together, so positions are committed in order.
+Writers of orders know nothing about the feed. Instead, a sync finds the orders whose version has
+changed (ADR 117), and stamps them with the event's next position. A transaction increments the
+position and stamps the orders together, so positions are committed in order.
 """
 
 import asyncio
@@ -18,6 +18,7 @@ from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.storage import orders
+from services.ticketing.core.storage.order_changes import STORED_VERSION, ProcessedVersion
 from services.ticketing.door.domain.reports import FeedPage
 
 POSITIONS = "door_feeds"
@@ -27,13 +28,15 @@ STAMP_SIZE = 250
 PAUSE_FACTOR = 4
 MAX_PAUSE_SECONDS = 2.0
 IS_STAMPED: Document = {"feed.position": {"$exists": True}}
+STAMPED = ProcessedVersion("feed.version")
 INDEXES: Indexes = {
     orders.COLLECTION: [
-        IndexModel(["eventId", "feed.position"], partialFilterExpression=IS_STAMPED)
+        IndexModel(["eventId", "feed.position"], partialFilterExpression=IS_STAMPED),
+        STAMPED.index,
     ]
 }
 
-# Erasure changes the tickets but not the version. A change and its undo alter only the version.
+# Release 0.2.0 finds changes by this hash. It stamps an order again if the hash is missing.
 _HASH: Document = {"$toHashedIndexKey": {"version": "$version", "tickets": "$tickets"}}
 _IS_NOTABLE: Document = {
     "$or": [
@@ -124,13 +127,9 @@ class MongoFeed:
             return search.has_more
 
     async def _find_changed(self, event_id: str) -> list[str]:
-        # Unpaid tickets have no code, and skipping them keeps the stamps away from checkouts.
-        query = {
-            "eventId": event_id,
-            "tickets.status": {"$nin": ["PENDING_PAYMENT", "PAYMENT_FAILED"]},
-            "$expr": {"$ne": ["$feed.hash", _HASH]},
-        }
-        return [row["_id"] async for row in self._orders.find(query, {"_id": 1}).limit(PAGE_SIZE)]
+        query = {"$or": await STAMPED.changed(self._orders, [event_id])}
+        rows = self._orders.find(query, {"_id": 1}, hint=STAMPED.keys)
+        return [row["_id"] async for row in rows.limit(PAGE_SIZE)]
 
     async def _stamp(self, event_id: str, order_ids: Sequence[str]) -> None:
         counter = await self._positions.find_one_and_update(
@@ -141,7 +140,13 @@ class MongoFeed:
             session=mongo.session(),
         )
         position = counter["position"] if counter else 0
-        # Another pod may have stamped these orders since the search.
-        query = {"_id": {"$in": list(order_ids)}, "$expr": {"$ne": ["$feed.hash", _HASH]}}
         stamp = {"position": position, "hash": _HASH, "isNotable": _IS_NOTABLE}
-        await self._orders.update_many(query, [{"$set": {"feed": stamp}}], session=mongo.session())
+        # Another pod may have stamped an order since the search. Unpaid tickets have no code.
+        was_paid = {"$not": {"$in": ["PAYMENT_FAILED", "$tickets.status"]}}
+        needs_stamp = {"$and": [was_paid, {"$ne": ["$feed.hash", _HASH]}]}
+        update = [
+            {"$set": {"feed": {"$cond": [needs_stamp, stamp, "$feed"]}}},
+            {"$set": {"feed.version": STORED_VERSION}},
+        ]
+        query = {"_id": {"$in": list(order_ids)}}
+        await self._orders.update_many(query, update, session=mongo.session())

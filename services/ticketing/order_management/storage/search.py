@@ -5,19 +5,29 @@ from collections.abc import Collection, Mapping
 import msgspec
 from pymongo import DESCENDING
 
-from services.contracts.folding import is_same_name, matches_words
+from services.contracts.folding import is_same_name, matches_words, search_words
 from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
+from services.kit.storage.replica import USERS_COLLECTION
 from services.ticketing.core.domain import order_numbers, ticket_codes
 from services.ticketing.core.domain.events import Event, User
 from services.ticketing.core.domain.orders import Order, OrderDetails
 from services.ticketing.core.storage import events, orders
 from services.ticketing.order_management.domain.search import OrderCriteria, OrderResults, Position
-from services.ticketing.reports.storage.sales import WITH_BUYER
+from services.ticketing.reports.storage.search import with_name
+from services.ticketing.reports.storage.summaries import BY_TERM, MongoSummaries
 
 MAX_EVENTS = 1_000
 # One request compares the names of at most this many orders. The next request continues there.
 MAX_SCANNED = 2_000
+WITH_BUYER: Document = {
+    "$lookup": {
+        "from": USERS_COLLECTION,
+        "localField": "userId",
+        "foreignField": "_id",
+        "as": "buyer",
+    }
+}
 MONEY_RETURNED: list[Document] = [
     {"refundDue": {"$gt": 0}},
     {"payment.refunded": {"$gt": 0}},
@@ -26,7 +36,7 @@ MONEY_RETURNED: list[Document] = [
 STATES: Mapping[str | None, Document] = {
     None: {},
     "confirmed": {"status": "COMPLETED"},
-    "pending": {"status": "PENDING"},
+    "pending": orders.UNPAID,
     "refunded": {"$or": MONEY_RETURNED},
     "cancelled": {"status": "CANCELLED", "$nor": MONEY_RETURNED},
 }
@@ -35,7 +45,8 @@ STATES: Mapping[str | None, Document] = {
 class MongoOrganizerOrders:
     """Read-only queries across the events of an organizer."""
 
-    def __init__(self, database: Mongo) -> None:
+    def __init__(self, database: Mongo, summaries: MongoSummaries) -> None:
+        self._summaries = summaries
         self._orders = database[orders.COLLECTION]
         self._events = database[events.COLLECTION]
 
@@ -67,6 +78,8 @@ class MongoOrganizerOrders:
         if ticket_id := ticket_codes.ticket_id_in(criteria.query):
             conditions.append({"tickets.id": ticket_id})
         name = "" if number or ticket_id else criteria.query.strip()
+        if name and (candidate_ids := await self._candidate_ids(event_ids, name)) is not None:
+            conditions.append({"_id": {"$in": candidate_ids}})
         stages: list[Document] = [
             {"$match": {"$and": conditions}},
             {"$sort": dict(orders.NEWEST)},
@@ -86,6 +99,23 @@ class MongoOrganizerOrders:
                 after = (details.order.created_at, details.order.id)
                 scanned += 1
         return OrderResults(items, after if scanned == MAX_SCANNED else None)
+
+    async def _candidate_ids(self, event_ids: Collection[str], name: str) -> list[str] | None:
+        """Return the IDs of all orders that can have a name, or None if there are too many.
+
+        A name that common fills a page after a few orders.
+        """
+        words = search_words(name)
+        if not words:
+            return []
+        of_events = {"eventId": {"$in": list(event_ids)}}
+        # An order goes from unpaid to changed to summarized. Reading in this order misses none.
+        unpaid = self._orders.find({**of_events, **orders.UNPAID, **orders.WITHOUT_CARTS}, ["_id"])
+        order_ids = [row["_id"] async for row in unpaid.limit(MAX_SCANNED)]
+        order_ids += await self._summaries.changed_ids(event_ids, MAX_SCANNED)
+        named = self._orders.find({**of_events, **with_name(words)}, ["_id"], hint=BY_TERM)
+        order_ids += [row["_id"] async for row in named.limit(MAX_SCANNED)]
+        return order_ids if len(order_ids) < MAX_SCANNED else None
 
 
 def _older_than(position: Position) -> Document:

@@ -12,7 +12,7 @@ from services.ticketing.core.application.orders import as_seen_by
 from services.ticketing.core.application.ports import Events
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.orders import OrderDetails
-from services.ticketing.reports.domain import OrderFilter
+from services.ticketing.reports.domain.results import OrderFilter
 from services.ticketing.reports.storage.sales import MongoSales
 
 

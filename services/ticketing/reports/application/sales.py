@@ -16,7 +16,7 @@ from services.ticketing.core.application.ports import Events, Orders, TicketType
 from services.ticketing.core.domain import buyer_limits, holders
 from services.ticketing.core.domain.events import venue_zone
 from services.ticketing.core.domain.ticket_types import currency_of
-from services.ticketing.reports.domain import Attendee, Sales
+from services.ticketing.reports.domain.results import Attendee, Sales
 from services.ticketing.reports.storage.sales import MongoSales
 
 
@@ -42,12 +42,13 @@ class SalesUseCases:
         event.check_seller(caller.user_id)
         types = await self.ticket_types.list_all_by_event(event_id)
         order_currency = await self.orders.currency(event_id)
+        totals, days = await self.sales_queries.report(event_id, venue_zone(event))
         return Sales(
             currency=order_currency or currency_of(types),
             types=types,
             buyer_limit=event.buyer_limit or buyer_limits.DEFAULT_BUYER_LIMIT,
-            totals=await self.sales_queries.totals(event_id),
-            days=await self.sales_queries.days(event_id, event.time_zone or "UTC"),
+            totals=totals,
+            days=days,
         )
 
     async def attendees(

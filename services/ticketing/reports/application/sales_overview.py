@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from services.kit.identity.verifier import Identity
-from services.ticketing.reports.domain import DailySales, EventSales
+from services.ticketing.reports.domain.results import DailySales, EventSales
 from services.ticketing.reports.storage.sales_overview import MongoSalesOverview
 
 

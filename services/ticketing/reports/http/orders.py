@@ -26,7 +26,7 @@ from services.ticketing.core.http import schemas
 from services.ticketing.core.http.parameters import EventId, Number, SearchText, choice
 from services.ticketing.core.http.schemas import OrderPage
 from services.ticketing.reports.application.orders import OrderLists
-from services.ticketing.reports.domain import OrderFilter
+from services.ticketing.reports.domain.results import OrderFilter
 
 ORDER_STATUSES = get_args(OrderStatus)
 Lists = NamedDependency[OrderLists]

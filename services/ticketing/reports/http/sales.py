@@ -27,7 +27,7 @@ from services.ticketing.core.http.csv import (
 )
 from services.ticketing.core.http.parameters import Name, Number
 from services.ticketing.reports.application.sales import SalesUseCases
-from services.ticketing.reports.domain import Attendee
+from services.ticketing.reports.domain.results import Attendee
 from services.ticketing.reports.http import sales_schemas
 from services.ticketing.reports.http.sales_schemas import AttendeePage, SalesView
 

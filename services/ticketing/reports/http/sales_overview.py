@@ -20,7 +20,7 @@ from services.kit.http.schemas import Date, View, about
 from services.kit.http.teams import team_permission
 from services.ticketing.core.http.money_schemas import MoneyView, money
 from services.ticketing.reports.application.sales_overview import SalesOverviewUseCases
-from services.ticketing.reports.domain import DailySales, EventSales
+from services.ticketing.reports.domain.results import DailySales, EventSales
 
 UseCases = NamedDependency[SalesOverviewUseCases]
 

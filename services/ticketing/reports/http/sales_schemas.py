@@ -11,7 +11,7 @@ from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.core.http import schemas
 from services.ticketing.core.http.money_schemas import MoneyView, money
 from services.ticketing.core.http.schemas import TicketStatusView
-from services.ticketing.reports.domain import Attendee, Sales, Total
+from services.ticketing.reports.domain.results import Attendee, Sales, Total
 
 # Sales reports count tickets with these statuses as refunded.
 REFUNDED_STATUSES: Final[frozenset[TicketStatus]] = frozenset({"REFUNDED", "CANCELLED"})
