@@ -34,6 +34,7 @@ NAMES = (
     "sockets",
     "live",
     "sales",
+    "reports",
     "rush",
     "backup",
 )

@@ -163,6 +163,7 @@ class DatabaseContext(Context):
             outbox=self.outbox,
             transaction=self.database.transaction,
             restrictions=self.restrictions,
+            expensive_reads=self.expensive_reads,
         )
         if self.is_sandbox:
             self.sandbox = self._sandbox_support(cached)

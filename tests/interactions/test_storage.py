@@ -14,6 +14,7 @@ import pymongo.monitoring
 import pytest
 
 from benchmarks.measuring.explain_plans import CommandRecorder, explained
+from examined import examined
 from fakes import Restrictions, SingleMemberGroups
 from fault_injection import run_with_concurrent_write
 from services.contracts.errors import ConflictError, RefusedError
@@ -21,6 +22,7 @@ from services.contracts.messages import DELETED_USER_ID, decode
 from services.contracts.personal_data import Item
 from services.interactions.app import build_use_cases
 from services.interactions.application.attendance import AttendanceUseCases
+from services.interactions.application.ports import NewEntry
 from services.interactions.application.reviews import ReviewContent
 from services.interactions.domain import Event, User, check_visible
 from services.interactions.storage.stores import INDEXES, Stores, mongo_stores
@@ -469,6 +471,21 @@ async def test_late_event_message_does_not_restore_deleted_organizers(
         DELETED_USER_ID,
         "u0",
     ]
+
+
+async def test_participants_of_upcoming_event_examine_only_users_who_opted_in(
+    replicas: list[Stores], database: Mongo
+) -> None:
+    entries = [NewEntry(f"guest{n}", utc_now(), hidden=n == 1, opted_in=n < 3) for n in range(200)]
+    await replicas[0].attendance.add_missing("e", entries)
+    attendance = build_use_cases(replicas[0]).attendance
+    async with examined(database) as work:
+        shown = await attendance.attendance.users("e", Window(10, 0), needs_opt_in=True)
+        hidden = await attendance.attendance.count_hidden(
+            "e", needs_opt_in=True, exclude=["guest0", "guest9"]
+        )
+    assert (sorted(shown), hidden) == (["guest0", "guest2"], 197)
+    assert work.documents + work.keys < 30
 
 
 async def test_attendance_racing_with_privacy_change_is_hidden(

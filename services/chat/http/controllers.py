@@ -38,6 +38,7 @@ from services.kit.http.app import (
     IdempotencyKey,
     reject_unknown_parameters,
 )
+from services.kit.http.expensive_reads import DEEP_PAGES, ExpensiveRead
 from services.kit.http.paging import cursor_window
 
 Conversations = NamedDependency[ConversationUseCases]
@@ -83,6 +84,7 @@ class UserController(Controller):
         )
         return schemas.sent(stored)
 
+    @DEEP_PAGES
     @get(
         "/conversations",
         responses=documented(400, 401, 403, 503),
@@ -103,6 +105,7 @@ class UserController(Controller):
         page = await conversations.page(caller, user_id, window)
         return ConversationPage.of(page, schemas.listed)
 
+    @ExpensiveRead()
     @get(
         "/conversations/search",
         responses=documented(400, 401, 403, 503),
@@ -146,6 +149,7 @@ class UserController(Controller):
         """Return one of a user's conversations."""
         return schemas.conversation(await conversations.get(caller, user_id, conversation_id))
 
+    @DEEP_PAGES
     @get(
         "/conversations/{conversation_id:str}/messages",
         responses=documented(400, 401, 403, 404, 503),
@@ -309,6 +313,7 @@ class PairController(Controller):
         conversation, parties = await conversations.between(caller, organization_id, user_id)
         return schemas.detail(conversation, *parties)
 
+    @DEEP_PAGES
     @get(
         "/messages",
         responses=documented(400, 401, 403, 404, 503),

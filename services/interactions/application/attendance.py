@@ -16,7 +16,7 @@ from services.interactions.application.ports import (
     Reviews,
 )
 from services.interactions.application.transactions import Transactions
-from services.interactions.application.user_lists import UserPage, is_self, load_users
+from services.interactions.application.user_lists import LONG_LIST, UserPage, is_self, load_users
 from services.interactions.application.visibility import Visibility
 from services.interactions.domain import Event, NewEntry, User
 from services.kit.http.paging import Window
@@ -179,6 +179,10 @@ class AttendanceUseCases:
         total = max(event.participants - await self.attendance.count_among(event_id, excluded), 0)
         page = UserPage(await load_users(self.users, ids, friends), total, hidden)
         return page.without(lambda user: not user.shows_attendance_at(event))
+
+    async def has_many(self, user_id: str) -> bool:
+        """Return whether a user attends so many events that listing them is expensive."""
+        return bool(await self.attendance.list_entries(user_id, LONG_LIST))
 
     async def list_for_user(
         self,

@@ -11,7 +11,13 @@ from services.interactions.application.ports import (
     Likes,
 )
 from services.interactions.application.transactions import Transactions
-from services.interactions.application.user_lists import UserPage, is_self, load_users, require_user
+from services.interactions.application.user_lists import (
+    LONG_LIST,
+    UserPage,
+    is_self,
+    load_users,
+    require_user,
+)
 from services.interactions.application.visibility import Visibility
 from services.interactions.domain import Event, User
 from services.kit.http.paging import Window
@@ -112,6 +118,10 @@ class LikeUseCases:
             await self.likes.count_hidden(event_id, exclude=excluded),
         )
         return page.without(lambda user: user.hides_likes)
+
+    async def has_many(self, user_id: str) -> bool:
+        """Return whether a user likes so many events that listing them is expensive."""
+        return bool(await self.likes.list_entries(user_id, LONG_LIST))
 
     async def list_for_user(
         self, visitor: Identity | None, user_id: str, window: Window

@@ -6,10 +6,13 @@ import msgspec
 
 from services.contracts.errors import NotFoundError
 from services.interactions.domain import User
+from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Replica
 
 UNNAMED = User()
+# A list that reaches this window is expensive to count and to filter.
+LONG_LIST = Window(limit=1, offset=500)
 
 
 class ListedUser(msgspec.Struct, frozen=True):

@@ -26,6 +26,7 @@ from services.interactions.http.schemas import (
 from services.kit.caching.response_cache import Public, cacheable_for_guests, mark_public
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, LOW_RISK, Caller, Visitor
+from services.kit.http.expensive_reads import DEEP_PAGES, ExpensiveRead
 from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.report_parameters import FirstDay, LastDay, parse_days
 from services.kit.http.teams import team_permission
@@ -74,6 +75,7 @@ class EventController(Controller):
         await likes.unlike(caller, event_id, user_id)
         return Done(message="Like removed", status_code=200)
 
+    @DEEP_PAGES
     @get(
         "/likes",
         middleware=[cacheable_for_guests],
@@ -96,6 +98,7 @@ class EventController(Controller):
         cache_likes_response(event_id)
         return schemas.user_list(page, window, limit)
 
+    @DEEP_PAGES
     @get(
         "/participants",
         responses=documented(400, 404, 503),
@@ -218,6 +221,7 @@ class EventController(Controller):
         await reviews.delete_reply(caller, event_id, user_id)
         return Done(message="Reply deleted", status_code=200)
 
+    @DEEP_PAGES
     @get(
         "/reviews",
         responses=documented(400, 404, 503),
@@ -247,6 +251,7 @@ class OrganizationController(Controller):
     path = "/organizations/{organization_id:str}"
     tags = ("organizations",)
 
+    @DEEP_PAGES
     @get(
         "/reviews",
         responses=documented(400, 404, 503),
@@ -295,6 +300,7 @@ class OrganizationController(Controller):
         mark_public(Public(source_ids=(organization_id,), is_writer=lambda _: True))
         return Statistics(**schemas.statistics(ratings))
 
+    @ExpensiveRead()
     @get(
         "/insights",
         security=BEARER,

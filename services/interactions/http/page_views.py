@@ -11,6 +11,7 @@ from services.interactions.application.page_views import PageViewUseCases
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, Visitor
 from services.kit.http.client_address import ClientAddress, provide_client_address
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.report_parameters import (
     EventIds,
     FirstDay,
@@ -75,6 +76,7 @@ class PageViewController(Controller):
         user_agent = request.headers.get("user-agent", "")
         await page_views.record(visitor, event_id, client_address, user_agent)
 
+    @ExpensiveRead()
     @get(
         "/organizations/{organization_id:str}/views/days",
         security=BEARER,
@@ -98,6 +100,7 @@ class PageViewController(Controller):
             items=[DailyViews(date=day, views=views) for day, views in counts.items()]
         )
 
+    @ExpensiveRead()
     @get(
         "/organizations/{organization_id:str}/views/events",
         security=BEARER,

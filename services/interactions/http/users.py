@@ -37,8 +37,28 @@ from services.interactions.http.schemas import (
     ReviewView,
 )
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, LOW_RISK, Caller, Visitor
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    LOW_RISK,
+    AnyConnection,
+    Caller,
+    Visitor,
+    dependency,
+)
+from services.kit.http.expensive_reads import DEEP_PAGES, ExpensiveRead
 from services.kit.http.paging import cursor_window, page_from_total
+
+
+# The web app requests these two lists for most visitors, so short lists must never have to wait.
+async def _has_many_likes(connection: AnyConnection) -> bool:
+    likes: LikeUseCases = await dependency(connection, "likes")
+    return await likes.has_many(connection.path_params["user_id"])
+
+
+async def _has_many_participations(connection: AnyConnection) -> bool:
+    attendance: AttendanceUseCases = await dependency(connection, "attendance")
+    return await attendance.has_many(connection.path_params["user_id"])
 
 
 class UserController(Controller):
@@ -102,6 +122,7 @@ class UserController(Controller):
         await follows.follow(caller, user_id, data.followed_id)
         return Done(message="User followed", status_code=201)
 
+    @DEEP_PAGES
     @get(
         "/following",
         responses=documented(400, 404, 503),
@@ -121,6 +142,7 @@ class UserController(Controller):
         window = parse_window(limit, offset)
         return schemas.user_list(await follows.following(user_id, window, visitor), window, limit)
 
+    @DEEP_PAGES
     @get(
         "/followers",
         responses=documented(400, 404, 503),
@@ -178,6 +200,7 @@ class UserController(Controller):
         await follows.unfollow(caller, user_id, other_id)
         return Done(message="User unfollowed", status_code=200)
 
+    @DEEP_PAGES
     @get(
         "/blocks",
         security=BEARER,
@@ -293,6 +316,7 @@ class UserController(Controller):
         )
         return Done(message="Privacy updated", status_code=200)
 
+    @ExpensiveRead(only_if=_has_many_likes)
     @get(
         "/likes",
         responses=documented(400, 404, 503),
@@ -330,6 +354,7 @@ class UserController(Controller):
         """Return whether the user likes the event. An unknown user or event gives false."""
         return HasLiked(await likes.has_liked(visitor, event_id, user_id))
 
+    @ExpensiveRead()
     @get(
         "/reviews",
         responses=documented(400, 404, 503),
@@ -369,6 +394,7 @@ class UserController(Controller):
         """Return the user's review of an event."""
         return schemas.review(await reviews.get(event_id, user_id, visitor))
 
+    @ExpensiveRead(only_if=_has_many_participations)
     @get(
         "/participations",
         responses=documented(400, 404, 503),

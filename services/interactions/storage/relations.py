@@ -28,7 +28,12 @@ _INDEXES = [
     IndexModel([("target", ASCENDING), ("hidden", ASCENDING), *NEWEST]),
     IndexModel([("userId", ASCENDING), *NEWEST]),
 ]
-INDEXES: mongo.Indexes = dict.fromkeys(("likes", "attendance", "follows", "blocks"), _INDEXES)
+OPTED_IN: Document = {"optedIn": True, "hidden": False}
+BY_OPT_IN = [("target", ASCENDING), ("optedIn", ASCENDING), ("hidden", ASCENDING), *NEWEST]
+INDEXES: mongo.Indexes = {
+    **dict.fromkeys(("likes", "follows", "blocks"), _INDEXES),
+    "attendance": [*_INDEXES, IndexModel(BY_OPT_IN, partialFilterExpression=OPTED_IN)],
+}
 
 Name = TypeVar("Name", bound=str)
 
@@ -177,11 +182,14 @@ class MongoRelation(Generic[Name]):
         With `needs_opt_in`, users who have not agreed to show future attendance also count as
         hidden. Users in `exclude` are not counted.
         """
-        query: Document = {"hidden": True}
-        if needs_opt_in:
-            query = {"$or": [query, {"optedIn": {"$ne": True}}]}
-        query |= _excluding("userId", exclude)
-        return await self._rows.count_documents({"target": target, **query})
+        query: Document = {"target": target, **_excluding("userId", exclude)}
+        if not needs_opt_in:
+            return await self._rows.count_documents({**query, "hidden": True})
+        # Few users opt in, so counting the others would read nearly every row.
+        shown = await self._rows.count_documents({**query, **OPTED_IN})
+        row = await self._targets.find_one({"_id": target}, [self._counter]) or {}
+        total: int = row.get(self._counter, 0) - await self.count_among(target, exclude)
+        return max(total - shown, 0)
 
     async def count_among(self, target: str, user_ids: Collection[str]) -> int:
         """Count the given users who like, attend, follow or block `target`."""

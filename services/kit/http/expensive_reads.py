@@ -1,7 +1,7 @@
 """Runs a route within its service's time budget for expensive reads (ADR 117)."""
 
 import asyncio
-from collections.abc import Collection
+from collections.abc import Awaitable, Callable, Collection
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from http import HTTPStatus
@@ -38,21 +38,30 @@ class ExpensiveRead:
     Args:
         only_with: If set, a request is expensive only with one of these query parameters, or if it
             asks for a deep page.
+        only_if: If set, returns whether a request is expensive. It must itself be cheap.
     """
 
     only_with: Collection[str] | None = None
+    only_if: Callable[[AnyConnection], Awaitable[bool]] | None = None
 
     def __call__(self, handler: HTTPRouteHandler) -> HTTPRouteHandler:
         """Decorate a route of a service that has a database."""
         handler.opt[OPTION] = self
         handler.guards = [*(handler.guards or ()), self._acquire]
         handler.middleware = [*(handler.middleware or ()), _release_before_sending]
-        handler.responses = {**documented(HTTPStatus.TOO_MANY_REQUESTS.value), **(handler.responses or {})}
+        handler.responses = {
+            **documented(HTTPStatus.TOO_MANY_REQUESTS.value),
+            **(handler.responses or {}),
+        }
         return handler
 
     async def _acquire(self, connection: AnyConnection, handler: BaseRouteHandler) -> None:
+        if self.only_if is not None and not await self.only_if(connection):
+            return
         query = connection.query_params
-        is_deep = paging.requested_offset(query.get("offset"), query.get("cursor")) > MAX_CHEAP_OFFSET
+        is_deep = (
+            paging.requested_offset(query.get("offset"), query.get("cursor")) > MAX_CHEAP_OFFSET
+        )
         filters = tuple(name for name in self.only_with or () if query.get(name))
         if self.only_with is None or filters or is_deep:
             slot: _Slot = connection.state[_STATE_KEY]
@@ -82,6 +91,7 @@ class _Slot:
         self._send = send
         self._held = AsyncExitStack()
         self._claim: tuple[Bulkhead, tuple[Any, ...], str] | None = None
+        self._start: Message | None = None
         self._body = bytearray()
 
     async def acquire(self, bulkhead: Bulkhead, *, kind: tuple[Any, ...], client: str) -> None:
@@ -92,8 +102,10 @@ class _Slot:
         await self._held.aclose()
 
     async def send(self, message: Message) -> None:
+        if self._claim is not None and message["type"] == "http.response.start":
+            self._start = message
+            return
         if self._claim is None or message["type"] != "http.response.body":
-            await self.release()
             await self._send(message)
             return
         self._body += message["body"]
@@ -101,6 +113,9 @@ class _Slot:
         if has_more and len(self._body) < CHUNK_BYTES:
             return
         await self.release()
+        if self._start is not None:
+            await self._send(self._start)
+            self._start = None
         await self._send({**message, "body": bytes(self._body)})
         self._body.clear()
         if has_more:

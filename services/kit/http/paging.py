@@ -3,6 +3,7 @@
 import base64
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Generic, TypeVar
 
 import msgspec
@@ -102,6 +103,16 @@ def decode_cursor(cursor: str | None, maximum: int = 256**CURSOR_BYTES) -> int:
         if position <= maximum:
             return position
     raise InvalidError("cursor: expected the nextCursor of the previous page", field="cursor")
+
+
+def requested_offset(offset: str | None, cursor: str | None) -> int:
+    """Return how many rows a request skips. Return 0 for values that its route will reject."""
+    position = 0
+    with suppress(InvalidError):
+        position = parse_integer("offset", offset, 0, 0)
+    with suppress(InvalidError):
+        position = max(position, decode_cursor(cursor, MAX_OFFSET))
+    return position
 
 
 def page_from_lookahead(items: Sequence[T], requested: Window) -> Page[T]:

@@ -10,6 +10,7 @@ from services.contracts.errors import InvalidError
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, LOW_RISK, AnyRequest, Caller
+from services.kit.http.expensive_reads import DEEP_PAGES
 from services.kit.identity.verifier import TokenVerifier
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.http import schemas
@@ -47,6 +48,7 @@ class NotificationController(Controller):
     tags = ("notifications",)
     security = BEARER
 
+    @DEEP_PAGES
     @get(
         "/",
         responses=documented(400, 401, 403, 503),

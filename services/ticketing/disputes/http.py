@@ -11,6 +11,7 @@ from msgspec import Meta
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import Parameters, described, documented
 from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, reject_unknown_parameters
+from services.kit.http.expensive_reads import DEEP_PAGES
 from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.kit.http.teams import team_permission
@@ -99,6 +100,7 @@ class DisputeController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @DEEP_PAGES
     @get(
         "/organizations/{user_id:str}/disputes",
         responses=documented(400, 401, 403, 503),

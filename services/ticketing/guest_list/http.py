@@ -20,6 +20,7 @@ from services.kit.http.app import (
     IdempotencyKey,
     reject_unknown_parameters,
 )
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.paging import Window, cursor_window, page_from_total
 from services.kit.http.personal_data import check_service
 from services.kit.http.schemas import DATE_TIME, CursorPage, Input, Timestamp, View, about
@@ -112,6 +113,7 @@ class GuestListController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @ExpensiveRead()
     @get(
         responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="List the guest list",
@@ -223,6 +225,7 @@ class ComplimentaryController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @ExpensiveRead()
     @get(
         responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="List complimentary tickets",

@@ -20,6 +20,8 @@ from services.ticketing.core.storage.order_changes import OUTDATED_FIELDS
 from services.ticketing.guest_list.domain import DAILY_EMAIL_LIMIT, GuestTotals, SentEmail
 
 NOT_ERASED: Document = {**orders.GIVEN_AWAY, "guest.isErased": None}
+# Always true. It lets MongoDB use the index of guests instead of reading all orders of the event.
+ERASED_OR_NOT: Document = {"guest.isErased": {"$in": [None, True]}}
 # The first version is not stored, because it is the default.
 NEXT_VERSION: Document = {"$add": [{"$ifNull": ["$version", 1]}, 1]}
 
@@ -57,6 +59,7 @@ class MongoGuestList:
         # Any of the organization's events can serve as the lock, if every request picks the same.
         await self._events.update_one({"_id": min(event_ids)}, mongo.LOCK, session=session)
         query = {
+            **ERASED_OR_NOT,
             "eventId": {"$in": event_ids},
             "guest.kind": "complimentary",
             "createdAt": {"$gt": since},
@@ -125,7 +128,7 @@ class MongoGuestList:
 
 
 def _valid(event_id: str, kind: GuestKind) -> Document:
-    return {"eventId": event_id, "guest.kind": kind, "status": "COMPLETED"}
+    return {**ERASED_OR_NOT, "eventId": event_id, "guest.kind": kind, "status": "COMPLETED"}
 
 
 def _count(statuses: Collection[str]) -> Document:

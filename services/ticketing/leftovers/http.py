@@ -8,6 +8,7 @@ from litestar.params import FromPath, JSONBody
 
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.leftovers import (
     LEFTOVER_PARAMETERS,
     REVIEWS_LEFTOVERS,
@@ -30,6 +31,7 @@ class LeftoverController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @ExpensiveRead()
     @get(
         opt=REVIEWS_LEFTOVERS,
         responses=documented(400),

@@ -9,6 +9,7 @@ from litestar.params import FromPath, JSONBody
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import Parameters, described, documented
 from services.kit.http.app import BEARER, AnyRequest, Caller, reject_unknown_parameters
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.schemas import Input, NaiveTimestamp, Timestamp, View, about
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import bearer_token
@@ -86,6 +87,7 @@ class PromoterController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @ExpensiveRead()
     @get(
         responses=documented(401, 403, 404, 503),
         summary="List promoters",
@@ -171,6 +173,7 @@ class PromoterController(Controller):
         await promoters.delete(caller, event_id, promoter_id)
 
 
+@ExpensiveRead()
 @get(
     "/promoter/sales",
     tags=["promoters"],

@@ -18,6 +18,7 @@ from services.kit.http.app import (
     Caller,
     reject_unknown_parameters,
 )
+from services.kit.http.expensive_reads import DEEP_PAGES
 from services.kit.http.paging import cursor_window
 from services.kit.http.personal_data import check_service
 from services.kit.http.schemas import CursorPage, Input, NaiveTimestamp, Timestamp, View, about
@@ -166,6 +167,7 @@ class TicketTransferController(Controller):
         """Invalidate the link of the caller's offer. An accepted transfer cannot be withdrawn."""
         await transfers.withdraw(caller, transfer_id)
 
+    @DEEP_PAGES
     @get(
         "/users/{user_id:str}/transfers",
         security=BEARER,

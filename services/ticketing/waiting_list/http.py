@@ -17,6 +17,7 @@ from services.kit.http.app import (
     Caller,
     reject_unknown_parameters,
 )
+from services.kit.http.expensive_reads import DEEP_PAGES
 from services.kit.http.paging import cursor_window
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.kit.http.teams import team_permission
@@ -226,6 +227,7 @@ class WaitingListController(Controller):
         """
         await waiting_list.decline(caller, type_id)
 
+    @DEEP_PAGES
     @get(
         "/users/{user_id:str}/waiting-list-entries",
         responses=documented(400, 401, 403, 503),
@@ -247,6 +249,7 @@ class WaitingListController(Controller):
         page = await waiting_list.list_own(caller, user_id, event_id, window)
         return WaitingListEntryPage.of(page, _own_view)
 
+    @DEEP_PAGES
     @get(
         "/events/{event_id:str}/waiting-list",
         responses=documented(400, 401, 403, 404, 503),

@@ -20,6 +20,7 @@ from services.kit.http.app import (
     Visitor,
 )
 from services.kit.http.client_address import ClientAddress, provide_client_address
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.multipart import file_limit
 from services.kit.http.teams import team_permission
 from services.users import domain
@@ -55,6 +56,7 @@ class UserController(Controller):
     middleware = (invalidating,)
     dependencies = CLIENT_ADDRESS
 
+    @ExpensiveRead()
     @get(
         "/search",
         responses=documented(400, 503),

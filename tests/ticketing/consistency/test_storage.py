@@ -1,13 +1,16 @@
 """The consistency check and the sales monitor, on a real MongoDB."""
 
+import dataclasses
+from datetime import timedelta
 from unittest.mock import patch
 
 import pytest
 from msgspec.structs import replace
 from prometheus_client import REGISTRY
 
+from services.ticketing.consistency.application import sales_monitor
 from services.ticketing.consistency.application.check import ConsistencyCheck
-from services.ticketing.consistency.application.sales_monitor import RECENT
+from services.ticketing.consistency.application.sales_monitor import INTERVAL_SECONDS, RECENT
 from services.ticketing.core.domain.orders import Payment
 from ticketing.replicas import Replica, as_caller, replicas, sell
 
@@ -58,6 +61,22 @@ async def test_sales_monitor_reports_stock_and_money_problems_separately(
     await first.database["ledger"].update_one({}, {"$inc": {"moved.buyers": 100}})
     assert await monitor.check() > 1
     assert problem_count("money")
+
+
+async def test_sales_monitor_postpones_check_of_large_event(
+    replicas: list[Replica], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sales_monitor, "ORDERS_PER_INTERVAL", 1)
+    first = replicas[0]
+    await first.buy((await sell(first)).id, "anna")
+    now = first.clock()
+    monitor = dataclasses.replace(first.monitor, clock=lambda: now)
+    assert await monitor.check() == 0
+    await first.database["ticket_types"].update_one({}, {"$inc": {"free": 1}})
+    now += timedelta(seconds=INTERVAL_SECONDS)
+    assert await monitor.check() == 0
+    now += 2 * RECENT
+    assert await monitor.check() == 1
 
 
 async def test_sales_monitor_reports_inconsistency_until_it_is_fixed(

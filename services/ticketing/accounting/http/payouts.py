@@ -12,6 +12,7 @@ from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
 from services.kit.http.download_links import Download
+from services.kit.http.expensive_reads import DEEP_PAGES, ExpensiveRead
 from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.teams import team_permission
 from services.ticketing.accounting.application.reports import MoneyReports
@@ -174,6 +175,7 @@ class SellerController(Controller):
         balances = await money_reports.balances(caller, user_id)
         return BalanceList([payout_schemas.balance_view(balance) for balance in balances])
 
+    @DEEP_PAGES
     @get(
         "/settlements",
         responses=documented(400, 401, 403, 503),
@@ -222,6 +224,7 @@ class SettlementController(Controller):
         return payout_schemas.settlement_view(settlement, holds)
 
     @Download()
+    @ExpensiveRead()
     @get(
         "/pdf",
         media_type=PDF,
@@ -239,6 +242,7 @@ class SettlementController(Controller):
         )
 
     @Download()
+    @ExpensiveRead()
     @get(
         "/csv",
         media_type=CSV,

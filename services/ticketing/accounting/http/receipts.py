@@ -8,6 +8,7 @@ from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, OPEN_TO_GUESTS, Caller, reject_unknown_parameters
 from services.kit.http.download_links import Download
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.teams import team_permission
 from services.ticketing.accounting.application.reports import MoneyReports
 from services.ticketing.core.http.documents import PDF, document
@@ -20,6 +21,7 @@ class ReceiptController(Controller):
     guards = (reject_unknown_parameters,)
 
     @Download()
+    @ExpensiveRead()
     @get(
         "/receipts/{receipt_id:str}/pdf",
         media_type=PDF,

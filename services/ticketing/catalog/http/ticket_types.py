@@ -23,6 +23,7 @@ from services.kit.http.app import (
     Visitor,
     reject_unknown_parameters,
 )
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.paging import page_from_total
 from services.kit.http.personal_data import check_service
 from services.kit.http.teams import team_permission
@@ -164,6 +165,7 @@ class EventController(Controller):
     middleware = (invalidating,)
     guards = (reject_unknown_parameters,)
 
+    @ExpensiveRead()
     @get(
         "/",
         responses=documented(400, 503),

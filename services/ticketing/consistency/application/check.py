@@ -23,6 +23,7 @@ class ConsistencyReport(msgspec.Struct, frozen=True, kw_only=True):
         refunded: the amount refunded.
         lost: the amount lost in disputes.
         owed: the amount still to be refunded.
+        order_count: the number of orders that the check has read.
         unpaid: the number of valid tickets in orders that have a price but no payment.
         stock_problems: mismatches between the stock counters and the orders.
         money_problems: mismatches between the payments, the tickets and the ledger.
@@ -35,6 +36,7 @@ class ConsistencyReport(msgspec.Struct, frozen=True, kw_only=True):
     refunded: int
     lost: int
     owed: int
+    order_count: int
     unpaid: int
     stock_problems: Sequence[str]
     money_problems: Sequence[str]
@@ -116,12 +118,14 @@ class _Tally:
     lost: int = 0
     balance: int = 0
     owed: int = 0
+    order_count: int = 0
     unpaid: int = 0
 
     def add(self, order: Order) -> None:
         held, sold = count_held_and_sold(order.tickets)
         payment = order.payment
         total = order.total
+        self.order_count += 1
         self.held.update(held)
         self.sold.update(sold)
         self.currencies.add(order.currency)
@@ -150,6 +154,7 @@ def _report(
         refunded=tally.refunded,
         lost=tally.lost,
         owed=tally.owed,
+        order_count=tally.order_count,
         unpaid=tally.unpaid,
         stock_problems=[
             *_stock_problems(types, tally.held, tally.sold),

@@ -2,7 +2,7 @@
 
 import asyncio
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from services.contracts.messages import GuestOrderConfirmed, OrderConfirmed
 from services.kit.runtime import logs, metrics
@@ -17,6 +17,9 @@ INTERVAL_SECONDS = 30.0
 # Only events with ledger entries or stock changes within this period are checked.
 RECENT = timedelta(minutes=5)
 MAX_EVENTS = 20
+# A check decodes every order of its event. A large event therefore skips one check for each
+# multiple of this number of orders, which keeps the cost per second constant.
+ORDERS_PER_INTERVAL = 2_000
 # Releasing an expired hold needs a call to the payment provider, so allow some delay.
 RELEASE_GRACE_PERIOD = timedelta(minutes=1)
 
@@ -60,6 +63,9 @@ class SalesMonitor:
     clock: Clock = utc_now
     # Inconsistent events are rechecked until fixed, so their alert keeps firing without new sales.
     _inconsistent: dict[str, ConsistencyReport] = field(default_factory=dict, init=False)
+    # When each large event may be checked again, and which of them have changed in the meantime.
+    _paused_until: dict[str, datetime] = field(default_factory=dict, init=False)
+    _postponed: set[str] = field(default_factory=set, init=False)
 
     async def run(self) -> None:
         """Run the consistency check periodically, until cancelled."""
@@ -78,7 +84,7 @@ class SalesMonitor:
         recent = await self.ledger.sample_recent_event_ids(now - RECENT, MAX_EVENTS)
         # Allotments, holds and free orders change the stock without a ledger entry.
         changed = await self.ticket_types.sample_changed_event_ids(now - RECENT, MAX_EVENTS)
-        for event_id in {*recent, *changed, *sorted(self._inconsistent)[:MAX_EVENTS]}:
+        for event_id in self._due({*recent, *changed, *sorted(self._inconsistent)[:MAX_EVENTS]}):
             try:
                 report = await self.consistency_check.build(event_id)
             except Exception as error:
@@ -88,6 +94,9 @@ class SalesMonitor:
                 log.warning("sales check failed", event_id=event_id, error=str(error))
                 is_complete = False
                 continue
+            if intervals := report.order_count // ORDERS_PER_INTERVAL:
+                pause = timedelta(seconds=(intervals + 1) * INTERVAL_SECONDS)
+                self._paused_until[event_id] = now + pause
             if report.problems:
                 log.error("sales data inconsistent", event_id=event_id, problems=report.problems)
                 self._inconsistent[event_id] = report
@@ -106,3 +115,13 @@ class SalesMonitor:
         if is_complete:
             LAST_CHECKED.set_to_current_time()
         return stock_problems + money_problems
+
+    def _due(self, event_ids: set[str]) -> set[str]:
+        """Return the events to check now, and postpone those that are paused."""
+        now = self.clock()
+        for event_id in [key for key, until in self._paused_until.items() if until <= now]:
+            del self._paused_until[event_id]
+        self._postponed.update(event_ids)
+        due_ids = self._postponed - self._paused_until.keys()
+        self._postponed.difference_update(due_ids)
+        return due_ids

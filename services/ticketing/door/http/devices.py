@@ -87,7 +87,7 @@ class DoorDeviceController(Controller):
     @post(
         "/scan-batches",
         status_code=200,
-        responses=documented(503, codes={401: ["unknown-device"]}),
+        responses=documented(429, 503, codes={401: ["unknown-device"]}),
         summary="Upload scans",
         operation_id="uploadScans",
     )

@@ -13,6 +13,7 @@ from services.kit.http.app import (
     Caller,
     reject_unknown_parameters,
 )
+from services.kit.http.expensive_reads import DEEP_PAGES, ExpensiveRead
 from services.kit.http.paging import cursor_window
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
@@ -125,6 +126,7 @@ class DoorController(Controller):
         """
         await door.management.revoke_device(caller, event_id, device_id)
 
+    @ExpensiveRead()
     @get(
         "/live",
         opt=MANAGE_DOOR,
@@ -138,6 +140,7 @@ class DoorController(Controller):
         """Return the people inside, the entries by gate and time, and the state of the devices."""
         return schemas.live_view(await door.reports.live(caller, event_id))
 
+    @DEEP_PAGES
     @get(
         "/scans",
         opt=MANAGE_DOOR,
@@ -158,6 +161,7 @@ class DoorController(Controller):
         scans = await door.reports.scans(caller, event_id, window, "all")
         return schemas.scan_page(scans)
 
+    @DEEP_PAGES
     @get(
         "/conflicts",
         opt=MANAGE_DOOR,
@@ -178,6 +182,7 @@ class DoorController(Controller):
         scans = await door.reports.scans(caller, event_id, window, "conflicts")
         return schemas.scan_page(scans)
 
+    @DEEP_PAGES
     @get(
         "/overrides",
         opt=MANAGE_DOOR,

@@ -19,6 +19,7 @@ from services.kit.http.app import (
 )
 from services.kit.http.client_address import ClientAddress, provide_client_address
 from services.kit.http.download_links import Download
+from services.kit.http.expensive_reads import DEEP_PAGES
 from services.kit.http.paging import cursor_window, page_from_lookahead
 from services.kit.http.personal_data import check_service
 from services.kit.identity.verifier import Identity, bearer_token
@@ -130,6 +131,7 @@ class GuestCheckoutController(Controller):
         """
         return views.OrderTokenView(guest_buyers.exchange_return_token(data.return_token))
 
+    @DEEP_PAGES
     @get(
         "/orders",
         responses=documented(400, 503, codes=TOKEN_ERRORS),

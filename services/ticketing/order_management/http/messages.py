@@ -9,6 +9,7 @@ from litestar.params import FromPath, FromQuery, JSONBody
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown_parameters
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.paging import cursor_window
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.kit.http.teams import team_permission
@@ -63,6 +64,7 @@ class OrganizerMessageController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @ExpensiveRead()
     @get(
         responses=documented(400, 401, 403, 404, 503),
         summary="List messages to ticket holders",

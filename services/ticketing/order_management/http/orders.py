@@ -15,6 +15,7 @@ from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, DENIES_SUSPENDED, Caller, reject_unknown_parameters
 from services.kit.http.cursors import Cursors
 from services.kit.http.download_links import Download
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.paging import page_size
 from services.kit.http.schemas import CursorPage, Date, NaiveTimestamp, View, about
 from services.kit.http.teams import team_permission
@@ -94,6 +95,7 @@ class OrganizerOrderController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @ExpensiveRead()
     @get(
         "/organizations/{user_id:str}/events",
         responses=documented(401, 403, 503),
@@ -121,6 +123,7 @@ class OrganizerOrderController(Controller):
         ]
         return OrganizedEventList(items)
 
+    @ExpensiveRead(only_with=["query", "orderState"])
     @get(
         "/organizations/{user_id:str}/orders",
         responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
@@ -164,6 +167,7 @@ class OrganizerOrderController(Controller):
         )
 
     @Download(needs_step_up=True)
+    @ExpensiveRead()
     @get(
         "/organizations/{user_id:str}/orders/csv",
         media_type=CSV,

@@ -14,6 +14,7 @@ from services.kit.caching.response_cache import invalidating
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown_parameters
 from services.kit.http.download_links import Download
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import utc_now
@@ -58,6 +59,7 @@ class PromoCodeController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @ExpensiveRead()
     @get(
         responses=documented(400, 401, 403, 404, 503),
         summary="List promo codes",
@@ -84,6 +86,7 @@ class PromoCodeController(Controller):
         )
 
     @Download()
+    @ExpensiveRead()
     @get(
         "/csv",
         media_type=CSV,

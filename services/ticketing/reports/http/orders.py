@@ -16,6 +16,7 @@ from services.kit.http.app import (
     Caller,
     reject_unknown_parameters,
 )
+from services.kit.http.expensive_reads import DEEP_PAGES, ExpensiveRead
 from services.kit.http.paging import Window, cursor_window, page_from_total
 from services.kit.http.personal_data import check_service
 from services.kit.http.teams import team_permission
@@ -40,6 +41,7 @@ class OrderListController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @ExpensiveRead(only_with=["query", "orderStatus"])
     @get(
         "/events/{event_id:str}/orders",
         responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
@@ -65,6 +67,7 @@ class OrderListController(Controller):
         await bulk_guard.count_rows(caller, len(page.items))
         return page
 
+    @DEEP_PAGES
     @get(
         "/users/{user_id:str}/orders",
         responses=documented(400, 401, 403, 503),

@@ -12,6 +12,7 @@ from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, DENIES_SUSPENDED, Caller, reject_unknown_parameters
 from services.kit.http.download_links import Download
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.paging import cursor_window, page_from_total
 from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
@@ -65,6 +66,7 @@ class SalesController(Controller):
         """Return sales by ticket type and by day. Only the event's creator can read them."""
         return sales_schemas.sales(event_id, await sales.get_report(caller, event_id))
 
+    @ExpensiveRead(only_with=["name"])
     @get(
         "/attendees",
         responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
@@ -93,6 +95,7 @@ class SalesController(Controller):
         )
 
     @Download(needs_step_up=True)
+    @ExpensiveRead()
     @get(
         "/attendees/csv",
         media_type=CSV,

@@ -9,6 +9,7 @@ from litestar.params import FromPath
 from services.contracts.teams import Permission
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.expensive_reads import ExpensiveRead
 from services.kit.http.report_parameters import (
     EventIds,
     FirstDay,
@@ -65,6 +66,7 @@ class SalesOverviewController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @ExpensiveRead()
     @get(
         "/days",
         responses=documented(400, 401, 403, 503),
@@ -85,6 +87,7 @@ class SalesOverviewController(Controller):
         sales = await sales_overview.by_day(caller, organization_id, days[0], days[-1])
         return DailySalesList(items=list(map(_daily_view, sales)))
 
+    @ExpensiveRead()
     @get(
         "/events",
         responses=documented(400, 401, 403, 503),

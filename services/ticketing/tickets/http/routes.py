@@ -18,6 +18,7 @@ from services.kit.http.app import (
     reject_unknown_parameters,
 )
 from services.kit.http.download_links import Download
+from services.kit.http.expensive_reads import DEEP_PAGES, ExpensiveRead
 from services.kit.http.paging import page_from_total
 from services.kit.http.personal_data import check_service
 from services.kit.identity.verifier import Identity
@@ -65,6 +66,7 @@ class OrderTicketsController(Controller):
     security = BEARER
 
     @TICKETS_PDF
+    @ExpensiveRead()
     @get(
         "/pdf",
         media_type=PDF,
@@ -106,6 +108,7 @@ class TicketController(Controller):
         return held_ticket_view(order_and_ticket, codes)
 
     @TICKETS_PDF
+    @ExpensiveRead()
     @get(
         "/pdf",
         media_type=PDF,
@@ -123,6 +126,7 @@ class TicketController(Controller):
         return document(await tickets.ticket_pdf(caller, ticket_id), name)
 
     @Download(state=_read_state, is_attachment=False)
+    @ExpensiveRead()
     @get(
         "/pkpass",
         media_type=PKPASS,
@@ -162,6 +166,7 @@ class UserController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
+    @DEEP_PAGES
     @get(
         "/tickets",
         responses=documented(400, 401, 403, 503),
@@ -190,6 +195,7 @@ class UserController(Controller):
         )
         return TicketPage.of(page_from_total(items, page_window, total), to_view, total_items=total)
 
+    @DEEP_PAGES
     @get(
         "/events",
         responses=documented(400, 401, 403, 503),
@@ -217,6 +223,7 @@ class UserController(Controller):
         return IdPage.of(page_from_total(event_ids, page_window, total), str, total_items=total)
 
     @TICKETS_PDF
+    @ExpensiveRead()
     @get(
         "/events/{event_id:str}/pdf",
         media_type=PDF,

@@ -11,6 +11,7 @@ from services.kit.http import paging
 from services.kit.http.admin import AdminController
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, reject_unknown_parameters
+from services.kit.http.expensive_reads import DEEP_PAGES
 from services.kit.http.paging import Page
 from services.kit.http.schemas import CursorPage, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
@@ -131,6 +132,7 @@ class AuditLogController(AdminController):
         return await _with_names(page, directory)
 
 
+@DEEP_PAGES
 @get(
     "/organizations/{organization_id:str}/audit-log",
     tags=["teams"],

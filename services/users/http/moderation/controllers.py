@@ -17,6 +17,7 @@ from services.kit.http.app import (
     reject_unknown_parameters,
 )
 from services.kit.http.client_address import ClientAddress
+from services.kit.http.expensive_reads import DEEP_PAGES
 from services.kit.http.personal_data import check_service
 from services.users.application.moderation.appeals import Appeals
 from services.users.application.moderation.notice_emails import NoticeEmails
@@ -99,6 +100,7 @@ class ReportController(Controller):
         status = await reporting.status(report_id, data.token)
         return report_status_view(status, reporting.contact_email)
 
+    @DEEP_PAGES
     @get(
         security=BEARER,
         responses=documented(400),
@@ -139,6 +141,7 @@ class AppealController(Controller):
         """Return the measures and decisions that currently affect the caller."""
         return status_view(await appeals.decisions_in_force(caller.as_user()))
 
+    @DEEP_PAGES
     @get(
         "/decisions",
         responses=documented(400, 404),
