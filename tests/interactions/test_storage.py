@@ -22,9 +22,8 @@ from services.contracts.messages import DELETED_USER_ID, decode
 from services.contracts.personal_data import Item
 from services.interactions.app import build_use_cases
 from services.interactions.application.attendance import AttendanceUseCases
-from services.interactions.application.ports import NewEntry
 from services.interactions.application.reviews import ReviewContent
-from services.interactions.domain import Event, User, check_visible
+from services.interactions.domain import Event, NewEntry, User, check_visible
 from services.interactions.storage.stores import INDEXES, Stores, mongo_stores
 from services.kit import database_context
 from services.kit.http.paging import Window

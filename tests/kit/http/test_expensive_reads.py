@@ -113,7 +113,7 @@ async def client(bulkhead: RecordingBulkhead) -> AsyncIterator[httpx.AsyncClient
     ],
 )
 async def test_list_takes_slot_only_for_search_or_deep_page(
-    client: httpx.AsyncClient, bulkhead: RecordingBulkhead, query: str, is_expensive: bool
+    client: httpx.AsyncClient, bulkhead: RecordingBulkhead, query: str, *, is_expensive: bool
 ) -> None:
     assert (await client.get(f"/list?{query}")).json() is is_expensive
     assert bulkhead.clients == ["203.0.113.9"] * is_expensive
