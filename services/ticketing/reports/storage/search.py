@@ -178,5 +178,5 @@ class MongoSearch:
         return matches, counted["count"]
 
     async def _aggregate(self, stages: Sequence[Document]) -> list[Document]:
-        rows = await self._rows.aggregate(stages, hint=BY_TERM, session=mongo.session())
+        rows = await self._rows.aggregate(stages, hint=dict(BY_TERM), session=mongo.session())
         return await rows.to_list()
