@@ -233,9 +233,9 @@ def _move_order(ticketing: Database, event: Event, order: Order, at: datetime) -
         "tickets.$[scan].door.scannedAt": used_at,
     }
     filters = ("ticket.usedAt", "entry.door.usedAt", "scan.door.scannedAt")
-    ticketing.orders.update_one(
-        by_id, {"$set": times}, array_filters=[{path: seeded} for path in filters]
-    )
+    # The sales report must count the order on its new day.
+    change = {"$set": times, "$unset": {"summary.version": ""}}
+    ticketing.orders.update_one(by_id, change, array_filters=[{path: seeded} for path in filters])
     ticket_ids = ticketing.orders.distinct("tickets.id", by_id)
     scans = {"ticketId": {"$in": ticket_ids}, "receivedAt": seeded}
     ticketing.door_scans.update_many(scans, {"$set": {"at": used_at}})

@@ -48,8 +48,10 @@ def databases(backend: Backend) -> Iterator[Databases]:
 
 def snapshot(databases: Databases, *ids: str) -> Snapshot:
     query = {"$or": [{field: {"$in": ids}} for field in ("_id", "eventId", "target")]}
+    # A background job writes the summary of an order at any time.
+    fields = {"summary": 0}
     return {
-        (service, collection): list(databases[service][collection].find(query).sort("_id"))
+        (service, collection): list(databases[service][collection].find(query, fields).sort("_id"))
         for service, collection in BACKDATED
     }
 

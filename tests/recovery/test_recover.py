@@ -67,7 +67,8 @@ class Backup:
 
 @pytest.fixture(scope="module")
 async def backup(with_realm: Servers) -> Backup:
-    async with running(with_realm, catalogue.CONTEXTS, disabled_jobs=["announcements"]) as backend:
+    disabled_jobs = ["announcements", "order summaries"]
+    async with running(with_realm, catalogue.CONTEXTS, disabled_jobs=disabled_jobs) as backend:
         populated = await create_populated_account(backend)
         member = await backend.register()
         await backend.follow(member, populated.person)

@@ -222,7 +222,7 @@ async def test_cursor_does_not_skip_a_change_that_commits_after_a_later_one(door
     fast = await door.ticket()
     await phone.sync()
     orders = door.database["orders"]
-    change = {"$set": {"tickets.0.status": "DISPUTED"}}
+    change = {"$set": {"tickets.0.status": "DISPUTED"}, "$inc": {"version": 1}}
 
     async with orders.database.client.start_session() as session:
         await session.start_transaction()
