@@ -5297,11 +5297,19 @@ spec:
                     minimum: 1
                     maximum: 1000000
                     default: 30
+                  expensiveReadPercent:
+                    description: Time that each pod may spend on expensive reads, such as text searches,
+                      in percent of one CPU core.
+                    type: integer
+                    minimum: 1
+                    maximum: 1000
+                    default: 20
                 default:
                   requireVerifiedEmail: true
                   messagesPer10Seconds: 30
                   conversationsPerHour: 20
                   unansweredMessagesPerDay: 30
+                  expensiveReadPercent: 20
               legal:
                 description: The installation's legal texts and contact address.
                 type: object
