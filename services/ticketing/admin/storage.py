@@ -4,6 +4,7 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 
 import msgspec
+from bson import Regex
 
 from services.kit.http.paging import Window
 from services.kit.storage.documents import from_document
@@ -55,7 +56,7 @@ class MongoAdminQueries:
     async def order_records(self, order: Order) -> OrderRecords:
         """Return an order's ledger entries, webhook events and scans."""
         # Entries with another suffix than the order's version belong to the settlement.
-        entry_id = re.compile(f"^{re.escape(order.id)}:[0-9]+$")
+        entry_id = Regex(f"^{re.escape(order.id)}:[0-9]+$")
         entries = self._ledger.find({"_id": entry_id}).limit(MAX_RECORDS)
         about_order = {"$or": [{"orderId": order.id}, {"payment.id": order.payment.id}]}
         webhooks = self._webhooks.find(about_order).limit(MAX_RECORDS)

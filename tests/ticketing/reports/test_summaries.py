@@ -13,6 +13,7 @@ from examined import examined
 from services.contracts.messages import DELETED_USER_ID
 from services.kit.http.paging import Window
 from services.kit.storage.documents import merge_update, to_document
+from services.kit.storage.leases import Lease
 from services.kit.storage.mongo import Mongo
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.ticketing.core.domain.events import Event, User
@@ -143,7 +144,7 @@ async def test_concurrent_jobs_count_each_order_once(
     async def claim(_: object) -> bool:
         return True
 
-    monkeypatch.setattr(summaries.Lease, "claim", claim)
+    monkeypatch.setattr(Lease, "claim", claim)
     monkeypatch.setattr(summaries, "BATCH", 5)
     pods = [Reports(reports.database) for _ in range(3)]
     for number in range(21):

@@ -3,6 +3,8 @@
 import re
 from collections.abc import Mapping
 
+from bson import Regex
+
 from services.kit.runtime.clock import utc_now
 from services.kit.storage import mongo
 from services.kit.storage.mongo import Mongo
@@ -48,5 +50,5 @@ class MongoJournal:
 
     async def has_entries(self, subject: str) -> bool:
         """Return whether the ledger has an entry about a subject."""
-        query = {"_id": re.compile(f"^{re.escape(subject)}:")}
+        query = {"_id": Regex(f"^{re.escape(subject)}:")}
         return await self._rows.find_one(query, {"_id": 1}, session=mongo.session()) is not None

@@ -8,6 +8,7 @@ import re
 from collections.abc import AsyncIterator, Mapping, Sequence
 from datetime import datetime, timedelta
 
+from bson import Regex
 from pymongo import IndexModel
 
 from services.kit.runtime.poller import Poller
@@ -247,7 +248,7 @@ class MongoMatches:
 def _unmatched_entries(subject: str) -> Document:
     # Two anchored patterns use the index on `_id`. One with an optional prefix would not.
     prefixes = (f"{subject}:", f"{LOST_ORDER_PREFIX}{subject}:")
-    return {**UNMATCHED, "_id": {"$in": [re.compile(f"^{re.escape(text)}") for text in prefixes]}}
+    return {**UNMATCHED, "_id": {"$in": [Regex(f"^{re.escape(text)}") for text in prefixes]}}
 
 
 async def _sums(

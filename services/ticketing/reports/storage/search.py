@@ -5,6 +5,8 @@ from collections.abc import AsyncIterator, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
+from bson import Regex
+
 from services.contracts.folding import search_words
 from services.kit.http.paging import Window
 from services.kit.storage import mongo
@@ -50,10 +52,11 @@ class _Search(NamedTuple):
 
 def with_name(words: Sequence[str]) -> Document:
     """Return a filter for the summaries with a name that contains all of these search words."""
+    # PyMongo sends a compiled pattern with the flag `u`, for which MongoDB scans the whole index.
     prefix = max(words, key=len)[: names.TERM_LENGTH]
     return {
         **HAS_TERMS,
-        "summary.search.terms": {"$in": [re.compile(f"^{re.escape(prefix)}"), names.ANY_TERM]},
+        "summary.search.terms": {"$in": [Regex(f"^{re.escape(prefix)}"), names.ANY_TERM]},
         "summary.search.names": {"$elemMatch": {"text": _containing(words)}},
     }
 
@@ -170,7 +173,10 @@ class MongoSearch:
             {"$match": {"name.positions": names.ORDER if search.finds_orders else {"$gte": 0}}},
             {"$group": {"_id": {"at": "$createdAt", "id": "$_id", "position": "$name.positions"}}},
         ]
-        first = [{"$sort": {"_id": -1 if search.finds_orders else 1}}, {"$limit": limit}]
+        first: list[Document] = [
+            {"$sort": {"_id": -1 if search.finds_orders else 1}},
+            {"$limit": limit},
+        ]
         matches = [Match(*row["_id"].values()) for row in await self._aggregate([*stages, *first])]
         if len(matches) < limit:
             return matches, len(matches)

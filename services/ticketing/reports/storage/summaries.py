@@ -96,7 +96,7 @@ class MongoSummaries:
             "key": {"$gte": first, "$lte": last},
         }
         sums = {name: {"$sum": f"${name}"} for name in FIGURES}
-        stages = [{"$match": query}, {"$group": {"_id": ["$kind", "$key"], **sums}}]
+        stages: list[Document] = [{"$match": query}, {"$group": {"_id": ["$kind", "$key"], **sums}}]
 
         async def read() -> Totals:
             totals: Totals = defaultdict(Counter)
