@@ -38,6 +38,7 @@ NAMES = (
     "sockets",
     "live",
     "sales",
+    "reports",
     "rush",
     *ONSALE,
     "backup",

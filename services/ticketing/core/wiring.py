@@ -57,6 +57,7 @@ from services.ticketing.core.storage.events import MongoEvents
 from services.ticketing.core.storage.guest_links import MongoGuestLinks
 from services.ticketing.core.storage.ledger import MongoLedger
 from services.ticketing.core.storage.load_shedding import LoadSheddingCommit
+from services.ticketing.core.storage.order_changes import ChangedEvents
 from services.ticketing.core.storage.orders import MongoOrders
 from services.ticketing.core.storage.sales_commit import SalesCommit
 from services.ticketing.core.storage.ticket_types import MongoTicketTypes
@@ -178,6 +179,7 @@ class Core:
     allotments: Allotments
     stock: Stock
     orders: Orders
+    changed_events: ChangedEvents
     guest_links: MongoGuestLinks
     ledger: Ledger
     bulk_guard: BulkGuard
@@ -251,6 +253,7 @@ def build_core(
         allotments=allotment_repository,
         stock=Stock(ticket_types=type_repository, allotments=allotment_repository),
         orders=order_repository,
+        changed_events=order_repository.changed_events,
         guest_links=MongoGuestLinks(database),
         ledger=MongoLedger(database),
         bulk_guard=bulk_guard,

@@ -16,9 +16,12 @@ from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.core.domain.emails import DAILY_LIMIT, LIMIT_PERIOD
 from services.ticketing.core.domain.orders import SOLD, GuestKind, Order
 from services.ticketing.core.storage import events, orders
+from services.ticketing.core.storage.order_changes import OUTDATED_FIELDS
 from services.ticketing.guest_list.domain import DAILY_EMAIL_LIMIT, GuestTotals, SentEmail
 
 NOT_ERASED: Document = {**orders.GIVEN_AWAY, "guest.isErased": None}
+# Always true. It lets MongoDB use the index of guests instead of reading all orders of the event.
+ERASED_OR_NOT: Document = {"guest.isErased": {"$in": [None, True]}}
 # The first version is not stored, because it is the default.
 NEXT_VERSION: Document = {"$add": [{"$ifNull": ["$version", 1]}, 1]}
 
@@ -56,6 +59,7 @@ class MongoGuestList:
         # Any of the organization's events can serve as the lock, if every request picks the same.
         await self._events.update_one({"_id": min(event_ids)}, mongo.LOCK, session=session)
         query = {
+            **ERASED_OR_NOT,
             "eventId": {"$in": event_ids},
             "guest.kind": "complimentary",
             "createdAt": {"$gt": since},
@@ -115,14 +119,16 @@ class MongoGuestList:
         change = {
             "$set": {"tickets.$[].attendeeName": "", "guest.isErased": True},
             # The digest is a hash of the name and the email address.
-            "$unset": {"guest.email": "", "guest.eraseAt": "", "purchaseDigest": ""},
+            "$unset": dict.fromkeys(
+                ["guest.email", "guest.eraseAt", "purchaseDigest", *OUTDATED_FIELDS], ""
+            ),
             "$inc": {"version": 1},
         }
         await self._rows.update_many({**NOT_ERASED, "$or": is_due}, change)
 
 
 def _valid(event_id: str, kind: GuestKind) -> Document:
-    return {"eventId": event_id, "guest.kind": kind, "status": "COMPLETED"}
+    return {**ERASED_OR_NOT, "eventId": event_id, "guest.kind": kind, "status": "COMPLETED"}
 
 
 def _count(statuses: Collection[str]) -> Document:
