@@ -173,6 +173,11 @@ live:
     queries:
       "{{channel}} {{outcome}}": sum by (channel, outcome) (rate(eventonight_notification_deliveries_total{@}[$__rate_interval]))
     alert: EvenToNightNotificationsNotSent
+  - title: Email backlog
+    description: Emails that are due and wait for a worker. If it grows, add connections or replicas.
+    unit: short
+    queries: {"{{lane}}": 'max by (lane) (eventonight_email_backlog{@})'}
+    alert: EvenToNightNotificationsNotSent
   - *outbox
   - &queues
     title: Queue depth

@@ -93,6 +93,9 @@ mail:
   port: 25
   encryption: None # or StartTLS (usually port 587) or TLS (465); authentication requires encryption
   sender: hello@eventonight.example
+  # The most connections of each notifications pod, by kind of email. The SMTP server must allow
+  # their sum from every pod. See docs/scale.md#email.
+  connections: {codes: 8, tickets: 8, bulk: 4}
   # Expose the mail catcher at mail.<host>. Any visitor can then reset any account's password.
   showCaught: false
 

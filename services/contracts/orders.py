@@ -2,16 +2,20 @@
 
 import msgspec
 
+from services.contracts.guest_buyers import GuestBuyerContact
+
 # Responds with a JSON boolean: whether tickets of the event are held or were ever sold.
 HAS_ORDERS_PATH = "/internal/events/{event_id}/has-orders"
 # Responds with a JSON boolean: whether a ticket of the event has been checked in.
 HAS_CHECK_INS_PATH = "/internal/events/{event_id}/has-check-ins"
+# Only release 0.2.0 calls the next two routes, during an upgrade (ADR 61).
 # Responds with the valid tickets of an order as a PDF, or with 404 if there are none.
 TICKETS_PDF_PATH = "/internal/orders/{order_id}/pdf"
 # Responds with one ticket as a PDF, or with 404 unless it is valid and the user holds it.
 HELD_TICKET_PDF_PATH = "/internal/users/{user_id}/tickets/{ticket_id}/pdf"
 # These respond with the `EmailedTickets` of the two PDFs above, or with null if there are none. The
-# query parameter `language` selects the language of the texts.
+# query parameter `language` selects the language of the texts. If `link` has the ID of a guest
+# buyer's order or link, the response has that recipient and uses the recipient's language.
 EMAILED_TICKETS_PATH = "/internal/orders/{order_id}/email"
 EMAILED_HELD_TICKET_PATH = "/internal/users/{user_id}/tickets/{ticket_id}/email"
 # Responds with a `GuestRecipient`, or with null if the order has none or it has been erased.
@@ -60,6 +64,8 @@ class EmailedTickets(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         payment_notice: set if the payment was simulated.
         flyer: a JPEG or PNG image.
         reply_to: the organizer's published email address, if there is one.
+        pdf: the tickets as a PDF.
+        guest_buyer: the recipient, if the request names a guest buyer's order or link.
     """
 
     title: str
@@ -71,3 +77,5 @@ class EmailedTickets(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     payment_notice: str = ""
     flyer: bytes | None = None
     reply_to: str = ""
+    pdf: bytes = b""
+    guest_buyer: GuestBuyerContact | None = None

@@ -37,6 +37,7 @@ class Queue:
 # All queues without their bindings, for the admin area. A test compares them with the handlers.
 QUEUES = (
     Queue(name="users_queue", owner="users"),
+    Queue(name="users_verification_queue", owner="users"),
     Queue(name="events-service-queue", owner="events", partitions=4),
     Queue(name="events_popularity_queue", owner="events"),
     Queue(name="media_queue", owner="media"),
@@ -45,5 +46,6 @@ QUEUES = (
     Queue(name="ticketing_queue", owner="ticketing"),
     Queue(name="notifications_queue", owner="notifications"),
     Queue(name="notifications_chat_queue", owner="notifications", partitions=4),
+    Queue(name="notifications_codes_queue", owner="notifications"),
     Queue(name="notifications_likes_queue", owner="notifications"),
 )

@@ -1,6 +1,9 @@
 """Wires the notifications service."""
 
+import asyncio
+from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Self
 
 import msgspec
@@ -12,11 +15,14 @@ from services.kit.restore_hooks import RestoreHooks
 from services.kit.runtime import http_client
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.settings import CaFile, RedisUrl, Url
-from services.kit.service import Service
+from services.kit.service import Job, Service
+from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.kit.storage.shared_key import SharedKey
 from services.notifications import messaging
 from services.notifications.application.announcements import AnnouncementUseCases
+from services.notifications.application.contacts import CachedContacts
 from services.notifications.application.deliveries import DeliveryWorker, PendingNotifications
+from services.notifications.application.email_backlog import report_backlog
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.moderation import ModerationUseCases
@@ -29,6 +35,7 @@ from services.notifications.application.ports import Realtime
 from services.notifications.application.transactional_emails import TransactionalEmails
 from services.notifications.application.user_data import UserData
 from services.notifications.application.web_push import WebPushUseCases
+from services.notifications.domain import LANES, Lane, ProfileVersion
 from services.notifications.gateways.contacts import HttpContacts
 from services.notifications.gateways.smtp import MailSettings, SmtpMailer
 from services.notifications.gateways.ticketing import HttpTicketDocuments
@@ -41,6 +48,8 @@ from services.notifications.storage.delivery_schedule import MongoRecipients
 from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.recovery import SequenceRecovery
 from services.notifications.storage.stores import INDEXES, Stores, mongo_stores
+
+PUSH_WORKERS = 16
 
 
 class Settings(MailSettings, frozen=True, kw_only=True):
@@ -184,6 +193,73 @@ def build_handler_dependencies(
     )
 
 
+@dataclass(frozen=True, kw_only=True)
+class Emails:
+    """The digests, the jobs that send email, and the shutdown step of those jobs."""
+
+    digests: MailUseCases
+    jobs: Mapping[str, Job]
+    close: Job
+
+
+def build_emails(
+    settings: Settings,
+    context: DatabaseContext,
+    *,
+    stores: Stores,
+    pending: PendingNotifications,
+    recipients: MongoRecipients,
+    key: SharedKey,
+) -> Emails:
+    """Build each lane with one worker per SMTP connection. Digests use the bulk connections."""
+    app_url = f"{settings.public_scheme}://{settings.host}/"
+    users = HttpContacts(settings.users_url, context.tokens, context.client)
+    versions = MongoReplica(context.database, USERS_COLLECTION, ProfileVersion)
+    contacts = CachedContacts(users, versions)
+    connections: Mapping[Lane, int] = {
+        "codes": settings.smtp_code_connections,
+        "tickets": settings.smtp_ticket_connections,
+        "bulk": settings.smtp_bulk_connections,
+    }
+    mailers = {lane: SmtpMailer(settings, connections[lane]) for lane in LANES}
+    digests = MailUseCases(
+        pending=pending,
+        notifications=stores.notifications,
+        email_queue=stores.email_queue,
+        contacts=contacts,
+        mailer=mailers["bulk"],
+        unsubscribe_links=SignedUnsubscribeLinks(settings.public_url(context.name), key),
+        app_url=app_url,
+    )
+    digest_worker = DeliveryWorker(recipients=recipients, sender=digests)
+    jobs: dict[str, Job] = {
+        "mails": partial(digest_worker.run, connections["bulk"]),
+        "email backlog": partial(report_backlog, stores.email_queue),
+    }
+    for lane in LANES:
+        sender = TransactionalEmails(
+            lane=lane,
+            queue=stores.email_queue,
+            events=stores.events,
+            contacts=contacts,
+            invitations=users,
+            notices=users,
+            restrictions=stores.restrictions,
+            tickets=HttpTicketDocuments(settings.ticketing_url, context.tokens, context.client),
+            mailer=mailers[lane] if settings.smtp_host else None,
+            app_url=app_url,
+        )
+        jobs[f"{lane} emails"] = partial(sender.run, connections[lane])
+
+    async def close() -> None:
+        # An email that is sent but not marked as sent would be repeated by another replica.
+        pollers = [recipients.poller, *stores.email_queue.pollers.values()]
+        await asyncio.gather(*(poller.drain() for poller in pollers))
+        await asyncio.gather(*(mailer.close() for mailer in mailers.values()))
+
+    return Emails(digests=digests, jobs=jobs, close=close)
+
+
 def build(settings: Settings) -> Service:
     """Build the notifications service without opening any connection."""
     context = DatabaseContext("notifications", settings)
@@ -203,30 +279,13 @@ def build(settings: Settings) -> Service:
         key=key,
     )
     use_cases = build_use_cases(stores=stores, realtime=sockets)
-
-    app_url = f"{settings.public_scheme}://{settings.host}/"
-    contacts = HttpContacts(settings.users_url, context.tokens, context.client)
-    mailer = SmtpMailer(settings)
-    mails = MailUseCases(
+    emails = build_emails(
+        settings,
+        context,
+        stores=stores,
         pending=use_cases.pending,
-        notifications=stores.notifications,
-        email_queue=stores.email_queue,
-        contacts=contacts,
-        mailer=mailer,
-        unsubscribe_links=SignedUnsubscribeLinks(settings.public_url(context.name), key),
-        app_url=app_url,
-    )
-    mail_worker = DeliveryWorker(recipients=mail_recipients, sender=mails)
-    transactional_emails = TransactionalEmails(
-        queue=stores.email_queue,
-        events=stores.events,
-        contacts=contacts,
-        invitations=contacts,
-        notices=contacts,
-        restrictions=stores.restrictions,
-        tickets=HttpTicketDocuments(settings.ticketing_url, context.tokens, context.client),
-        mailer=mailer if settings.smtp_host else None,
-        app_url=app_url,
+        recipients=mail_recipients,
+        key=key,
     )
 
     push_client = http_client.new_client(context.name)
@@ -252,7 +311,7 @@ def build(settings: Settings) -> Service:
         export=use_cases.user_data.export,
         dependencies=RouteDependencies(
             notifications=use_cases.notifications,
-            mails=mails,
+            mails=emails.digests,
             web_push=web_push,
             order_emails=OrderEmails(queue=stores.email_queue),
         ),
@@ -261,11 +320,10 @@ def build(settings: Settings) -> Service:
             "announcements": use_cases.announcements.run,
             "reminders": use_cases.announcements.remind,
             "removals": stores.notifications.run_pending_deletions,
-            "mails": mail_worker.run,
-            "transactional emails": transactional_emails.run,
-            "web push": push_worker.run,
+            **emails.jobs,
+            "web push": partial(push_worker.run, PUSH_WORKERS),
         },
-        close=[push_client.aclose],
+        close=[emails.close, push_recipients.poller.drain, push_client.aclose],
         # Cursors are invalidated first, because the recovery itself creates notifications.
         restore_hooks=RestoreHooks(before_messages=sequences.skip_lost_numbers),
         sockets=sockets,

@@ -67,6 +67,9 @@ TRANSFER_EMAIL_KINDS: Final = frozenset(
 PushedKind = ListedKind | Literal["message"]
 ListVersion = Literal["v1", "v2"]
 Channel = Literal["mail", "push"]
+# Each lane of emails has its own workers and SMTP connections (ADR 114).
+Lane = Literal["codes", "tickets", "bulk"]
+LANES: Final[Sequence[Lane]] = get_args(Lane)
 V1_KINDS: Final = frozenset({"like", "follow", "review", "new_event"})
 GROUPED: Final = frozenset({"like", "follow", "review", "friend-attending", "tickets-sold"})
 CHAT: Final = frozenset({"message", "message-updated", "message-deleted"})
@@ -170,6 +173,27 @@ def notification(
         updated_at=at,
         expires_at=at + (CHAT_RETENTION if kind in CHAT else RETENTION),
     )
+
+
+def lane_of(email: Notification) -> Lane:
+    """Return the lane of a transactional email.
+
+    Users wait for a code or a link before they can continue. Notices include the codes for step-up
+    and the links that confirm an address. Bulk emails can go to all buyers of an event together,
+    as the refunds after a cancellation do.
+    """
+    if email.type in {GUEST_CODE, MODERATION_NOTICE, TEAM_INVITATION}:
+        return "codes"
+    if email.type == COMPLIMENTARY:
+        return "tickets" if email.metadata.get("outcome") == "issued" else "bulk"
+    is_about_event = email.type in {*TRANSACTIONAL_FOR_BUYERS, "order-refunded"}
+    return "bulk" if is_about_event or is_low_priority(email) else "tickets"
+
+
+def is_low_priority(email: Notification) -> bool:
+    """Return whether a bulk email waits for those about changes, cancellations and refunds."""
+    closes_waiting_list = email.metadata.get("outcome") in {"list-closed", "sale-closed"}
+    return email.type == "organizer-message" or closes_waiting_list
 
 
 class Push(msgspec.Struct, frozen=True):
@@ -380,6 +404,12 @@ class Profile(msgspec.Struct, frozen=True):
 
     name: str
     avatar: str
+
+
+class ProfileVersion(msgspec.Struct, frozen=True):
+    """The version of a stored `Profile`. It also increases when the email address changes."""
+
+    version: int
 
 
 class Privacy(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

@@ -124,6 +124,9 @@ subscriptions = Subscriptions[UseCases]("notifications_queue", owner="notificati
 # Chat has its own queue, so that it does not wait behind a rush of sales. It is partitioned by
 # conversation, so that one busy conversation does not delay all the others.
 chat_subscriptions = subscriptions.add_queue("notifications_chat_queue", partitions=4)
+# Users wait for their codes, so codes do not queue behind orders. Alternating with orders would
+# also split the batches of both.
+code_subscriptions = subscriptions.add_queue("notifications_codes_queue")
 
 
 @subscriptions.add_queue("notifications_likes_queue").on_batch(LikeCreated, LikeDeleted)
@@ -293,7 +296,7 @@ async def _order_claimed(use_cases: UseCases, message: OrderClaimed, delivery: D
     await use_cases.orders.apply_claim(message, delivery.version)
 
 
-@subscriptions.on_batch(GuestCodeRequested)
+@code_subscriptions.on_batch(GuestCodeRequested)
 async def _guest_codes_requested(use_cases: UseCases, batch: Batch[GuestCodeRequested]) -> None:
     emails = [
         email
@@ -606,8 +609,10 @@ async def _restriction_updated(
     await use_cases.moderation.apply(message, delivery.version)
 
 
-@subscriptions.on(NoticeCreated)
+@code_subscriptions.on(NoticeCreated)
 async def _notice_created(use_cases: UseCases, message: NoticeCreated, _: Delivery) -> None:
     user_id = message.user_id or DELETED_USER_ID  # A reporter may have no account.
     metadata = {"noticeId": message.notice_id}
+    # Force a concurrent erasure to retry, so that it deletes this email.
+    await use_cases.notifications.lock(MODERATION_NOTICE)
     await use_cases.notifier.email(MODERATION_NOTICE, user_id, metadata, key=message.notice_id)

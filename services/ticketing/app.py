@@ -196,6 +196,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         transfers=transfers.repository,
         revoked_codes=tickets.revoked_codes,
         revoked_links=guest_checkout.revoked_links,
+        guest_contacts=guest_checkout.contacts,
         tickets=tickets.use_cases,
         flyers=tickets.flyers,
         sellers=accounting.sellers,

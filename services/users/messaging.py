@@ -21,7 +21,9 @@ from services.users.application.use_cases import UseCases
 subscriptions = Subscriptions[UseCases]("users_queue", owner="users", transactional=False)
 
 
-@subscriptions.on(UserCreated)
+# Keycloak responds only after the SMTP server has accepted the email. The separate queue keeps a
+# slow server from delaying security notices and erasures.
+@subscriptions.add_queue("users_verification_queue").on(UserCreated)
 async def _user_created(use_cases: UseCases, message: UserCreated, _: Delivery) -> None:
     await use_cases.passwords.send_initial_verification(message.id)
 

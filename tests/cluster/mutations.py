@@ -317,6 +317,7 @@ _DISRUPTIVE: dict[str, Mapping[str, Any]] = {
             "secretRef": {"name": "redis"},
             "sender": "night@example.org",
             "senderName": "Night",
+            "connections": {"codes": 1, "tickets": 2, "bulk": 3},
         }
     },
     "strict-sign-in": {f"{REALM}/verifyEmail": True, f"{REALM}/otpRequired": True},

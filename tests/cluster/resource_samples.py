@@ -150,6 +150,7 @@ INVALID_EDITS: list[tuple[str, Any, str]] = [
             ({"name": "queueDepth"}, "queueDepth: expected a queue with partitions"),
             ({"name": "sockets"}, "sockets: expected sockets in needs"),
             ({"name": "holdsPerSecond"}, "holdsPerSecond: expected payments in needs"),
+            ({"name": "emailBacklog"}, "emailBacklog: expected mail in needs"),
             ({"name": "luck"}, "metrics"),
             ({"name": "sockets", "target": 0}, "target"),
         )
@@ -336,6 +337,7 @@ INVALID_EDITS: list[tuple[str, Any, str]] = [
         ("spec/identity/realm/mail/sender", sender, "sender")
         for sender in ("nobody", "a@b c", "a@b@c", "@b", "A <a@b>")
     ],
+    ("spec/identity/realm/mail/connections", {"codes": 0}, "codes"),
     ("spec/identity/realm/mail/senderName", "a\nBcc: b@c", "senderName"),
     ("spec/identity/realm/mail/host", "smtp host", "host"),
     ("spec/identity/realm/mail/encryption", "SSL", "encryption"),

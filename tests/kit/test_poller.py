@@ -101,3 +101,17 @@ async def test_earliest_timed_wake_starts_work_before_next_poll(
     with pytest.raises(InterruptedError):
         await asyncio.wait_for(running, 10)
     assert utc_now() >= due_at
+
+
+async def test_new_items_each_get_a_worker_before_the_first_is_done() -> None:
+    all_started = asyncio.Barrier(4)
+
+    async def work_next() -> bool:
+        await all_started.wait()
+        return await asyncio.Future[bool]()
+
+    poller = Poller(AsyncMock(return_value=None))
+    poller.wake(items=3)
+    job = asyncio.create_task(poller.run(work_next, workers=8))
+    await asyncio.wait_for(all_started.wait(), 10)
+    await cancel_and_wait(job)

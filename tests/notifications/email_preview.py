@@ -21,7 +21,7 @@ def write_previews(folder: Path, language: str) -> None:
     with tempfile.TemporaryDirectory() as temporary:
         mailbox = Mailbox(Path(temporary))
         for name, content in sample_emails(language).items():
-            mailbox.add(mailer(1).message("ada@example.com", content, None).as_bytes())
+            mailbox.add(mailer(1).message("ada@example.com", content, None))
             (mail,) = mailbox.newest(limit=1)
             (folder / f"{name}.html").write_text(mailbox.html_with_images(mail), encoding="utf-8")
             (folder / f"{name}.txt").write_text(mail.text, encoding="utf-8-sig")

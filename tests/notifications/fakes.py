@@ -11,11 +11,13 @@ from fakes import Database, Replica, Table
 from services.kit.http.paging import Window
 from services.kit.runtime.poller import Poller
 from services.notifications.domain import (
+    LANES,
     Announcement,
     EmailRecord,
     Event,
     Interest,
     Kind,
+    Lane,
     ListVersion,
     Notification,
     Preferences,
@@ -23,6 +25,7 @@ from services.notifications.domain import (
     PushedKind,
     Subscription,
     guest_subject_id,
+    lane_of,
 )
 
 
@@ -315,7 +318,7 @@ class Sockets:
 
 class EmailQueue:
     def __init__(self, database: Database) -> None:
-        self.poller = Poller()
+        self.pollers: Mapping[Lane, Poller] = {lane: Poller() for lane in LANES}
         self.rows: Table[Notification] = Table(database)
         self._due: Table[datetime] = Table(database)
 
@@ -334,8 +337,15 @@ class EmailQueue:
     async def existing_ids(self, notification_ids: Collection[str]) -> Collection[str]:
         return [key for key in notification_ids if key in self.rows]
 
-    async def claim(self, now: datetime) -> Notification | None:
-        return next((self.rows[key] for key, due in self._due.items() if due <= now), None)
+    async def claim(self, lane: Lane, now: datetime) -> Notification | None:
+        return next(iter(self._due_in(lane, now)), None)
+
+    async def count_due(self, now: datetime) -> Mapping[Lane, int]:
+        return {lane: len(self._due_in(lane, now)) for lane in LANES}
+
+    def _due_in(self, lane: Lane, now: datetime) -> list[Notification]:
+        due = [self.rows[key] for key, due_at in self._due.items() if due_at <= now]
+        return [email for email in due if lane_of(email) == lane]
 
     async def postpone(
         self, notification_id: str, until: datetime, *, failed_at: datetime | None = None

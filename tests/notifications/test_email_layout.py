@@ -41,7 +41,7 @@ def order_email(tickets: EmailedTickets) -> EmailContent:
 
 
 def as_received(content: EmailContent) -> Any:
-    sent = mailer(1).message("ada@example.com", content, None).as_bytes()
+    sent = mailer(1).message("ada@example.com", content, None)
     return email.message_from_bytes(sent, policy=email.policy.default)
 
 

@@ -4,18 +4,17 @@ from typing import Any
 from unittest.mock import AsyncMock
 
 import pytest
+from msgspec.structs import replace
 
 from notifications.test_transactional_emails import Mailroom
 from services.contracts import messages
 from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.contracts.languages import LANGUAGES
 from services.kit.http.paging import Window
-from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
 from services.notifications.application import templates
-from services.notifications.domain import GUEST_CODE, Interest, guest_subject_id, notification
+from services.notifications.domain import Interest, guest_subject_id
 from services.notifications.storage.audience import MongoInterests
-from services.notifications.storage.email_queue import MongoEmailQueue
 
 IDS: dict[str, Any] = {"order_id": "o", "user_id": "guest_o", "event_id": "e"}
 LINK = "http://app/en/guest/orders/o#secret"
@@ -52,12 +51,16 @@ async def test_confirmation_has_tickets_and_link_and_notifies_only_organizer(
     assert await inbox(mailroom, "guest_o") == []
 
 
-async def test_tickets_are_not_sent_to_an_address_that_was_corrected_meanwhile(
+async def test_tickets_go_to_the_address_that_was_read_with_them(
     mailroom: Mailroom, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    contacts = [GuestBuyerContact(email=email, language="en") for email in ("typo", "right")]
-    monkeypatch.setattr(mailroom, "guest_buyer", AsyncMock(side_effect=contacts))
-    assert await mailroom.flush() == []
+    contact = GuestBuyerContact(email="corrected", language="en")
+    tickets = replace(await mailroom.order_tickets("o", "en"), guest_buyer=contact)
+    order_tickets = AsyncMock(return_value=tickets)
+    monkeypatch.setattr(mailroom, "order_tickets", order_tickets)
+    monkeypatch.setattr(mailroom, "guest_buyer", AsyncMock(side_effect=AssertionError))
+    assert [address for address, _, _ in await mailroom.flush()] == ["corrected"]
+    order_tickets.assert_called_once_with("o", "en", guest_link_id="o")
 
 
 @pytest.mark.parametrize(
@@ -118,14 +121,6 @@ def test_code_email_is_translated() -> None:
     assert len({email.text for email in emails}) == len(LANGUAGES)
 
 
-async def test_code_overtakes_tickets(database: Mongo) -> None:
-    queue = MongoEmailQueue(database)
-    await queue.add([notification("order-confirmed", "guest_o", {}, (), utc_now())])
-    await queue.add([notification(GUEST_CODE, "", {}, (), utc_now())])
-    claimed = [await queue.claim(utc_now()) for _ in range(2)]
-    assert [email and email.type for email in claimed] == [GUEST_CODE, "order-confirmed"]
-
-
 async def test_event_audience_includes_guest_buyers_until_deletion(database: Mongo) -> None:
     interests = MongoInterests(database)
     for user_id, subject_id in (("guest_o", guest_subject_id("e")), ("zoe", "e"), ("anna", "e")):
@@ -134,14 +129,6 @@ async def test_event_audience_includes_guest_buyers_until_deletion(database: Mon
     assert await interests.users("e", "", 9) == ["anna", "guest_o", "zoe"]
     assert await interests.buyers("e", ["guest_o"]) == ["guest_o"]
     assert await interests.delete_all_for("e") == 3
-
-
-async def test_announcement_follows_tickets(database: Mongo) -> None:
-    queue = MongoEmailQueue(database)
-    await queue.add([notification("organizer-message", "guest_o", {}, (), utc_now())])
-    await queue.add([notification("order-confirmed", "anna", {}, (), utc_now())])
-    claimed = [await queue.claim(utc_now()) for _ in range(2)]
-    assert [email and email.type for email in claimed] == ["order-confirmed", "organizer-message"]
 
 
 async def test_invitation_and_chat_reply_are_emailed_with_their_own_links() -> None:

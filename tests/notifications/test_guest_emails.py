@@ -6,14 +6,11 @@ import pytest
 from notifications.test_transactional_emails import Mailroom
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.languages import LANGUAGES
-from services.contracts.messages import DELETED_USER_ID, ComplimentaryOrderUpdated, EventCancelled
+from services.contracts.messages import ComplimentaryOrderUpdated, EventCancelled
 from services.contracts.orders import GuestRecipient
-from services.kit.runtime.clock import utc_now
-from services.kit.storage.mongo import Mongo
 from services.notifications.application import templates
-from services.notifications.domain import COMPLIMENTARY, notification
+from services.notifications.domain import COMPLIMENTARY
 from services.notifications.gateways.ticketing import HttpTicketDocuments
-from services.notifications.storage.email_queue import COLLECTION, MongoEmailQueue
 
 
 def update(outcome: str, order_id: str = "o") -> ComplimentaryOrderUpdated:
@@ -60,9 +57,3 @@ async def test_recipient_lookup_is_retried_only_after_an_error_status(
         documents = HttpTicketDocuments("http://ticketing", httpx.Auth(), client)  # type: ignore[arg-type]
         with pytest.raises(error):
             await documents.recipient("o")
-
-
-async def test_queued_email_has_the_highest_priority(database: Mongo) -> None:
-    email = notification(COMPLIMENTARY, DELETED_USER_ID, {}, (), utc_now())
-    await MongoEmailQueue(database).add([email])
-    assert await database[COLLECTION].count_documents({"isBulk": None}) == 1

@@ -89,23 +89,26 @@ class Contacts:
         return self.wait_for_users[user_id]
 
 
-def mailer(port: int, **login: str) -> SmtpMailer:
-    settings: Any = MailSettings(
-        port=1,
-        host="x",
-        amqp_url="amqp://x",
-        keycloak_url="http://x",
-        token_issuer="http://x",
-        client_id="x",
-        client_secret="x",
-        mongo_url="mongodb://x",
-        smtp_host="127.0.0.1",
-        smtp_port=port,
-        mail_sender="notte@example.com",
-        mail_sender_name="EvenToNight",
-        **login,  # type: ignore[arg-type]
-    )
-    return SmtpMailer(settings)
+def mail_settings(port: int, **changes: object) -> dict[str, Any]:
+    return {
+        "port": 1,
+        "host": "x",
+        "amqp_url": "amqp://x",
+        "keycloak_url": "http://x",
+        "token_issuer": "http://x",
+        "client_id": "x",
+        "client_secret": "x",
+        "mongo_url": "mongodb://x",
+        "smtp_host": "127.0.0.1",
+        "smtp_port": port,
+        "mail_sender": "notte@example.com",
+        "mail_sender_name": "EvenToNight",
+        **changes,
+    }
+
+
+def mailer(port: int, connections: int = 2, **changes: object) -> SmtpMailer:
+    return SmtpMailer(MailSettings(**mail_settings(port, **changes)), connections)
 
 
 class MailHarness:
@@ -119,13 +122,14 @@ class MailHarness:
         self.mailbox = Mailbox(folder)
         self.port = free_port()
         self.stores = replace(mongo_stores(database, Restrictions()), notifications=self.stored)
+        self.mailer = mailer(self.port)
         self.mails = MailUseCases(
             pending=build_use_cases(self.stores, Sockets()).pending,
             notifications=self.stored,
             email_queue=self.stores.email_queue,
             app_url="http://localhost/",
             contacts=self.contacts,
-            mailer=mailer(self.port),
+            mailer=self.mailer,
             unsubscribe_links=SignedUnsubscribeLinks("http://n.localhost", lambda: "key"),
         )
         recipients = MongoRecipients(database, "mail", clock=self.clock)
@@ -155,6 +159,7 @@ async def harness(database: Mongo, tmp_path: Path) -> AsyncIterator[MailHarness]
     loop = asyncio.get_running_loop()
     server = await loop.create_server(mail_harness.mailbox.smtp, "127.0.0.1", mail_harness.port)
     yield mail_harness
+    await mail_harness.mailer.close()
     server.close()
 
 
@@ -365,19 +370,20 @@ async def test_unverified_or_deleted_user_gets_no_digest(harness: MailHarness) -
 
 
 async def test_smtp_outage_retries_email_up_to_attempt_limit(harness: MailHarness) -> None:
-    serving = harness.port
-    settings = harness.mails.mailer
-    settings._port = free_port()  # type: ignore[attr-defined]
+    working = harness.workers
+    offline = replace(harness.mails, mailer=mailer(free_port()))
+    failing = replace(working[0], sender=offline), replace(working[1], sender=offline)
+    harness.workers = failing
     await harness.notify("reminder", "e")
     for _ in range(3):
         assert await harness.send(minutes=16) == []
-    settings._port = serving  # type: ignore[attr-defined]
+    harness.workers = working
     assert len(await harness.send(minutes=16)) == 1
-    settings._port = free_port()  # type: ignore[attr-defined]
+    harness.workers = failing
     await harness.notify("event-changed", "e")
     for _ in range(MAX_TRIES + 1):
         await harness.send(minutes=16)
-    settings._port = serving  # type: ignore[attr-defined]
+    harness.workers = working
     assert len(await harness.send(days=1)) == 1
 
 
@@ -390,7 +396,7 @@ async def test_smtp_over_tls_requires_trusted_certificate_and_valid_login(
     is_implicit_tls = encryption == "TLS"
     async with mail_server(authority.certificate(), implicit_tls=is_implicit_tls) as server:
         port, received = server
-        options = {"smtp_encryption": encryption, "smtp_username": LOGIN[0]}
+        options: dict[str, Any] = {"smtp_encryption": encryption, "smtp_username": LOGIN[0]}
         right = mailer(port, **options, smtp_password=LOGIN[1])
         with pytest.raises(UnavailableError):  # The certificate's CA is not trusted yet.
             await right.send("anna@example.com", content, unsubscribe_url="http://n.localhost/stop")
@@ -403,6 +409,7 @@ async def test_smtp_over_tls_requires_trusted_certificate_and_valid_login(
         assert await right.send(
             "anna@example.com", content, unsubscribe_url="http://n.localhost/stop"
         )
+        await right.close()
         assert [mail.rcpt_tos for mail in received] == [["anna@example.com"]]
 
 
@@ -412,7 +419,7 @@ def test_email_headers_resist_injection_and_keep_long_url_intact() -> None:
     message = mailer(1).message(
         "anna@example.com", EmailContent(title, "text", "html"), unsubscribe_url
     )
-    lines = message.as_bytes().decode().splitlines()
+    lines = message.decode().splitlines()
     assert f"List-Unsubscribe: <{unsubscribe_url}>" in lines
     assert not any(line.startswith("Reply-To") for line in lines)
 
@@ -420,7 +427,7 @@ def test_email_headers_resist_injection_and_keep_long_url_intact() -> None:
 def test_folded_subject_keeps_its_spaces() -> None:
     for length in range(1, 70):
         content = EmailContent(f"{'n' * length} al Théâtre Édouard è qui", "perché", "html")
-        sent = mailer(1).message("anna@example.com", content, "http://n.localhost").as_bytes()
+        sent = mailer(1).message("anna@example.com", content, "http://n.localhost")
         assert sent.isascii()
         assert (
             email.message_from_bytes(sent, policy=email.policy.SMTP)["Subject"] == content.subject

@@ -29,7 +29,7 @@ from services.kit.storage.mongo import Mongo
 from services.notifications.application import templates
 from services.notifications.domain import PAYOUT, Event, Kind, notification
 from services.notifications.storage.audience import MongoEvents
-from services.notifications.storage.email_queue import COLLECTION, MongoEmailQueue
+from services.notifications.storage.email_queue import MongoEmailQueue
 
 IDS: dict[str, Any] = {"order_id": "o", "user_id": "anna", "event_id": "e"}
 VENUE: dict[str, Any] = {"location_name": "Hall", "location_address": "Via Roma 1"}
@@ -369,17 +369,16 @@ async def test_payout_with_unknown_outcome_or_deleted_organizer_is_not_emailed(
     assert await mailroom.flush() == []
 
 
-async def test_queued_payout_email_has_newest_version_and_highest_priority(
+async def test_queued_payout_email_has_newest_version(
     database: Mongo,
 ) -> None:
     queue = MongoEmailQueue(database)
     now = utc_now()
     emails = [notification(PAYOUT, "club", {"version": version}, (), now) for version in (1, 3, 2)]
     await queue.add_or_update(emails)
-    assert await database[COLLECTION].count_documents({"isBulk": None}) == 1
-    claimed = await queue.claim(now)
+    claimed = await queue.claim("tickets", now)
     assert claimed is not None
     assert claimed.metadata == {"version": 3}
     await queue.finish(claimed.id, "sent", claimed.created_at)
     await queue.add_or_update(emails)
-    assert await queue.claim(now + timedelta(days=1)) is None
+    assert await queue.claim("tickets", now + timedelta(days=1)) is None

@@ -167,7 +167,7 @@ async def test_stored_work_wakes_its_job_and_has_due_time(database: Mongo) -> No
     is_announced = asyncio.Event()
     with (
         patch.object(push.poller, "wake") as wake_push,
-        patch.object(stores.email_queue.poller, "wake") as wake_emails,
+        patch.object(stores.email_queue.pollers["tickets"], "wake") as wake_emails,
         patch.object(stores.announcements.poller, "wake", is_announced.set),
     ):
         await stores.notifications.append([item])

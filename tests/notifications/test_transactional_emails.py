@@ -32,6 +32,7 @@ from services.notifications.application import announcements, templates
 from services.notifications.application.transactional_emails import TransactionalEmails
 from services.notifications.application.translations import TEXTS
 from services.notifications.domain import (
+    LANES,
     ChangeEmail,
     EmailContent,
     ListedKind,
@@ -88,22 +89,28 @@ class Mailroom(Context):
             link_label="<b>Apri</b>",
         )
 
-    async def order_tickets(self, order_id: str, language: str) -> EmailedTickets:
+    async def order_tickets(
+        self, order_id: str, language: str, *, guest_link_id: str = ""
+    ) -> EmailedTickets:
         ticket = EmailedTicket(
             attendee_name="Anna", type_name="Standard", short_code=f"code of {order_id}"
         )
         return EmailedTickets(
-            title="Notte", start=f"start in {language}", venue="", entry_rule="", items=[ticket]
+            title="Notte",
+            start=f"start in {language}",
+            venue="",
+            entry_rule="",
+            items=[ticket],
+            pdf=f"tickets of {order_id}".encode(),
+            guest_buyer=await self.guest_buyer(guest_link_id) if guest_link_id else None,
         )
 
-    async def held_ticket(self, user_id: str, ticket_id: str, language: str) -> EmailedTickets:
-        return await self.order_tickets(f"{ticket_id} of {user_id}", language)
-
-    async def held_ticket_pdf(self, user_id: str, ticket_id: str) -> bytes:
-        return f"ticket {ticket_id} of {user_id}".encode()
-
-    async def pdf(self, order_id: str) -> bytes:
-        return f"tickets of {order_id}".encode()
+    async def held_ticket(
+        self, user_id: str, ticket_id: str, language: str, *, guest_link_id: str = ""
+    ) -> EmailedTickets:
+        name = f"{ticket_id} of {user_id}"
+        tickets = await self.order_tickets(name, language, guest_link_id=guest_link_id)
+        return replace(tickets, pdf=f"ticket {name}".encode())
 
     async def send(
         self,
@@ -123,20 +130,22 @@ class Mailroom(Context):
     async def flush(self) -> list[tuple[str, str, bytes | None]]:
         self._sent = []
         await self.announce()
-        emails = TransactionalEmails(
-            queue=self.stores.email_queue,
-            events=self.stores.events,
-            contacts=self,
-            invitations=self,
-            notices=self,
-            restrictions=self.stores.restrictions,
-            tickets=self,
-            mailer=self,
-            app_url="http://app/",
-            clock=self.clock,
-        )
-        while await emails.send_next():
-            pass
+        for lane in LANES:
+            emails = TransactionalEmails(
+                lane=lane,
+                queue=self.stores.email_queue,
+                events=self.stores.events,
+                contacts=self,
+                invitations=self,
+                notices=self,
+                restrictions=self.stores.restrictions,
+                tickets=self,
+                mailer=self,
+                app_url="http://app/",
+                clock=self.clock,
+            )
+            while await emails.send_next():
+                pass
         return self._sent
 
     async def schedule(self, day: int, **details: Any) -> None:
@@ -293,14 +302,14 @@ def test_organizer_message_email_escapes_markup() -> None:
     assert "<img src=x" not in content.html
 
 
-async def test_email_queue_sends_tickets_before_older_organizer_message(database: Mongo) -> None:
+async def test_cancellation_is_sent_before_older_organizer_message(database: Mongo) -> None:
     queue = MongoEmailQueue(database)
     now = utc_now()
     message = notification("organizer-message", "anna", {}, (), now - timedelta(minutes=1))
-    tickets = notification("order-confirmed", "bruno", {}, (), now)
-    await queue.add([message, tickets])
-    claimed = [await queue.claim(now), await queue.claim(now)]
-    assert [email.id for email in claimed if email] == [tickets.id, message.id]
+    cancellation = notification("event-cancelled", "bruno", {}, (), now)
+    await queue.add([message, cancellation])
+    claimed = [await queue.claim("bulk", now) for _ in range(2)]
+    assert [email.id for email in claimed if email] == [cancellation.id, message.id]
 
 
 async def test_confirmation_email_has_order_number() -> None:

@@ -7,13 +7,11 @@ import pytest
 from notifications.test_transactional_emails import Mailroom
 from services.contracts.languages import LANGUAGES
 from services.contracts.messages import EventDeleted, ResaleUpdated, WaitingListEntryUpdated
-from services.kit.runtime.clock import instant_text, utc_now
-from services.kit.storage.mongo import Mongo
+from services.kit.runtime.clock import instant_text
 from services.notifications.application import templates
 from services.notifications.application.deliveries import PendingNotifications
 from services.notifications.application.translations import TEXTS
-from services.notifications.domain import OFFER, Preferences, Recipient, notification
-from services.notifications.storage.email_queue import COLLECTION, MongoEmailQueue
+from services.notifications.domain import OFFER, Preferences, Recipient
 
 
 def update(outcome: str, expires_at: str | None = None) -> WaitingListEntryUpdated:
@@ -94,14 +92,3 @@ def test_outcome_is_translated(outcome: str) -> None:
     lines = {templates.render_line(item, language) for language in LANGUAGES}
     assert TEXTS.translate("en", f"line.{item.kind}", eventName="Notte") not in lines
     assert [line.count("Notte") for line in lines] == [1] * len(LANGUAGES)
-
-
-async def test_queued_offer_has_the_highest_priority(database: Mongo) -> None:
-    await MongoEmailQueue(database).add([notification(OFFER, "anna", {}, (), utc_now())])
-    assert await database[COLLECTION].count_documents({"isBulk": None}) == 1
-
-
-async def test_closing_of_a_list_is_queued_behind_tickets(database: Mongo) -> None:
-    closed = notification("waiting-list-updated", "anna", {"outcome": "list-closed"}, (), utc_now())
-    await MongoEmailQueue(database).add([closed])
-    assert await database[COLLECTION].count_documents({"isBulk": True}) == 1

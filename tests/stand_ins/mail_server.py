@@ -1,14 +1,19 @@
-"""An SMTP server for tests that requires authentication and records the emails it receives."""
+"""SMTP servers for tests: one requires authentication, and one enforces a relay's limits."""
 
 import asyncio
 import ssl
+from collections import Counter
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
 
 from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword, Session
 
+from client import eventually
+
 LOGIN = "notte", "a long password"
+# As a reply, this closes the connection without a response.
+HANG_UP = "hang up"
 
 
 class _RecordingHandler:
@@ -62,3 +67,97 @@ async def mail_server(
     server = await loop.create_server(protocol, "127.0.0.1", 0, ssl=implicit_context)
     yield server.sockets[0].getsockname()[1], handler.received
     server.close()
+
+
+class StrictRelay:
+    """Records emails and connections, and limits the emails per connection.
+
+    Attributes:
+        limit: the emails per connection, the command that enforces the limit, and its reply.
+        is_accepting: while this is not set, emails wait for their confirmation.
+        names: the local part of each accepted email's recipient.
+    """
+
+    def __init__(self) -> None:
+        self.port = 0
+        self.limit: tuple[int, str, str] | None = None
+        self.is_accepting = asyncio.Event()
+        self.is_accepting.set()
+        self.names: list[str] = []
+        self.messages: list[bytes] = []
+        self.quit_count = 0
+        self._waiting = 0
+        self._accepted = Counter[SMTP]()
+
+    @property
+    def connection_count(self) -> int:
+        """The number of connections so far."""
+        return len(self._accepted)
+
+    def connect(self) -> SMTP:
+        """Return the protocol for a new connection."""
+        server = SMTP(self, hostname="relay", enable_SMTPUTF8=True)
+        self._accepted[server] = 0
+        return server
+
+    def disconnect(self) -> None:
+        """Close all connections."""
+        for server in self._accepted:
+            if server.transport is not None:
+                server.transport.close()
+
+    async def until_waiting(self, count: int) -> None:
+        """Wait until exactly this many emails wait for their confirmation."""
+
+        async def are_waiting() -> bool:
+            return self._waiting == count
+
+        await eventually(are_waiting)
+
+    async def handle_MAIL(  # noqa: N802 - aiosmtpd's name
+        self, server: SMTP, _: Session, envelope: Envelope, address: str, __: list[str]
+    ) -> str:
+        envelope.mail_from = address
+        return self._rejection(server, "MAIL") or "250 OK"
+
+    async def handle_RCPT(  # noqa: N802 - aiosmtpd's name
+        self, server: SMTP, _: Session, envelope: Envelope, address: str, __: list[str]
+    ) -> str:
+        envelope.rcpt_tos.append(address)
+        return self._rejection(server, "RCPT") or "250 OK"
+
+    async def handle_DATA(self, server: SMTP, _: Session, envelope: Envelope) -> str:  # noqa: N802 - aiosmtpd's name
+        if rejection := self._rejection(server, "DATA"):
+            return rejection
+        self._waiting += 1
+        await self.is_accepting.wait()
+        self._waiting -= 1
+        self._accepted[server] += 1
+        self.names += [address.partition("@")[0] for address in envelope.rcpt_tos]
+        self.messages.append(envelope.original_content or b"")
+        return "250 OK"
+
+    async def handle_QUIT(self, *_: object) -> str:  # noqa: N802 - aiosmtpd's name
+        self.quit_count += 1
+        return "221 Bye"
+
+    def _rejection(self, server: SMTP, command: str) -> str | None:
+        if self.limit is None:
+            return None
+        count, limited_command, reply = self.limit
+        if command != limited_command or self._accepted[server] < count:
+            return None
+        if reply == HANG_UP and server.transport is not None:
+            server.transport.close()
+        return reply
+
+
+@asynccontextmanager
+async def strict_relay() -> AsyncIterator[StrictRelay]:
+    """Run a `StrictRelay` on a free port."""
+    relay = StrictRelay()
+    server = await asyncio.get_running_loop().create_server(relay.connect, "127.0.0.1", 0)
+    relay.port = server.sockets[0].getsockname()[1]
+    yield relay
+    server.close()
+    relay.disconnect()

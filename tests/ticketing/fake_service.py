@@ -126,6 +126,7 @@ class Context(UseCases):
             wallet=None,
             keys=Keys(),
             ticket_urls=Keys(),
+            restrictions=self.restrictions,
             clock=self.clock,
         )
         self.admissions = AdmissionUseCases(

@@ -88,6 +88,7 @@ spec:
     realm:
       {{- $port := ternary $v.mail.port 1025 (not (empty $v.mail.host)) | int }}
       {{- $mail := dict "host" ($v.mail.host | default "portal") "port" $port "sender" $v.mail.sender }}
+      {{- with $v.mail.connections }}{{ $_ := set $mail "connections" . }}{{ end }}
       {{- if $v.mail.host }}{{ $_ := set $mail "encryption" $v.mail.encryption }}{{ end }}
       {{- if and $v.mail.host $v.secrets.mail }}
       {{- $_ := set $mail "secretRef" (dict "name" $v.secrets.mail) }}

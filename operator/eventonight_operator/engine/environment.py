@@ -267,6 +267,9 @@ def _mail(spec: Spec) -> list[Variable]:
         Variable("SMTP_PORT", str(mail.port)),
         Variable("SMTP_ENCRYPTION", mail.encryption),
         *(_mail_login(mail.secret_ref) if mail.secret_ref else ()),
+        Variable("SMTP_CODE_CONNECTIONS", str(mail.connections.codes)),
+        Variable("SMTP_TICKET_CONNECTIONS", str(mail.connections.tickets)),
+        Variable("SMTP_BULK_CONNECTIONS", str(mail.connections.bulk)),
         Variable("MAIL_SENDER", mail.sender),
         Variable("MAIL_SENDER_NAME", mail.sender_name),
     ]

@@ -121,6 +121,10 @@ class MetricReader:
                 ]
             if metric == external_metric_names.HOLDS:
                 return await self._holds(resource, service, service_labels)
+            if metric == external_metric_names.EMAIL_BACKLOG:
+                samples = await self._pods.sample(resource, service, metric)
+                # All pods report the same queue, so a sum would grow with each added pod.
+                return [Value(service_labels, max(sample.amount for sample in samples))]
             depths = await self._depths(resource, service)
             if metric == external_metric_names.WORST_QUEUE_DEPTH:
                 worst = max(depths, key=lambda name: depths[name])

@@ -21,6 +21,7 @@ QUEUE_DEPTH = "eventonight_queue_depth"
 WORST_QUEUE_DEPTH = "eventonight_queue_depth_worst"
 SOCKETS = "eventonight_sockets"
 HOLDS = "eventonight_holds_per_second"
+EMAIL_BACKLOG = "eventonight_email_backlog"
 
 
 def _consumes_queue(spec: Spec, service: ServiceSpec) -> bool:
@@ -35,12 +36,17 @@ def _sells_tickets(_: Spec, service: ServiceSpec) -> bool:
     return "payments" in service.needs
 
 
+def _sends_email(_: Spec, service: ServiceSpec) -> bool:
+    return "mail" in service.needs
+
+
 # Maps each metric to a function that returns whether a service provides it.
 METRICS: Mapping[str, Callable[[Spec, ServiceSpec], bool]] = {
     QUEUE_DEPTH: _consumes_queue,
     WORST_QUEUE_DEPTH: _consumes_queue,
     SOCKETS: _has_sockets,
     HOLDS: _sells_tickets,
+    EMAIL_BACKLOG: _sends_email,
 }
 
 
@@ -60,6 +66,7 @@ SCALING: Mapping[str, Scaling] = {
     "queueDepth": Scaling(QUEUE_DEPTH, 1_000),
     "sockets": Scaling(SOCKETS, 2_000),
     "holdsPerSecond": Scaling(HOLDS, 50),
+    "emailBacklog": Scaling(EMAIL_BACKLOG, 500),
 }
 
 

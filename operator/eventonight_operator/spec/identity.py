@@ -119,6 +119,25 @@ class Tokens(Camel, frozen=True, kw_only=True, rename="camel"):
     ] = 864_000
 
 
+class MailConnections(Camel, frozen=True, kw_only=True, rename="camel"):
+    """The most SMTP connections that each pod opens, which is also its concurrency."""
+
+    codes: Annotated[
+        int, Meta(ge=1, le=64, description="Connections for confirmation codes and notices.")
+    ] = 8
+    tickets: Annotated[
+        int, Meta(ge=1, le=64, description="Connections for tickets and other emails about orders.")
+    ] = 8
+    bulk: Annotated[
+        int,
+        Meta(
+            ge=1,
+            le=64,
+            description="Connections for digests, refunds and emails to all buyers of an event.",
+        ),
+    ] = 4
+
+
 class Mail(Camel, frozen=True, kw_only=True, rename="camel"):
     """SMTP server used by Keycloak and by the services that send email."""
 
@@ -141,6 +160,10 @@ class Mail(Camel, frozen=True, kw_only=True, rename="camel"):
     ) = None
     sender: Annotated[EmailAddress, Meta(description="Sender email address.")]
     sender_name: Annotated[Line, Meta(description="Sender display name.")] = "EvenToNight"
+    connections: Annotated[
+        MailConnections,
+        Meta(description="Maximum SMTP connections of each notifications pod, by kind of email."),
+    ] = MailConnections()
 
 
 class Realm(Camel, frozen=True, kw_only=True, rename="camel"):

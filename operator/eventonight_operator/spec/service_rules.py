@@ -150,6 +150,12 @@ SCALING_RULES = (
         "payments in needs",
         lambda _, service: "payments" in service.get("needs", []),
     ),
+    _scaling_needs(
+        "emailBacklog",
+        "'mail' in s.needs",
+        "mail in needs",
+        lambda _, service: "mail" in service.get("needs", []),
+    ),
 )
 
 

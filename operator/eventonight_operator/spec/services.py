@@ -94,11 +94,11 @@ class ScalingMetric(Camel, frozen=True, kw_only=True, rename="camel"):
     """An autoscaling metric used in addition to CPU utilization."""
 
     name: Annotated[
-        Literal["queueDepth", "sockets", "holdsPerSecond"],
+        Literal["queueDepth", "sockets", "holdsPerSecond", "emailBacklog"],
         Meta(
             description="Metric to scale on: messages waiting in the service's queues "
-            "(queueDepth), connected clients (sockets) or ticket reservations per second "
-            "(holdsPerSecond)."
+            "(queueDepth), connected clients (sockets), ticket reservations per second "
+            "(holdsPerSecond) or emails waiting to be sent (emailBacklog)."
         ),
     ]
     target: (
@@ -108,7 +108,7 @@ class ScalingMetric(Camel, frozen=True, kw_only=True, rename="camel"):
                 ge=1,
                 le=1_000_000,
                 description="Target value per pod. Defaults to 1000 for queueDepth, 2000 for "
-                "sockets and 50 for holdsPerSecond.",
+                "sockets, 50 for holdsPerSecond and 500 for emailBacklog.",
             ),
         ]
         | None

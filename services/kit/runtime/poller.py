@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from datetime import datetime
+from functools import partial
 
 from services.kit.runtime.cancellation import wait_for
 from services.kit.runtime.clock import utc_now
@@ -37,28 +38,39 @@ class Poller:
         self._max_seconds = max_seconds
         self._woken = asyncio.Event()
         self._wake_at: datetime | None = None
+        self._new_items = 0
+        self._shielded: set[asyncio.Future[bool]] = set()
 
-    def wake(self, at: datetime | None = None) -> None:
+    def wake(self, at: datetime | None = None, *, items: int = 0) -> None:
         """Start a worker immediately, or at the given time. A time requires `next_due`.
 
         Only the earliest time is remembered. The poll after it finds any later work.
+
+        Args:
+            at: When the work is due.
+            items: The number of new items, if each should get a worker without a ramp-up.
         """
+        self._new_items += items
         at = at or utc_now()
         # Later work needs no wake-up, because a poll finds it before it is due.
         if _seconds_until(at) < self._max_seconds:
             self._wake_at = min(at, self._wake_at or at)
             self._woken.set()
 
-    async def run(self, work_next: WorkNext, *, workers: int = 1) -> None:
+    async def run(self, work_next: WorkNext, *, workers: int = 1, shield: bool = False) -> None:
         """Process the job's work until cancelled.
 
         Args:
             work_next: Claims and processes one item. Returns False if no item is due.
             workers: Maximum number of concurrent calls of `work_next`.
+            shield: Whether items in progress continue after the job is cancelled. The service must
+                then call `drain` when it closes.
 
         Raises:
             Exception: The first error, after the other workers have finished their items.
         """
+        if shield:
+            work_next = partial(self._work_shielded, work_next)
         interval = MIN_SECONDS
         is_woken = True
         async with asyncio.TaskGroup() as group:
@@ -66,7 +78,9 @@ class Poller:
             while not pool.failures:
                 self._wake_at = None
                 if is_woken or self._next_due is None:
-                    pool.grow()
+                    for _ in range(min(max(self._new_items, 1), workers)):
+                        pool.grow()
+                    self._new_items = 0
                 else:
                     try:
                         if due_at := await self._next_due():
@@ -76,6 +90,16 @@ class Poller:
                 interval = min(MIN_SECONDS if is_woken else 2 * interval, self._max_seconds)
                 is_woken = await self._sleep(interval)
         raise pool.failures[0]
+
+    async def drain(self) -> None:
+        """Wait for the shielded items in progress. Cancelling this call cancels them."""
+        await asyncio.gather(*self._shielded, return_exceptions=True)
+
+    async def _work_shielded(self, work_next: WorkNext) -> bool:
+        task = asyncio.ensure_future(work_next())
+        self._shielded.add(task)
+        task.add_done_callback(self._shielded.discard)
+        return await asyncio.shield(task)
 
     async def _sleep(self, seconds: float) -> bool:
         """Sleep for at most `seconds`. Return True if a wake-up became due first."""

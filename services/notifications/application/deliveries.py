@@ -24,8 +24,6 @@ from services.notifications.application.ports import (
 from services.notifications.application.templates import Item
 from services.notifications.domain import GROUPED, Event, Notification, PushedKind, Recipient
 
-# Email gets fewer workers because SMTP servers limit the connections per sender.
-WORKERS = {"mail": 4, "push": 16}
 MAX_ITEMS = 500
 MAX_TRIES = 40
 # These kinds are delivered only while the user still likes the event or has tickets. Cancellations
@@ -50,12 +48,12 @@ class DeliveryWorker:
     sender: ChannelSender
     clock: Clock = utc_now
 
-    async def run(self) -> None:
-        """Process due deliveries until cancelled."""
+    async def run(self, workers: int) -> None:
+        """Process due deliveries until cancelled. The deliveries in progress are then completed."""
         for outcome in OUTCOMES:
             # Initialize each series at zero, or Prometheus misses its first increase.
             DELIVERIES.labels(self.sender.channel, outcome)
-        await self.recipients.poller.run(self.send_next, workers=WORKERS[self.sender.channel])
+        await self.recipients.poller.run(self.send_next, workers=workers, shield=True)
 
     async def send_next(self) -> bool:
         """Process one due delivery. Return False if none was due."""

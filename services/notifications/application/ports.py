@@ -22,6 +22,7 @@ from services.notifications.domain import (
     Event,
     Interest,
     Kind,
+    Lane,
     ListVersion,
     Notification,
     Preferences,
@@ -394,7 +395,7 @@ class ModerationNotices(Protocol):
 class EmailQueue(Protocol):
     """The transactional emails, each stored as a copy of its notification."""
 
-    poller: Poller
+    pollers: Mapping[Lane, Poller]
 
     async def add(self, notifications: Sequence[Notification]) -> None:
         """Queue an email for each notification that has none yet, in the caller's transaction."""
@@ -411,8 +412,12 @@ class EmailQueue(Protocol):
         """Return the given notification IDs that have a queued or sent transactional email."""
         ...
 
-    async def claim(self, now: datetime) -> Notification | None:
-        """Return the next due email, and hide it from other workers for a while."""
+    async def claim(self, lane: Lane, now: datetime) -> Notification | None:
+        """Return a lane's next due email, and hide it from other workers for a while."""
+        ...
+
+    async def count_due(self, now: datetime) -> Mapping[Lane, int]:
+        """Return the number of emails in each lane that are due and not claimed."""
         ...
 
     async def postpone(
@@ -462,40 +467,26 @@ class TicketDocuments(Protocol):
         """
         ...
 
-    async def order_tickets(self, order_id: str, language: str) -> EmailedTickets:
-        """Return the current codes of the tickets that an order's buyer still holds.
+    async def order_tickets(
+        self, order_id: str, language: str, *, guest_link_id: str = ""
+    ) -> EmailedTickets:
+        """Return the current codes and the PDF of the tickets that an order's buyer still holds.
+
+        Args:
+            order_id: the order.
+            language: the language of the texts, unless a guest buyer has another one.
+            guest_link_id: the ID of a guest buyer's order or link, to also get its recipient.
 
         Raises:
-            NotFoundError: the order has no such tickets.
-            UnavailableError: the ticketing service is unavailable.
-        """
-        ...
-
-    async def held_ticket(self, user_id: str, ticket_id: str, language: str) -> EmailedTickets:
-        """Return the current codes of one ticket.
-
-        Raises:
-            NotFoundError: the ticket is not valid, or the user no longer holds it.
-            UnavailableError: the ticketing service is unavailable.
-        """
-        ...
-
-    async def held_ticket_pdf(self, user_id: str, ticket_id: str) -> bytes:
-        """Return one ticket as a PDF.
-
-        Raises:
-            NotFoundError: the ticket is not valid, or the user no longer holds it.
+            NotFoundError: the order has no such tickets, or the guest buyer has been erased.
             UnavailableError: the ticketing service is unavailable or busy.
         """
         ...
 
-    async def pdf(self, order_id: str) -> bytes:
-        """Return the valid tickets of an order as a PDF.
-
-        Raises:
-            NotFoundError: the order has no valid tickets.
-            UnavailableError: the ticketing service is unavailable or busy.
-        """
+    async def held_ticket(
+        self, user_id: str, ticket_id: str, language: str, *, guest_link_id: str = ""
+    ) -> EmailedTickets:
+        """Return one ticket, if it is valid and the user holds it. See `order_tickets`."""
         ...
 
 

@@ -1,7 +1,8 @@
 """Sends the emails about orders, booked events, payouts, team invitations and moderation cases.
 
 Preferences, digests, quiet hours and email verification do not apply to them. Delivery is at least
-once: a crash after the SMTP server has accepted an email repeats that email.
+once: an email is repeated if the process or the connection dies just after the SMTP server has
+accepted it.
 """
 
 from dataclasses import dataclass
@@ -12,6 +13,7 @@ from msgspec.structs import replace
 from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.guest_buyers import is_guest_buyer, order_id_of
 from services.contracts.moderation import TargetType
+from services.contracts.orders import EmailedTickets
 from services.contracts.phishing import without_links
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
@@ -41,12 +43,11 @@ from services.notifications.domain import (
     EmailContent,
     EmailFile,
     Event,
+    Lane,
     Notification,
     debt_email_due_at,
 )
 
-# Each confirmation renders a PDF in ticketing, which must stay responsive during a rush.
-WORKERS = 2
 MIN_BACKOFF = timedelta(seconds=5)
 MAX_BACKOFF = timedelta(minutes=15)
 MAX_AGE = timedelta(days=3)
@@ -56,8 +57,9 @@ log = logs.get(__name__)
 
 @dataclass(frozen=True, kw_only=True)
 class TransactionalEmails:
-    """Sends the queued transactional emails. Without a `mailer`, they are discarded."""
+    """Sends the queued emails of one lane. Without a `mailer`, they are discarded."""
 
+    lane: Lane
     queue: EmailQueue
     events: Events
     contacts: Contacts
@@ -69,22 +71,23 @@ class TransactionalEmails:
     app_url: str
     clock: Clock = utc_now
 
-    async def run(self) -> None:
-        """Send due emails until cancelled."""
-        await self.queue.poller.run(self.send_next, workers=WORKERS)
+    async def run(self, workers: int) -> None:
+        """Send due emails until cancelled. The emails in progress are then completed."""
+        await self.queue.pollers[self.lane].run(self.send_next, workers=workers, shield=True)
 
     async def send_next(self) -> bool:
         """Attempt to send one email, and return whether one was due."""
-        notification = await self.queue.claim(self.clock())
+        notification = await self.queue.claim(self.lane, self.clock())
         if notification is None:
             return False
         age = self.clock() - notification.created_at
         outcome = "postponed" if age < MAX_AGE else "failed"
         try:
-            event = await self.events.get(notification.metadata.get("eventId", ""))
+            event_id = notification.metadata.get("eventId")
+            event = await self.events.get(event_id) if event_id else None
             due_at = _due_at(notification, event)
             if due_at is not None and due_at > self.clock():
-                await self.queue.postpone(notification.id, due_at)
+                await self._postpone(notification, due_at)
                 return True
             is_void = self._is_hidden(notification) or await self._is_outdated(notification, event)
             if due_at is None or self.mailer is None or is_void:
@@ -100,14 +103,18 @@ class TransactionalEmails:
             log.exception("email not sent", id=notification.id, outcome=outcome)
         if outcome == "postponed":
             backoff = min(max(age, MIN_BACKOFF), MAX_BACKOFF)
-            await self.queue.postpone(
-                notification.id, self.clock() + backoff, failed_at=self.clock()
-            )
+            await self._postpone(notification, self.clock() + backoff, failed_at=self.clock())
         else:
             await self.queue.finish(notification.id, outcome, self.clock())
         # A rejected address is not an outage, so the metric does not count it as a failure.
         DELIVERIES.labels("mail", "skipped" if outcome == "rejected" else outcome).inc()
         return True
+
+    async def _postpone(
+        self, notification: Notification, until: datetime, *, failed_at: datetime | None = None
+    ) -> None:
+        await self.queue.postpone(notification.id, until, failed_at=failed_at)
+        self.queue.pollers[self.lane].wake(until)
 
     def _is_hidden(self, notification: Notification) -> bool:
         """Return whether an email is from a hidden organization or about its hidden event.
@@ -157,7 +164,7 @@ class TransactionalEmails:
     ) -> bool:
         if order_id := notification.metadata.get("lostOrderId"):
             buyer = await self.tickets.lost_order_buyer(order_id)
-            item = await self._item(notification, event, buyer.language)
+            item = self._item(notification, event, None)
             content = templates.transactional_email(item, buyer.language, self.app_url)
             return await mailer.send(buyer.email, content, unsubscribe_url=None)
         if is_guest_buyer(notification.user_id):
@@ -168,15 +175,14 @@ class TransactionalEmails:
         self, mailer: Mailer, notification: Notification, event: Event | None
     ) -> bool:
         order_id = order_id_of(notification.user_id)
-        contact = await self.tickets.guest_buyer(order_id)
+        # One response has the codes and the address, so new codes cannot reach a corrected address.
+        tickets = await self._tickets(notification, "", guest_link_id=order_id)
+        contact = (tickets and tickets.guest_buyer) or await self.tickets.guest_buyer(order_id)
         if contact.account_id is not None:  # The order was claimed while the email was queued.
             return await self._send_to_account(mailer, contact.account_id, notification, event)
-        item = await self._item(notification, event, contact.language)
+        item = self._item(notification, event, tickets)
         content = templates.guest_buyer_email(item, order_id, contact, self.app_url)
-        content = await self._with_attachments(notification, event, content)
-        # After a correction of the address, the new ticket codes must not reach the old one.
-        if item.tickets and await self.tickets.guest_buyer(order_id) != contact:
-            raise UnavailableError("the recipient has changed")
+        content = self._with_attachments(notification, item, content)
         return await mailer.send(contact.email, content, unsubscribe_url=None)
 
     async def _send_to_account(
@@ -184,11 +190,11 @@ class TransactionalEmails:
     ) -> bool:
         contact = await self.contacts.get(user_id)
         language = notification.metadata.get("language", contact.language)
-        item = await self._item(notification, event, language)
+        item = self._item(notification, event, await self._tickets(notification, language))
         if notification.type == "organizer-message" and not contact.is_verified:
             item = await self._message_for_stranger(item)
         content = templates.transactional_email(item, language, self.app_url)
-        content = await self._with_attachments(notification, event, content)
+        content = self._with_attachments(notification, item, content)
         return await mailer.send(contact.email, content, unsubscribe_url=None)
 
     async def _message_for_stranger(self, item: templates.Item) -> templates.Item:
@@ -206,44 +212,49 @@ class TransactionalEmails:
         self, mailer: Mailer, notification: Notification, event: Event | None
     ) -> bool:
         recipient = await self.tickets.recipient(notification.metadata["orderId"])
-        item = await self._item(notification, event, recipient.language)
+        tickets = await self._tickets(notification, recipient.language)
+        item = self._item(notification, event, tickets)
         content = templates.complimentary_email(item, recipient, self.app_url)
-        content = await self._with_attachments(notification, event, content)
+        content = self._with_attachments(notification, item, content)
         return await mailer.send(recipient.email, content, unsubscribe_url=None)
 
-    async def _item(
-        self, notification: Notification, event: Event | None, language: str
-    ) -> templates.Item:
-        """Return what to render. Ticket codes are secret and can change, so none is queued."""
+    async def _tickets(
+        self, notification: Notification, language: str, *, guest_link_id: str = ""
+    ) -> EmailedTickets | None:
+        """Fetch an email's tickets, if any. Codes are secret and can change, so none is queued."""
         metadata = notification.metadata
         language = supported_language(language)
-        tickets = None
         if notification.type in HELD_TICKET_KINDS:
-            holder_id = notification.user_id
-            tickets = await self.tickets.held_ticket(holder_id, metadata["ticketId"], language)
-        elif _has_order_tickets(notification):
-            tickets = await self.tickets.order_tickets(metadata["orderId"], language)
+            return await self.tickets.held_ticket(
+                notification.user_id, metadata["ticketId"], language, guest_link_id=guest_link_id
+            )
+        if _has_order_tickets(notification):
+            return await self.tickets.order_tickets(
+                metadata["orderId"], language, guest_link_id=guest_link_id
+            )
+        return None
+
+    def _item(
+        self, notification: Notification, event: Event | None, tickets: EmailedTickets | None
+    ) -> templates.Item:
         now = self.clock()
         return templates.Item(
             notification.id,
             notification.type,
-            metadata,
+            notification.metadata,
             event,
             withdrawal_deadline=event.withdrawal_deadline(now) if event else None,
             is_before_payout=event is not None and event.is_upcoming(now),
             tickets=tickets,
         )
 
-    async def _with_attachments(
-        self, notification: Notification, event: Event | None, content: EmailContent
+    def _with_attachments(
+        self, notification: Notification, item: templates.Item, content: EmailContent
     ) -> EmailContent:
         """Add the tickets as a PDF, and the calendar file."""
         metadata = notification.metadata
-        pdf = None
-        if notification.type in HELD_TICKET_KINDS:
-            pdf = await self.tickets.held_ticket_pdf(notification.user_id, metadata["ticketId"])
-        elif _has_order_tickets(notification):
-            pdf = await self.tickets.pdf(metadata["orderId"])
+        event = item.event
+        pdf = item.tickets.pdf if item.tickets else None
         files = [EmailFile("tickets.pdf", "application/pdf", pdf)] if pdf else []
         if event and event.is_public and (pdf or _is_about_change(notification)):
             url = f"{self.app_url}events/{metadata['eventId']}"

@@ -19,7 +19,7 @@ from services.notifications.application.ports import (
     Realtime,
     Subscriptions,
 )
-from services.notifications.domain import Privacy, Profile
+from services.notifications.domain import MODERATION_NOTICE, Privacy, Profile
 
 PAGE = 500
 
@@ -46,8 +46,9 @@ class UserData:
         One call handles only as many documents as the transaction's write budget allows.
         """
         self.realtime.disconnect_user(user_id)
-        # Force a concurrent batch of likes to retry, so that it sees the deletion.
+        # Force a concurrent batch of likes or notices to retry, so that it sees the deletion.
         await self.notifications.lock("like")
+        await self.notifications.lock(MODERATION_NOTICE)
         await self.announcements.remove(user_id)
         await self.email_queue.erase_user(user_id)
         await keep_events_hidden(self.restrictions, user_id, self.events.detach_events)

@@ -1,4 +1,4 @@
-"""Fetches email addresses from the users service, so that no copy is stored here."""
+"""Fetches email addresses from the users service, so that the database holds no copy."""
 
 from typing import TypeVar
 from urllib.parse import quote

@@ -1,55 +1,66 @@
-"""Sends text and HTML emails over SMTP, with one-click unsubscribe headers (RFC 8058)."""
+"""Sends emails over a pool of SMTP connections (ADR 114)."""
 
 import asyncio
 import smtplib
 import ssl
-import uuid
-from email import policy
-from email.header import Header
-from email.message import EmailMessage
-from email.utils import formataddr, formatdate, make_msgid
-from typing import Literal, cast
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from typing import Annotated, Literal
 
-import idna
+import msgspec
 
-from services.contracts import texts
 from services.contracts.errors import UnavailableError
 from services.kit.database_context import DatabaseSettings
 from services.kit.runtime import logs
+from services.kit.runtime.metrics import Counter
 from services.kit.runtime.settings import Port
 from services.notifications.domain import EmailContent
+from services.notifications.gateways import mime
 
 TIMEOUT_SECONDS = 10.0
-# SMTP reply codes from 500 up are permanent failures.
+# Servers scan an email before they confirm it. Giving up too early duplicates it (RFC 1047).
+DATA_TIMEOUT_SECONDS = 30.0
+# An unused connection is closed after this time, because it counts towards the server's limits.
+IDLE_SECONDS = 5.0
+# SMTP reply codes in this range are successes, and those from 500 up are permanent failures.
+SUCCESS = range(200, 300)
 PERMANENT_FAILURE = 500
 
+OPENED_CONNECTIONS = Counter(
+    "eventonight_smtp_connections_total", "Attempts to open a connection to the SMTP server."
+)
 log = logs.get(__name__)
+
+Connections = Annotated[int, msgspec.Meta(ge=1, le=64)]
 
 
 class MailSettings(DatabaseSettings, frozen=True, kw_only=True):
-    """SMTP server and sender address. No email is sent if `smtp_host` is empty."""
+    """SMTP server, connections per lane and sender. No email is sent if `smtp_host` is empty."""
 
     smtp_host: str = ""
     smtp_port: Port = 25
     smtp_encryption: Literal["None", "StartTLS", "TLS"] = "None"
     smtp_username: str = ""
     smtp_password: str = ""
+    smtp_code_connections: Connections = 8
+    smtp_ticket_connections: Connections = 8
+    smtp_bulk_connections: Connections = 4
     mail_sender: str = "nobody@localhost"
     mail_sender_name: str = "EvenToNight"
 
 
 class SmtpMailer:
-    """Sends emails through the configured SMTP server."""
+    """Sends emails through the configured SMTP server, over at most `connections` connections."""
 
-    def __init__(self, settings: MailSettings) -> None:
-        self._host = settings.smtp_host
-        self._port = settings.smtp_port
-        self._encryption = settings.smtp_encryption
-        self._login = settings.smtp_username, settings.smtp_password
-        self._sender = settings.mail_sender
-        self._sender_name = settings.mail_sender_name
+    def __init__(self, settings: MailSettings, connections: int) -> None:
+        self._settings = settings
+        self._slots = asyncio.Semaphore(connections)
+        # The event loop's default executor has few threads, and all lanes would share them.
+        self._threads = ThreadPoolExecutor(connections, thread_name_prefix="smtp")
+        self._idle: dict[_Connection, asyncio.TimerHandle] = {}
         # Loading the CA certificates takes more CPU time than sending an email, so do it once.
-        self._tls_context = None if self._encryption == "None" else ssl.create_default_context()
+        is_encrypted = settings.smtp_encryption != "None"
+        self._tls_context = ssl.create_default_context() if is_encrypted else None
 
     async def send(
         self,
@@ -68,102 +79,148 @@ class SmtpMailer:
         Raises:
             UnavailableError: the mail server failed, and the email can be retried.
         """
-        if not self._host:
+        if not self._settings.smtp_host:
             return False
         message = self.message(address, content, unsubscribe_url)
         try:
-            await asyncio.to_thread(self._submit, message)
+            await self._submit(mime.with_ascii_domain(address), message)
         except smtplib.SMTPRecipientsRefused as error:
             codes = [code for code, _ in error.recipients.values()]
             if min(codes) < PERMANENT_FAILURE:
                 raise UnavailableError("SMTP server deferred the recipient") from error
             log.info("email rejected permanently", codes=codes)
             return False
-        except (smtplib.SMTPException, OSError) as error:
-            raise UnavailableError("SMTP delivery failed") from error
+        except OSError as error:
+            # The server's text can contain the address, so only its reply code is reported.
+            cause = getattr(error, "smtp_code", type(error).__name__)
+            raise UnavailableError(f"SMTP delivery failed: {cause}") from error
         return True
 
-    def message(
-        self, address: str, content: EmailContent, unsubscribe_url: str | None
-    ) -> EmailMessage:
+    def message(self, address: str, content: EmailContent, unsubscribe_url: str | None) -> bytes:
         """Return an email as a MIME message."""
-        message = EmailMessage(policy.default.clone(refold_source="none", cte_type="7bit"))
-        message["From"] = formataddr((self._sender_name, self._sender))
-        message["To"] = _with_ascii_domain(address)
-        if reply_to := _reply_address(content.reply_to):
-            message["Reply-To"] = reply_to
-        # Break up RFC 2047 encoded words in the subject, which could inject header lines.
-        subject = " ".join(content.subject.replace("=?", "= ?").splitlines())
-        # Set the subject raw, because header folding drops the space between encoded words.
-        message.set_raw("Subject", Header(subject, header_name="Subject").encode())
-        message["Date"] = formatdate()
-        message["Message-ID"] = make_msgid(domain=self._sender.rpartition("@")[2])
-        # Set the unsubscribe URL raw, because header folding turns a long URL into encoded words.
-        if unsubscribe_url is not None:
-            message.set_raw("List-Unsubscribe", f"<{unsubscribe_url}>")
-            message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
-        message["Auto-Submitted"] = "auto-generated"
-        _set_body(message, content, self._sender.rpartition("@")[2])
-        return message
-
-    def _submit(self, message: EmailMessage) -> None:
-        with self._connect() as server:
-            if self._encryption == "StartTLS":
-                server.starttls(context=self._tls_context)
-            if self._login[0]:
-                server.login(*self._login)
-            try:
-                server.send_message(message)
-            except smtplib.SMTPNotSupportedError as error:  # The address requires SMTPUTF8.
-                raise smtplib.SMTPRecipientsRefused(
-                    {message["To"]: (PERMANENT_FAILURE, b"")}
-                ) from error
-
-    def _connect(self) -> smtplib.SMTP:
-        if self._encryption == "TLS":
-            return smtplib.SMTP_SSL(
-                self._host, self._port, timeout=TIMEOUT_SECONDS, context=self._tls_context
-            )
-        return smtplib.SMTP(self._host, self._port, timeout=TIMEOUT_SECONDS)
-
-
-def _set_body(message: EmailMessage, content: EmailContent, domain: str) -> None:
-    # Content IDs must be unique. Otherwise a client can show the old QR code of an earlier email.
-    suffix = f".{uuid.uuid4().hex}@{domain}"
-    html = content.html
-    for image in content.images:
-        html = html.replace(f'src="cid:{image.name}"', f'src="cid:{image.name}{suffix}"')
-    message.set_content(content.text)
-    message.add_alternative(html, subtype="html")
-    html_part = cast("EmailMessage", message.get_body(["html"]))
-    for image in content.images:
-        maintype, _, subtype = image.media_type.partition("/")
-        html_part.add_related(
-            image.content,
-            maintype,
-            subtype,
-            cid=f"<{image.name}{suffix}>",
-            disposition="inline",
-            filename=f"{image.name}.{subtype}",
+        return mime.encode(
+            content,
+            sender=self._settings.mail_sender,
+            sender_name=self._settings.mail_sender_name,
+            recipient=mime.with_ascii_domain(address),
+            unsubscribe_url=unsubscribe_url,
         )
-    for file in content.attachments:
-        maintype, _, subtype = file.media_type.partition("/")
-        params = {"charset": "utf-8"} if maintype == "text" else None
-        message.add_attachment(file.content, maintype, subtype, filename=file.name, params=params)
+
+    async def close(self) -> None:
+        """Close the idle connections."""
+        await asyncio.gather(*map(self._close_idle, list(self._idle)))
+
+    async def _submit(self, recipient: str, message: bytes) -> None:
+        loop = asyncio.get_running_loop()
+        async with self._slots:
+            connection = self._take_idle() or _Connection(self._settings, self._tls_context)
+            # A connection that fails closes itself, and does not return to the pool.
+            await loop.run_in_executor(self._threads, connection.send, recipient, message)
+            self._idle[connection] = loop.call_later(IDLE_SECONDS, self._close_idle, connection)
+
+    def _take_idle(self) -> "_Connection | None":
+        """Take the most recently used connection, so that surplus connections expire."""
+        if not self._idle:
+            return None
+        connection, timer = self._idle.popitem()
+        timer.cancel()
+        return connection
+
+    def _close_idle(self, connection: "_Connection") -> asyncio.Future[None]:
+        self._idle.pop(connection).cancel()
+        return asyncio.get_running_loop().run_in_executor(self._threads, connection.close)
 
 
-def _reply_address(address: str) -> str:
-    """Return an address in ASCII, or "" if it could add a header or a second recipient."""
-    address = _with_ascii_domain(address)
-    # The header parser decodes RFC 2047 encoded words, which can contain any character.
-    is_plain = address.isascii() and address.isprintable() and "=?" not in address
-    return address if is_plain and texts.EMAIL.fullmatch(address) else ""
+class _UnconfirmedError(smtplib.SMTPException):
+    """The connection broke during the DATA command, so the server may have accepted the email."""
 
 
-def _with_ascii_domain(address: str) -> str:
-    """IDNA-encode the domain of an email address, for servers without SMTPUTF8."""
-    name, _, domain = address.rpartition("@")
+class _Connection:
+    """An SMTP connection that opens on first use. Its methods block."""
+
+    def __init__(self, settings: MailSettings, tls_context: ssl.SSLContext | None) -> None:
+        self._settings = settings
+        self._tls_context = tls_context
+        self._server: smtplib.SMTP | None = None
+
+    def send(self, recipient: str, message: bytes) -> None:
+        """Send an email, and raise `OSError` unless the server confirms it.
+
+        Servers close idle connections and limit the emails per connection, with no standard reply.
+        Any failure on a used connection is therefore repeated once on a new connection, unless the
+        server may have accepted the email.
+        """
+        was_used = self._server is not None
+        try:
+            self._attempt(recipient, message)
+        except OSError as error:
+            if not was_used or isinstance(error, _UnconfirmedError):
+                raise
+            self._attempt(recipient, message)
+
+    def close(self) -> None:
+        """End the session. An error is ignored, because no email depends on it."""
+        if self._server is not None:
+            with suppress(OSError):
+                self._server.quit()
+            self._server.close()
+            self._server = None
+
+    def _attempt(self, recipient: str, message: bytes) -> None:
+        try:
+            server = self._server or self._open()
+            _send_envelope(server, self._settings.mail_sender, recipient, len(message))
+            _send_data(server, message)
+        except BaseException:
+            self.close()
+            raise
+
+    def _open(self) -> smtplib.SMTP:
+        OPENED_CONNECTIONS.inc()
+        settings = self._settings
+        address = settings.smtp_host, settings.smtp_port
+        if settings.smtp_encryption == "TLS":
+            self._server = smtplib.SMTP_SSL(
+                *address, timeout=TIMEOUT_SECONDS, context=self._tls_context
+            )
+        else:
+            self._server = smtplib.SMTP(*address, timeout=TIMEOUT_SECONDS)
+        if settings.smtp_encryption == "StartTLS":
+            self._server.starttls(context=self._tls_context)
+        if settings.smtp_username:
+            self._server.login(settings.smtp_username, settings.smtp_password)
+        self._server.ehlo_or_helo_if_needed()
+        return self._server
+
+
+def _send_envelope(server: smtplib.SMTP, sender: str, recipient: str, size: int) -> None:
+    options = [f"SIZE={size}"] if server.has_extn("size") else []
+    if not recipient.isascii():
+        if not server.has_extn("smtputf8"):
+            raise smtplib.SMTPRecipientsRefused({recipient: (PERMANENT_FAILURE, b"")})
+        options += ["SMTPUTF8", "BODY=8BITMIME"]
+    code, text = server.mail(sender, options)
+    if code not in SUCCESS:
+        raise smtplib.SMTPSenderRefused(code, text, sender)
+    code, text = server.rcpt(recipient)
+    if code not in SUCCESS:
+        raise smtplib.SMTPRecipientsRefused({recipient: (code, text)})
+
+
+def _send_data(server: smtplib.SMTP, message: bytes) -> None:
+    _set_timeout(server, DATA_TIMEOUT_SECONDS)
     try:
-        return f"{name}@{idna.encode(domain, uts46=True).decode()}"
-    except idna.IDNAError:
-        return address
+        code, text = server.data(message)
+    except smtplib.SMTPDataError:  # The server rejected the command and received no content.
+        raise
+    except OSError as error:
+        raise _UnconfirmedError from error
+    finally:
+        _set_timeout(server, TIMEOUT_SECONDS)
+    if code not in SUCCESS:
+        raise smtplib.SMTPDataError(code, text)
+
+
+def _set_timeout(server: smtplib.SMTP, seconds: float) -> None:
+    if server.sock is not None:
+        server.sock.settimeout(seconds)

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 from typing import TypeVar, cast
-from urllib.parse import quote
+from urllib.parse import quote, urlencode
 
 import httpx
 import msgspec
@@ -18,9 +18,7 @@ from services.contracts.orders import (
     EMAILED_HELD_TICKET_PATH,
     EMAILED_TICKETS_PATH,
     GUEST_RECIPIENT_PATH,
-    HELD_TICKET_PDF_PATH,
     LOST_ORDER_BUYER_PATH,
-    TICKETS_PDF_PATH,
     EmailedTickets,
     GuestRecipient,
     LostOrderBuyer,
@@ -40,53 +38,30 @@ class HttpTicketDocuments:
     tokens: ServiceTokens
     client: httpx.AsyncClient
 
-    async def order_tickets(self, order_id: str, language: str) -> EmailedTickets:
-        """Return the current codes of the tickets that an order's buyer still holds.
+    async def order_tickets(
+        self, order_id: str, language: str, *, guest_link_id: str = ""
+    ) -> EmailedTickets:
+        """Return the current codes and the PDF of the tickets that an order's buyer still holds.
 
         Raises:
-            NotFoundError: the order has no such tickets.
-            UnavailableError: the ticketing service is unavailable.
+            NotFoundError: the order has no such tickets, or the guest buyer has been erased.
+            UnavailableError: the ticketing service is unavailable or busy.
         """
         path = EMAILED_TICKETS_PATH.format(order_id=quote(order_id, safe=""))
-        return await self._get_json(f"{path}?language={quote(language)}", EmailedTickets)
+        return await self._get_tickets(path, language, guest_link_id)
 
-    async def held_ticket(self, user_id: str, ticket_id: str, language: str) -> EmailedTickets:
-        """Return the current codes of a user's ticket. See `order_tickets` for the errors."""
+    async def held_ticket(
+        self, user_id: str, ticket_id: str, language: str, *, guest_link_id: str = ""
+    ) -> EmailedTickets:
+        """Return a user's ticket. See `order_tickets` for the errors."""
         path = EMAILED_HELD_TICKET_PATH.format(
             user_id=quote(user_id, safe=""), ticket_id=quote(ticket_id, safe="")
         )
-        return await self._get_json(f"{path}?language={quote(language)}", EmailedTickets)
+        return await self._get_tickets(path, language, guest_link_id)
 
-    async def pdf(self, order_id: str) -> bytes:
-        """Return the valid tickets of an order as a PDF.
-
-        Raises:
-            NotFoundError: the order has no valid tickets.
-            UnavailableError: the ticketing service is unavailable or busy.
-        """
-        return await self._get_pdf(TICKETS_PDF_PATH.format(order_id=quote(order_id, safe="")))
-
-    async def held_ticket_pdf(self, user_id: str, ticket_id: str) -> bytes:
-        """Return one ticket as a PDF.
-
-        Raises:
-            NotFoundError: the ticket is not valid, or the user no longer holds it.
-            UnavailableError: the ticketing service is unavailable or busy.
-        """
-        path = HELD_TICKET_PDF_PATH.format(
-            user_id=quote(user_id, safe=""), ticket_id=quote(ticket_id, safe="")
-        )
-        return await self._get_pdf(path)
-
-    async def _get_pdf(self, path: str) -> bytes:
-        url = self.base_url.rstrip("/") + path
-        try:
-            response = await self.client.get(url, auth=self.tokens, timeout=TIMEOUT_SECONDS)
-            if response.status_code == httpx.codes.NOT_FOUND:
-                raise NotFoundError("no valid tickets")
-            return response.raise_for_status().content
-        except httpx.HTTPError as error:
-            raise UnavailableError("ticketing did not return the tickets") from error
+    async def _get_tickets(self, path: str, language: str, guest_link_id: str) -> EmailedTickets:
+        query = urlencode({"language": language, "link": guest_link_id})
+        return await self._get_json(f"{path}?{query}", EmailedTickets)
 
     async def recipient(self, order_id: str) -> GuestRecipient:
         """Return the recipient of complimentary tickets.

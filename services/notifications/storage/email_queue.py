@@ -1,25 +1,25 @@
 """The queue of transactional emails. Sent emails stay stored, so that none is queued twice."""
 
-from collections.abc import Collection, Sequence
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import partial
-from typing import get_args
 
 import msgspec
 from pymongo import IndexModel, UpdateOne
 
-from services.contracts.guest_buyers import is_guest_buyer
 from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.notifications.domain import (
+    LANES,
     TRANSACTIONAL_FOR_BUYERS,
-    TRANSFER_EMAIL_KINDS,
-    WAITING_LIST_KINDS,
-    EmailOnlyKind,
     EmailRecord,
+    Lane,
     Notification,
+    is_low_priority,
+    lane_of,
 )
 
 COLLECTION = "email_queue"
@@ -28,14 +28,16 @@ RETENTION = timedelta(days=30)
 LEASE = timedelta(minutes=3)
 # Query limit, well above the number of emails about one order.
 MAX_PER_ORDER = 500
-# MongoDB sorts null before strings, and strings before booleans. A confirmation code (null) is
-# therefore sent before all tickets.
-GUEST_BUYER_PRIORITY = "guest-buyer"
-# Dates sort after booleans, so an announcement to a guest buyer delays no tickets.
-GUEST_BUYER_BULK_PRIORITY = datetime(1970, 1, 1, tzinfo=UTC)
-# Listing all values lets the index seek by due time.
-ANY_PRIORITY: Document = {
-    "isBulk": {"$in": [None, GUEST_BUYER_PRIORITY, False, True, GUEST_BUYER_BULK_PRIORITY]}
+# Counting stops here, which is more than any autoscaler needs to know.
+MAX_COUNTED = 50_000
+# The field `isBulk` holds an email's lane and its priority within the lane. Release 0.2.0 claims
+# only these five values (ADR 61), and only that release stores "guest-buyer". MongoDB sorts dates
+# after booleans.
+LOW_PRIORITY = datetime(1970, 1, 1, tzinfo=UTC)
+PRIORITIES: Mapping[Lane, Sequence[object]] = {
+    "codes": [None],
+    "tickets": [False, "guest-buyer"],
+    "bulk": [True, LOW_PRIORITY],
 }
 INDEXES: Indexes = {
     COLLECTION: [
@@ -53,11 +55,13 @@ class MongoEmailQueue:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
-        self.poller = Poller(partial(mongo.next_due, self._rows, ANY_PRIORITY))
+        self.pollers: Mapping[Lane, Poller] = {
+            lane: Poller(partial(mongo.next_due, self._rows, _in_lanes(lane))) for lane in LANES
+        }
 
     async def add(self, notifications: Sequence[Notification]) -> None:
         """Queue an email for each notification that has none yet, in the caller's transaction."""
-        await self._write([_insert_if_missing(item) for item in notifications])
+        await self._write([_insert_if_missing(item) for item in notifications], notifications)
 
     async def add_or_update(self, notifications: Sequence[Notification]) -> None:
         """Queue emails like `add`, and replace the metadata of those that already exist.
@@ -69,24 +73,34 @@ class MongoEmailQueue:
             not_newer = {"_id": item.id, "metadata.version": {"$lte": item.metadata["version"]}}
             writes.append(_insert_if_missing(item))
             writes.append(UpdateOne(not_newer, {"$set": {"metadata": item.metadata}}))
-        await self._write(writes)
+        await self._write(writes, notifications)
 
-    async def _write(self, writes: Sequence[UpdateOne]) -> None:
+    async def _write(self, writes: Sequence[UpdateOne], emails: Sequence[Notification]) -> None:
         if writes:
             await self._rows.bulk_write(writes, session=mongo.session())
-            mongo.after_commit(self.poller.wake)
+        for lane, count in Counter(map(lane_of, emails)).items():
+            mongo.after_commit(partial(self.pollers[lane].wake, items=count))
 
     async def existing_ids(self, notification_ids: Collection[str]) -> Collection[str]:
         """Return the given notification IDs that have a queued or sent transactional email."""
         return await self._rows.distinct("_id", {"_id": {"$in": list(notification_ids)}})
 
-    async def claim(self, now: datetime) -> Notification | None:
-        """Return the next due email, and hide it from other workers for the length of the lease."""
-        # A buyer's tickets must not wait behind an organizer's message to thousands of users.
+    async def claim(self, lane: Lane, now: datetime) -> Notification | None:
+        """Return a lane's next due email, and hide it from other workers during the lease."""
         row = await mongo.claim_due(
-            self._rows, ANY_PRIORITY, now, until=now + LEASE, first_by=["isBulk"]
+            self._rows, _in_lanes(lane), now, until=now + LEASE, first_by=["isBulk"]
         )
         return None if row is None else from_document(row, Notification)
+
+    async def count_due(self, now: datetime) -> Mapping[Lane, int]:
+        """Return the number of emails in each lane that are due and not claimed."""
+        pipeline: list[Document] = [
+            {"$match": {**_in_lanes(*LANES), "dueAt": {"$lte": now}}},
+            {"$limit": MAX_COUNTED},
+            {"$group": {"_id": "$isBulk", "count": {"$sum": 1}}},
+        ]
+        counts = {row["_id"]: row["count"] async for row in await self._rows.aggregate(pipeline)}
+        return {lane: sum(counts.get(value, 0) for value in PRIORITIES[lane]) for lane in LANES}
 
     async def postpone(
         self, notification_id: str, until: datetime, *, failed_at: datetime | None = None
@@ -95,8 +109,9 @@ class MongoEmailQueue:
         fields = {"dueAt": until}
         if failed_at is not None:
             fields["attemptFailedAt"] = failed_at
-        await self._rows.update_one({"_id": notification_id}, {"$set": fields})
-        self.poller.wake(until)
+        # If the lease has expired, another worker may have sent the email.
+        unfinished = {"_id": notification_id, "dueAt": {"$exists": True}}
+        await self._rows.update_one(unfinished, {"$set": fields})
 
     async def finish(self, notification_id: str, outcome: str, at: datetime) -> None:
         """Mark a queued email as finished, so that it is not attempted again."""
@@ -130,13 +145,12 @@ class MongoEmailQueue:
         await mongo.delete_within_budget(self._rows, query)
 
 
-def _insert_if_missing(notification: Notification) -> UpdateOne:
-    # `isBulk` holds the priority, and all releases must store the same values (ADR 61).
-    first_kinds = {*get_args(EmailOnlyKind), *WAITING_LIST_KINDS, *TRANSFER_EMAIL_KINDS}
-    is_bulk = None if notification.type in first_kinds else notification.type == "organizer-message"
-    if notification.metadata.get("outcome") in {"list-closed", "sale-closed"}:
-        is_bulk = True  # Closing a waiting list can reach thousands of users.
-    document = {**to_document(notification), "dueAt": notification.created_at, "isBulk": is_bulk}
-    if is_bulk is not None and is_guest_buyer(notification.user_id):
-        document["isBulk"] = GUEST_BUYER_BULK_PRIORITY if is_bulk else GUEST_BUYER_PRIORITY
-    return UpdateOne({"_id": notification.id}, {"$setOnInsert": document}, upsert=True)
+def _in_lanes(*lanes: Lane) -> Document:
+    """Return the filter for lanes. Listing all values lets the index seek by due time."""
+    return {"isBulk": {"$in": [value for lane in lanes for value in PRIORITIES[lane]]}}
+
+
+def _insert_if_missing(email: Notification) -> UpdateOne:
+    priority = LOW_PRIORITY if is_low_priority(email) else PRIORITIES[lane_of(email)][0]
+    document = {**to_document(email), "dueAt": email.created_at, "isBulk": priority}
+    return UpdateOne({"_id": email.id}, {"$setOnInsert": document}, upsert=True)

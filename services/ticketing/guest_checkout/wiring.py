@@ -13,6 +13,7 @@ from services.ticketing.guest_checkout.application.addresses import GuestAddress
 from services.ticketing.guest_checkout.application.authenticator import GuestAuthenticator
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
+from services.ticketing.guest_checkout.application.contacts import GuestContacts
 from services.ticketing.guest_checkout.application.links import GuestLinkUseCases
 from services.ticketing.guest_checkout.application.messages import GuestMessages
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
@@ -41,6 +42,7 @@ class GuestCheckout:
 
     feature: Feature
     revoked_links: Revocations
+    contacts: GuestContacts
 
 
 def build_key(core: Core) -> GuestKey:
@@ -131,6 +133,7 @@ def build(
         transaction=core.transaction,
         clock=core.clock,
     )
+    contacts = GuestContacts(buyers=buyers, links=links)
     return GuestCheckout(
         feature=Feature(
             dependencies=Dependencies(
@@ -145,6 +148,7 @@ def build(
                 guest_confirmations=confirmations,
                 guest_buyers=buyers,
                 guest_links=links,
+                guest_contacts=contacts,
                 guest_messages=messages,
                 guest_buyer_data=buyer_data,
             ),
@@ -159,4 +163,5 @@ def build(
             ],
         ),
         revoked_links=revoked_links,
+        contacts=contacts,
     )

@@ -6,6 +6,7 @@ from services.kit.storage.revocations import Revocations
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.wiring import Core, Feature
+from services.ticketing.guest_checkout.application.contacts import GuestContacts
 from services.ticketing.order_management.application.messages import OrganizerMessageUseCases
 from services.ticketing.order_management.application.personal_data import MessageData
 from services.ticketing.order_management.application.reissues import ReissueUseCases
@@ -28,13 +29,14 @@ class OrderManagement:
     feature: Feature
 
 
-def build(
+def build(  # noqa: PLR0913 - each dependency is a named argument
     core: Core,
     *,
     order_writer: OrderWriter,
     transfers: MongoTicketTransfers,
     revoked_codes: RevokedTicketCodes,
     revoked_links: Revocations,
+    guest_contacts: GuestContacts,
     tickets: TicketUseCases,
     flyers: HttpFlyers,
     sellers: MongoSellers,
@@ -71,7 +73,7 @@ def build(
             tickets=tickets,
             sellers=sellers,
             flyers=flyers,
-            restrictions=core.restrictions,
+            guest_contacts=guest_contacts,
             is_simulated=core.settings.is_simulated,
             clock=core.clock,
         ),

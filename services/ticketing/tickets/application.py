@@ -10,7 +10,7 @@ from services.contracts.guest_buyers import is_guest_buyer, order_id_of
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Replica
+from services.kit.storage.ports import Replica, Restrictions
 from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Events, Orders
 from services.ticketing.core.domain import holders
@@ -100,6 +100,7 @@ class TicketUseCases:
     wallet: Wallet | None
     keys: Keys
     ticket_urls: TicketUrls
+    restrictions: Restrictions
     clock: Clock = utc_now
 
     async def get(self, caller: Identity, ticket_id: str) -> tuple[Order, Ticket]:
@@ -356,6 +357,7 @@ class TicketUseCases:
             order.event_id, [ticket for _, ticket in tickets]
         )
         entry_rules = await self.entry_rules.for_event(order.event_id, event)
+        is_event_hidden = self.restrictions.active.hides_event(order.event_id, event.creator_id)
         printable = [
             PrintableTicket(
                 order=holders.part_held_by(order, holder_id) if ticket.holder_id else order,
@@ -366,6 +368,7 @@ class TicketUseCases:
                 seller_name=seller.name,
                 gate_name=gate_names.get(ticket.id, ""),
                 entry_rules=entry_rules,
+                is_event_hidden=is_event_hidden,
             )
             for order, ticket in tickets
         ]

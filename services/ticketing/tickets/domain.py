@@ -41,6 +41,7 @@ class PrintableTicket(msgspec.Struct, frozen=True, kw_only=True):
         short_code: the code that door staff can type instead.
         seller_name: the name of the event's creator. It is empty if the account was deleted.
         gate_name: the ticket's only gate. It is empty unless the event is in strict mode.
+        is_event_hidden: whether moderation hides the event or its organizer.
     """
 
     order: Order
@@ -51,9 +52,10 @@ class PrintableTicket(msgspec.Struct, frozen=True, kw_only=True):
     seller_name: str = ""
     gate_name: str = ""
     entry_rules: EntryRules = EntryRules()
+    is_event_hidden: bool = False
 
     @property
     def flyer_url(self) -> str | None:
         """The URL of the flyer to show with the ticket."""
         # A flyer can show a link or a QR code, and a guest of the organizer did not ask for it.
-        return None if self.order.guest else self.event.poster
+        return None if self.order.guest or self.is_event_hidden else self.event.poster

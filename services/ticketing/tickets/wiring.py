@@ -58,6 +58,7 @@ def build(
         wallet=_build_wallet(settings),
         keys=keys,
         ticket_urls=SignedTicketUrls(settings.app_url, keys),
+        restrictions=core.restrictions,
         clock=core.clock,
     )
     return Tickets(

@@ -6,14 +6,16 @@ import ssl
 from collections.abc import AsyncIterator, Mapping
 from pathlib import Path
 from typing import Any, cast
+from unittest.mock import AsyncMock
 
 import httpx
 import pytest
 
+from cluster.resource_samples import DOCUMENT
 from eventonight_operator.engine.errors import SystemFaultError
 from eventonight_operator.external_metrics import api, certificate
 from eventonight_operator.external_metrics.front_proxy import FrontProxy
-from eventonight_operator.external_metrics.pods import sum_metric
+from eventonight_operator.external_metrics.pods import PodMetrics, PodSample, sum_metric
 from eventonight_operator.external_metrics.rates import MAX_SECONDS, Rates
 from eventonight_operator.external_metrics.reader import MetricReader, NoMetricError, Value, Values
 from eventonight_operator.external_metrics.server import MetricsServer, TlsSettings, serving_metrics
@@ -240,3 +242,13 @@ async def test_concurrent_metric_requests_share_one_read() -> None:
     now = 10.0
     assert await readings._cached(("a",), read) == 3
     await readings.close()
+
+
+async def test_email_backlog_does_not_grow_with_the_number_of_pods(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    samples = [PodSample("a", 900, age=60), PodSample("b", 1_000, age=60)]
+    monkeypatch.setattr(PodMetrics, "sample", AsyncMock(return_value=samples))
+    readings = MetricReader(AsyncMock(items=AsyncMock(return_value=[DOCUMENT])))
+    (value,) = await readings.read(external_metric_names.EMAIL_BACKLOG, {})
+    assert (value.labels["service"], value.amount) == ("notifications", 1_000)

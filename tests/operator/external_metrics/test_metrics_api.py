@@ -128,7 +128,8 @@ async def test_queue_depth_is_served_through_api_server(with_metrics: Installati
     async def counted() -> bool:
         depths = partial(values, with_metrics, external_metric_names.QUEUE_DEPTH)
         # A new queue has no message count for up to 10 s, so wait for both services.
-        return await depths("users") == {"users_queue": "3"} and bool(await depths("interactions"))
+        expected = {"users_queue": "3", "users_verification_queue": "0"}
+        return await depths("users") == expected and bool(await depths("interactions"))
 
     await eventually(counted, seconds=40)
     partitions = await values(with_metrics, external_metric_names.QUEUE_DEPTH, "interactions")
@@ -141,7 +142,7 @@ async def test_queue_depth_is_served_through_api_server(with_metrics: Installati
     raw = await output(
         *kubectl, "get", "--raw", path_of(with_metrics, external_metric_names.QUEUE_DEPTH, "users")
     )
-    assert [item["value"] for item in json.loads(raw)["items"]] == ["3"]
+    assert [item["value"] for item in json.loads(raw)["items"]] == ["3", "0"]
     assert external_metric_names.SOCKETS in await output(*kubectl, "api-resources")
 
     async def is_notice_gone() -> bool:

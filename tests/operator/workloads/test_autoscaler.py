@@ -30,6 +30,7 @@ def scaled(name: str, *metrics: dict[str, Any]) -> dict[str, Any]:
         ("interactions", "queueDepth", "eventonight_queue_depth", 1_000),
         ("notifications", "sockets", "eventonight_sockets", 2_000),
         ("ticketing", "holdsPerSecond", "eventonight_holds_per_second", 50),
+        ("notifications", "emailBacklog", "eventonight_email_backlog", 500),
     ],
 )
 def test_autoscaler_selects_external_metric_of_its_service(

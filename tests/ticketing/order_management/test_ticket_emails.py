@@ -4,6 +4,7 @@ import io
 from datetime import UTC, datetime, timedelta
 
 import msgspec
+import pypdfium2
 import pytest
 import zxingcpp
 from PIL import Image
@@ -15,12 +16,17 @@ from services.ticketing.accounting.domain.sellers import PayoutPause, Seller, Se
 from services.ticketing.order_management.application.ticket_emails import MAX_QR_CODES
 from services.ticketing.tickets.gateways import flyers
 from ticketing.door.harness import Door
+from ticketing.guest_checkout.buyer import Buyer
 from ticketing.transfers.test_api import Party
 
 
-async def fetch(backend: Backend, path: str, language: str = "en") -> EmailedTickets | None:
+async def fetch(
+    backend: Backend, path: str, language: str = "en", link_id: str = ""
+) -> EmailedTickets | None:
     response = await backend.ticketing(
-        "GET", f"/internal{path}/email?language={language}", headers=await backend.service()
+        "GET",
+        f"/internal{path}/email?language={language}&link={link_id}",
+        headers=await backend.service(),
     )
     assert response.status_code == 200, response.text
     return (
@@ -50,6 +56,8 @@ async def test_email_has_only_current_codes_of_its_recipient(backend: Backend) -
     for_friend = await fetch(backend, f"/users/{party.friend.id}/tickets/{given.id}")
     assert for_friend
     assert qr_urls(for_friend) == [received.code]
+    assert len(pypdfium2.PdfDocument(for_payer.pdf)) == len(kept)
+    assert len(pypdfium2.PdfDocument(for_friend.pdf)) == 1
 
 
 async def test_email_has_total_flyer_and_reply_address_until_event_is_hidden(
@@ -79,6 +87,7 @@ async def test_email_has_total_flyer_and_reply_address_until_event_is_hidden(
     assert hidden
     assert (hidden.reply_to, hidden.flyer, hidden.total) == ("", None, "")
     assert len(qr_urls(hidden)) == 1
+    assert (b"/Subtype/Image" in tickets.pdf, b"/Subtype/Image" in hidden.pdf) == (True, False)
 
 
 def test_changed_reply_address_applies_after_the_objection_period() -> None:
@@ -92,3 +101,22 @@ def test_changed_reply_address_applies_after_the_objection_period() -> None:
     )
     assert seller.reply_address(ends_at - timedelta(seconds=1)) == "old@example.com"
     assert seller.reply_address(ends_at) == "new@example.com"
+
+
+async def test_guest_buyers_email_has_current_address_and_codes_until_erasure(
+    backend: Backend,
+) -> None:
+    door = await Door.open(backend)
+    type_id = await door.sale.add_type(price=15)
+    own = await Buyer(backend).buy_unconfirmed(type_id)
+    path = f"/orders/{own.order_id}"
+    before = await fetch(backend, path, link_id=own.order_id)
+    await own.call("PUT", "/address", json={"email": "right@example.com"})
+    after = await fetch(backend, path, link_id=own.order_id)
+    assert before
+    assert after
+    assert after.guest_buyer
+    assert after.guest_buyer.email == "right@example.com"
+    assert qr_urls(after) == [(await own.tickets())[0]["code"]] != qr_urls(before)
+    assert (await own.call("DELETE", "/personal-data")).is_success
+    assert await fetch(backend, path, link_id=own.order_id) is None

@@ -299,11 +299,26 @@ async def test_flyers_are_skipped_for_a_while_after_timeouts_in_a_row() -> None:
     poster = tickets(["Ada"])[0].flyer_url or ""
     async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as client:
         source = flyers.HttpFlyers(media_url="http://media", client=client)
-        results = [await source.get(poster) for _ in range(2 * flyers.MAX_TIMEOUTS + 1)]
+        widths = range(2 * flyers.MAX_TIMEOUTS + 1)  # Each width has its own cache entry.
+        results = [await source.get(poster, width) for width in widths]
         assert results.count(b"flyer") == 1
         assert respond.call_count == 2 * flyers.MAX_TIMEOUTS
         source.paused_until -= flyers.PAUSE_SECONDS
         assert await source.get(poster) == b"flyer"
+
+
+@pytest.mark.parametrize(("status", "request_count"), [(200, 1), (404, 1), (503, 2)])
+async def test_flyer_is_fetched_again_only_after_a_temporary_failure(
+    status: int, request_count: int
+) -> None:
+    respond = Mock(side_effect=lambda _: httpx.Response(status, content=b"flyer"))
+    poster = tickets(["Ada"])[0].flyer_url or ""
+    async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as client:
+        source = flyers.HttpFlyers(media_url="http://media", client=client)
+        for _ in range(2):
+            results = await asyncio.gather(*(source.get(poster) for _ in range(5)))
+            assert results == [b"flyer" if status == 200 else None] * 5
+    assert respond.call_count == request_count
 
 
 @pytest.mark.parametrize("image_format", ["JPEG", "PNG"])

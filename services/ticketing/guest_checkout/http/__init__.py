@@ -7,6 +7,7 @@ from services.ticketing.guest_checkout.application.addresses import GuestAddress
 from services.ticketing.guest_checkout.application.authenticator import GuestAuthenticator
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
+from services.ticketing.guest_checkout.application.contacts import GuestContacts
 from services.ticketing.guest_checkout.application.links import GuestLinkUseCases
 from services.ticketing.guest_checkout.application.messages import GuestMessages
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
@@ -37,6 +38,7 @@ class Dependencies(TypedDict):
     guest_addresses: GuestAddresses
     guest_confirmations: GuestConfirmations
     guest_buyers: GuestBuyerUseCases
+    guest_contacts: GuestContacts
     guest_messages: GuestMessages
     guest_links: GuestLinkUseCases
     guest_buyer_data: GuestBuyerData

@@ -30,6 +30,7 @@ from services.ticketing.core.http import schemas
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.guest_checkout.application.buyers import GuestBuyerUseCases
 from services.ticketing.guest_checkout.application.confirmations import GuestConfirmations
+from services.ticketing.guest_checkout.application.contacts import GuestContacts
 from services.ticketing.guest_checkout.application.links import GuestLinkUseCases
 from services.ticketing.guest_checkout.application.personal_data import GuestBuyerData
 from services.ticketing.guest_checkout.domain import ConfirmedAddress
@@ -260,12 +261,11 @@ async def guest_buyer_contact(
     request: AnyRequest,
     order_id: FromPath[str],
     caller: Caller,
-    guest_buyers: GuestBuyers,
-    guest_links: GuestLinks,
+    guest_contacts: NamedDependency[GuestContacts],
 ) -> GuestBuyerContact | None:
     """Return the recipient of the emails about a guest buyer's order or other link."""
     check_service(request, caller)
-    return await (guest_buyers if contract.is_order(order_id) else guest_links).contact(order_id)
+    return await guest_contacts.get(order_id)
 
 
 @get(contract.CODE_EMAIL_PATH.replace("}", ":str}"), include_in_schema=False, security=BEARER)

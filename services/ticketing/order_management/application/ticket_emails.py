@@ -6,13 +6,16 @@ from dataclasses import dataclass
 from typing import Final
 
 from babel.numbers import format_currency
+from msgspec.structs import replace
 
+from services.contracts.errors import NotFoundError
 from services.contracts.languages import language_or_default
 from services.contracts.orders import EmailedTicket, EmailedTickets
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Restrictions
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.core.domain.money import major
+from services.ticketing.core.domain.orders import Order, Ticket
+from services.ticketing.guest_checkout.application.contacts import GuestContacts
 from services.ticketing.tickets.application import TicketUseCases
 from services.ticketing.tickets.domain import PrintableTicket
 from services.ticketing.tickets.gateways import text
@@ -32,38 +35,53 @@ class TicketEmails:
     """
 
     tickets: TicketUseCases
+    guest_contacts: GuestContacts
     sellers: MongoSellers
     flyers: HttpFlyers
-    restrictions: Restrictions
     is_simulated: bool
     clock: Clock = utc_now
 
-    async def for_order(self, order_id: str, language: str) -> EmailedTickets:
+    async def for_order(self, order_id: str, language: str, link_id: str) -> EmailedTickets:
         """Return the tickets that an order's buyer still holds.
 
-        Raises:
-            NotFoundError: the order is unknown, or all its tickets were refunded or transferred.
-        """
-        printables, _ = await self.tickets.print_data(await self.tickets.kept_tickets(order_id))
-        return await self._content(printables, language_or_default(language))
-
-    async def for_holder(self, user_id: str, ticket_id: str, language: str) -> EmailedTickets:
-        """Return one ticket.
+        Args:
+            order_id: the order.
+            language: the language of the texts, unless the guest buyer has another one.
+            link_id: the ID of the recipient's order or link. It is empty for an account.
 
         Raises:
-            NotFoundError: the ticket is unknown or not valid, or the user no longer holds it.
+            NotFoundError: the order is unknown, all its tickets were refunded or transferred, or
+                the guest buyer has been erased.
+            TooManyRequestsError: the PDF renderer is busy.
         """
+        return await self._email(await self.tickets.kept_tickets(order_id), language, link_id)
+
+    async def for_holder(
+        self, user_id: str, ticket_id: str, language: str, link_id: str
+    ) -> EmailedTickets:
+        """Return one ticket, if it is valid and the user holds it. See `for_order`."""
         held_ticket = await self.tickets.held_ticket(user_id, ticket_id)
-        printables, _ = await self.tickets.print_data([held_ticket])
-        return await self._content(printables, language_or_default(language))
+        return await self._email([held_ticket], language, link_id)
+
+    async def _email(
+        self, tickets: Sequence[tuple[Order, Ticket]], language: str, link_id: str
+    ) -> EmailedTickets:
+        # The address is read after the tickets. The codes that replace the old ones after a
+        # correction of the address can therefore never be paired with the old address.
+        guest_buyer = await self.guest_contacts.get(link_id) if link_id else None
+        if link_id and guest_buyer is None:
+            raise NotFoundError("no such recipient")
+        language = language_or_default(guest_buyer.language if guest_buyer else language)
+        printables, holder_language = await self.tickets.print_data(tickets)
+        pdf = await self.tickets.printer.pdf(printables, holder_language)
+        return replace(await self._content(printables, language), pdf=pdf, guest_buyer=guest_buyer)
 
     async def _content(
         self, printables: Sequence[PrintableTicket], language: str
     ) -> EmailedTickets:
         first = printables[0]
         event = first.event
-        is_hidden = self.restrictions.active.hides_event(first.order.event_id, event.creator_id)
-        poster = None if is_hidden else first.flyer_url
+        poster = first.flyer_url
         is_simulated = self.is_simulated or text.was_simulated(first)
         is_paid = bool(first.order.total) and not first.ticket.holder_id
         return EmailedTickets(
@@ -75,7 +93,7 @@ class TicketEmails:
             total=_total(first, language) if is_paid else "",
             payment_notice=text.LABELS[language]["simulated"] if is_simulated and is_paid else "",
             flyer=await self.flyers.get(poster, FLYER_WIDTH) if poster else None,
-            reply_to="" if is_hidden else await self._reply_address(event.creator_id),
+            reply_to="" if first.is_event_hidden else await self._reply_address(event.creator_id),
         )
 
     async def _reply_address(self, creator_id: str) -> str:

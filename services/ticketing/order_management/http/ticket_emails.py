@@ -18,11 +18,12 @@ async def emailed_tickets(
     caller: Caller,
     ticket_emails: NamedDependency[TicketEmails],
     language: FromQuery[str] = "",
+    link: FromQuery[str] = "",
 ) -> EmailedTickets | None:
     """Return the tickets that an order's buyer still holds, or null if there are none."""
     check_service(request, caller)
     try:
-        return await ticket_emails.for_order(order_id, language)
+        return await ticket_emails.for_order(order_id, language, link)
     except NotFoundError:
         return None
 
@@ -35,10 +36,11 @@ async def emailed_held_ticket(
     caller: Caller,
     ticket_emails: NamedDependency[TicketEmails],
     language: FromQuery[str] = "",
+    link: FromQuery[str] = "",
 ) -> EmailedTickets | None:
     """Return one ticket, or null unless it is valid and the user holds it."""
     check_service(request, caller)
     try:
-        return await ticket_emails.for_holder(user_id, ticket_id, language)
+        return await ticket_emails.for_holder(user_id, ticket_id, language, link)
     except NotFoundError:
         return None
