@@ -40,6 +40,13 @@ spec:
       deadLetter:
         exchange: eventonight.dlx
         strategy: at-least-once
+    - name: users_verification_queue
+      owner: users
+      partitions: 1
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
     - name: events-service-queue
       owner: events
       partitions: 4
@@ -92,6 +99,13 @@ spec:
     - name: notifications_chat_queue
       owner: notifications
       partitions: 4
+      deliveryLimit: 10
+      deadLetter:
+        exchange: eventonight.dlx
+        strategy: at-least-once
+    - name: notifications_codes_queue
+      owner: notifications
+      partitions: 1
       deliveryLimit: 10
       deadLetter:
         exchange: eventonight.dlx
@@ -155,9 +169,6 @@ spec:
     bindings:
     - exchange: eventonight
       queue: users_queue
-      routingKey: user.created
-    - exchange: eventonight
-      queue: users_queue
       routingKey: user.updated
     - exchange: eventonight
       queue: users_queue
@@ -180,6 +191,9 @@ spec:
     - exchange: eventonight
       queue: users_queue
       routingKey: security.notice.objected
+    - exchange: eventonight
+      queue: users_verification_queue
+      routingKey: user.created
     - exchange: eventonight
       queue: events-service-queue
       routingKey: user.created
@@ -449,9 +463,6 @@ spec:
       routingKey: payments.order.claimed
     - exchange: eventonight
       queue: notifications_queue
-      routingKey: payments.guest-code.requested
-    - exchange: eventonight
-      queue: notifications_queue
       routingKey: payments.complimentary-order.updated
     - exchange: eventonight
       queue: notifications_queue
@@ -538,9 +549,6 @@ spec:
       queue: notifications_queue
       routingKey: moderation.restriction.updated
     - exchange: eventonight
-      queue: notifications_queue
-      routingKey: moderation.notice.created
-    - exchange: eventonight
       queue: notifications_chat_queue
       routingKey: chat.message.created
     - exchange: eventonight
@@ -549,6 +557,12 @@ spec:
     - exchange: eventonight
       queue: notifications_chat_queue
       routingKey: chat.message.deleted
+    - exchange: eventonight
+      queue: notifications_codes_queue
+      routingKey: payments.guest-code.requested
+    - exchange: eventonight
+      queue: notifications_codes_queue
+      routingKey: moderation.notice.created
     - exchange: eventonight
       queue: notifications_likes_queue
       routingKey: interactions.like.created
@@ -580,8 +594,8 @@ spec:
     - name: users
       permissions:
         configure: ^$
-        write: ^(eventonight|amq\.default|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?)$|^eventonight\.journey$
-        read: ^((users_queue)(\.\d+)?|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$|^journey_users(\.dlq)?$
+        write: ^(eventonight|amq\.default|(users_queue|users_verification_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_codes_queue|notifications_likes_queue)(\.\d+)?)$|^eventonight\.journey$
+        read: ^((users_queue|users_verification_queue)(\.\d+)?|(users_queue|users_verification_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_codes_queue|notifications_likes_queue)\.dlq)$|^journey_users(\.dlq)?$
       secretRef:
         name: users-rabbitmq
     - name: events
@@ -622,8 +636,8 @@ spec:
     - name: notifications
       permissions:
         configure: ^$
-        write: ^(eventonight|(notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$|^eventonight\.journey$
-        read: ^(notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?$|^journey_notifications(\.dlq)?$
+        write: ^(eventonight|(notifications_queue|notifications_chat_queue|notifications_codes_queue|notifications_likes_queue)\.dlq)$|^eventonight\.journey$
+        read: ^(notifications_queue|notifications_chat_queue|notifications_codes_queue|notifications_likes_queue)(\.\d+)?$|^journey_notifications(\.dlq)?$
       secretRef:
         name: notifications-rabbitmq
     # END generated

@@ -2913,16 +2913,17 @@ spec:
                             properties:
                               name:
                                 description: 'Metric to scale on: messages waiting in the service''s queues
-                                  (queueDepth), connected clients (sockets) or ticket reservations per
-                                  second (holdsPerSecond).'
+                                  (queueDepth), connected clients (sockets), ticket reservations per second
+                                  (holdsPerSecond) or emails waiting to be sent (emailBacklog).'
                                 enum:
+                                - emailBacklog
                                 - holdsPerSecond
                                 - queueDepth
                                 - sockets
                                 type: string
                               target:
                                 description: Target value per pod. Defaults to 1000 for queueDepth, 2000
-                                  for sockets and 50 for holdsPerSecond.
+                                  for sockets, 50 for holdsPerSecond and 500 for emailBacklog.
                                 type: integer
                                 minimum: 1
                                 maximum: 1000000
@@ -4580,6 +4581,34 @@ spec:
                             maxLength: 255
                             pattern: ^[^\x00-\x1f\x7f]*$
                             default: EvenToNight
+                          connections:
+                            description: Maximum SMTP connections of each notifications pod, by kind of
+                              email.
+                            type: object
+                            properties:
+                              codes:
+                                description: Connections for confirmation codes and notices.
+                                type: integer
+                                minimum: 1
+                                maximum: 64
+                                default: 8
+                              tickets:
+                                description: Connections for tickets and other emails about orders.
+                                type: integer
+                                minimum: 1
+                                maximum: 64
+                                default: 8
+                              bulk:
+                                description: Connections for digests, refunds and emails to all buyers
+                                  of an event.
+                                type: integer
+                                minimum: 1
+                                maximum: 64
+                                default: 4
+                            default:
+                              codes: 8
+                              tickets: 8
+                              bulk: 4
                         required:
                         - host
                         - sender
@@ -5613,6 +5642,12 @@ spec:
               messageExpression: '''autoscaling.metrics: holdsPerSecond: expected payments in needs: %s''.format([self.services.filter(s,
                 !(!(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name == ''holdsPerSecond''))
                 || ''payments'' in s.needs)).map(s, s.name)])'
+            - rule: self.services.all(s, !(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name
+                == 'emailBacklog')) || 'mail' in s.needs)
+              message: 'autoscaling.metrics: emailBacklog: expected mail in needs'
+              messageExpression: '''autoscaling.metrics: emailBacklog: expected mail in needs: %s''.format([self.services.filter(s,
+                !(!(has(s.autoscaling) && s.autoscaling.metrics.exists(m, m.name == ''emailBacklog''))
+                || ''mail'' in s.needs)).map(s, s.name)])'
             - rule: '!has(self.update) || self.update.policy == ''off'' || (has(self.version) && has(self.update.registry)
                 && has(self.update.publicKey))'
               message: update.policy needs version, update.registry and update.publicKey

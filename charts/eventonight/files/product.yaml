@@ -44,6 +44,13 @@ messaging:
     deadLetter:
       exchange: eventonight.dlx
       strategy: at-least-once
+  - name: users_verification_queue
+    owner: users
+    partitions: 1
+    deliveryLimit: 10
+    deadLetter:
+      exchange: eventonight.dlx
+      strategy: at-least-once
   - name: events-service-queue
     owner: events
     partitions: 4
@@ -96,6 +103,13 @@ messaging:
   - name: notifications_chat_queue
     owner: notifications
     partitions: 4
+    deliveryLimit: 10
+    deadLetter:
+      exchange: eventonight.dlx
+      strategy: at-least-once
+  - name: notifications_codes_queue
+    owner: notifications
+    partitions: 1
     deliveryLimit: 10
     deadLetter:
       exchange: eventonight.dlx
@@ -159,9 +173,6 @@ messaging:
   bindings:
   - exchange: eventonight
     queue: users_queue
-    routingKey: user.created
-  - exchange: eventonight
-    queue: users_queue
     routingKey: user.updated
   - exchange: eventonight
     queue: users_queue
@@ -184,6 +195,9 @@ messaging:
   - exchange: eventonight
     queue: users_queue
     routingKey: security.notice.objected
+  - exchange: eventonight
+    queue: users_verification_queue
+    routingKey: user.created
   - exchange: eventonight
     queue: events-service-queue
     routingKey: user.created
@@ -453,9 +467,6 @@ messaging:
     routingKey: payments.order.claimed
   - exchange: eventonight
     queue: notifications_queue
-    routingKey: payments.guest-code.requested
-  - exchange: eventonight
-    queue: notifications_queue
     routingKey: payments.complimentary-order.updated
   - exchange: eventonight
     queue: notifications_queue
@@ -542,9 +553,6 @@ messaging:
     queue: notifications_queue
     routingKey: moderation.restriction.updated
   - exchange: eventonight
-    queue: notifications_queue
-    routingKey: moderation.notice.created
-  - exchange: eventonight
     queue: notifications_chat_queue
     routingKey: chat.message.created
   - exchange: eventonight
@@ -553,6 +561,12 @@ messaging:
   - exchange: eventonight
     queue: notifications_chat_queue
     routingKey: chat.message.deleted
+  - exchange: eventonight
+    queue: notifications_codes_queue
+    routingKey: payments.guest-code.requested
+  - exchange: eventonight
+    queue: notifications_codes_queue
+    routingKey: moderation.notice.created
   - exchange: eventonight
     queue: notifications_likes_queue
     routingKey: interactions.like.created
@@ -584,8 +598,8 @@ messaging:
   - name: users
     permissions:
       configure: ^$
-      write: ^(eventonight|amq\.default|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?)$|^eventonight\.journey$
-      read: ^((users_queue)(\.\d+)?|(users_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$|^journey_users(\.dlq)?$
+      write: ^(eventonight|amq\.default|(users_queue|users_verification_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_codes_queue|notifications_likes_queue)(\.\d+)?)$|^eventonight\.journey$
+      read: ^((users_queue|users_verification_queue)(\.\d+)?|(users_queue|users_verification_queue|events\-service\-queue|events_popularity_queue|media_queue|interactions_queue|chat_queue|ticketing_queue|notifications_queue|notifications_chat_queue|notifications_codes_queue|notifications_likes_queue)\.dlq)$|^journey_users(\.dlq)?$
     secretRef:
       name: users-rabbitmq
   - name: events
@@ -626,8 +640,8 @@ messaging:
   - name: notifications
     permissions:
       configure: ^$
-      write: ^(eventonight|(notifications_queue|notifications_chat_queue|notifications_likes_queue)\.dlq)$|^eventonight\.journey$
-      read: ^(notifications_queue|notifications_chat_queue|notifications_likes_queue)(\.\d+)?$|^journey_notifications(\.dlq)?$
+      write: ^(eventonight|(notifications_queue|notifications_chat_queue|notifications_codes_queue|notifications_likes_queue)\.dlq)$|^eventonight\.journey$
+      read: ^(notifications_queue|notifications_chat_queue|notifications_codes_queue|notifications_likes_queue)(\.\d+)?$|^journey_notifications(\.dlq)?$
     secretRef:
       name: notifications-rabbitmq
 identity:

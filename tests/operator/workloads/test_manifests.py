@@ -200,7 +200,7 @@ def test_only_ticketing_receives_google_wallet_settings() -> None:
 
 def test_only_notifications_receives_smtp_settings() -> None:
     identity = copy.deepcopy(DOCUMENT["spec"]["identity"])
-    identity["realm"]["mail"] = {**MAIL, "secretRef": {"name": "smtp"}}
+    identity["realm"]["mail"] = {**MAIL, "secretRef": {"name": "smtp"}, "connections": {"codes": 2}}
     variables = {
         (service.name, variable.name, variable.value or f"{variable.secret}/{variable.key}")
         for resource_spec in [resource(identity=identity).spec]
@@ -216,6 +216,9 @@ def test_only_notifications_receives_smtp_settings() -> None:
         ("notifications", "SMTP_ENCRYPTION", "StartTLS"),
         ("notifications", "SMTP_USERNAME", "smtp/username"),
         ("notifications", "SMTP_PASSWORD", "smtp/password"),
+        ("notifications", "SMTP_CODE_CONNECTIONS", "2"),
+        ("notifications", "SMTP_TICKET_CONNECTIONS", "8"),
+        ("notifications", "SMTP_BULK_CONNECTIONS", "4"),
     }
 
 

@@ -107,7 +107,7 @@ async def test_guest_buyers_email_has_current_address_and_codes_until_erasure(
     backend: Backend,
 ) -> None:
     door = await Door.open(backend)
-    type_id = await door.sale.add_type(price=15)
+    type_id = await backend.sell(door.sale.club, door.sale.event_id, type="Paid")
     own = await Buyer(backend).buy_unconfirmed(type_id)
     path = f"/orders/{own.order_id}"
     before = await fetch(backend, path, link_id=own.order_id)
