@@ -15,6 +15,7 @@ from notifications.test_mails import mail_settings
 from notifications.test_transactional_emails import Mailroom
 from services.contracts.contact import Contact
 from services.contracts.errors import NotFoundError
+from services.contracts.guest_buyers import CodeEmail
 from services.kit.runtime.cancellation import cancel_and_wait
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Mongo
@@ -56,12 +57,22 @@ def emails(lane: Lane, count: int) -> list[Notification]:
     ]
 
 
+class Lookups(Mailroom):
+    """Stands in for the other services, with addresses that a real SMTP server accepts."""
+
+    async def get(self, user_id: str) -> Contact:
+        return Contact(f"{user_id}@example.com", is_verified=True, language="en")
+
+    async def guest_code(self, confirmation_id: str) -> CodeEmail:
+        return CodeEmail(email=f"{confirmation_id}@example.com", language="en", code="012345")
+
+
 @pytest.fixture
 async def relay(database: Mongo, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[StrictRelay]:
-    """A relay for replicas whose lookups in other services are answered by a `Mailroom`."""
+    """A relay for replicas whose lookups in other services are answered by `Lookups`."""
     await database.ensure_indexes(INDEXES)
-    monkeypatch.setattr(app, "HttpContacts", lambda *_: Mailroom())
-    monkeypatch.setattr(app, "HttpTicketDocuments", lambda *_: Mailroom())
+    monkeypatch.setattr(app, "HttpContacts", lambda *_: Lookups())
+    monkeypatch.setattr(app, "HttpTicketDocuments", lambda *_: Lookups())
     async with strict_relay() as server:
         yield server
 
