@@ -189,7 +189,7 @@ short := $(smoke)
 service :=
 feature :=
 tests :=
-suites := lint test-coverage test-hostile test-faults test-browser test-cluster test-release test-counterparts
+suites := lint test-coverage test-hostile test-sharded test-faults test-browser test-cluster test-release test-counterparts
 unexport PYTEST_ADDOPTS
 ifneq ($(filter-out 1,$(long) $(smoke) $(short)),)
 $(error long, smoke and short: expected 1 or no value)
@@ -251,6 +251,9 @@ test-system: test-tools ## test permissions, contract, privacy, Keycloak, socket
 
 test-hostile: test-tools ## run only the attacks of test-system [long=1]
 	@$(call pytest,hostile,hostile)
+
+test-sharded: test-tools ## run the journeys on a MongoDB cluster with two shards and two routers
+	@TEST_SHARDED=1 $(call pytest,sharded,journey)
 
 test-faults: test-tools ## kill, freeze and fill components under load [smoke=1] [short=1: less load, fewer kills]
 	@SHORT=$(short) $(call pytest,faults,$(call with_smoke,faults))
@@ -407,7 +410,7 @@ mutants: venv .cache/mutmut/.stamp ## run mutation tests on the domain modules, 
 
 .PHONY: up down restart reset backup restore status logs admin-code diff dlq statement payouts reconciliation rehearse reconcile help venv lock node web
 .PHONY: lint lint-style lint-types lint-generated lint-web format generated docs plugin images kind-up kind-down
-.PHONY: test test-tools test-vitest test-unit test-service test-feature test-storage test-integration test-system test-hostile
+.PHONY: test test-tools test-vitest test-unit test-service test-feature test-storage test-integration test-system test-hostile test-sharded
 .PHONY: test-faults test-browser test-charts test-apiserver test-kind test-cluster test-coverage
 .PHONY: chaos chaos-up chaos-run e2e-counterparts test-counterparts
 .PHONY: release release-up release-down e2e-release test-release

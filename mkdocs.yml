@@ -78,6 +78,7 @@ nav:
           - guides/gitops.md
           - guides/customize-pods.md
           - guides/external-mongodb.md
+          - guides/sharded-mongodb.md
           - upgrade.md
           - guides/automatic-updates.md
           - scale.md

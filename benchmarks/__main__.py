@@ -36,6 +36,7 @@ NAMES = (
     "sales",
     "rush",
     "backup",
+    "sizes",
 )
 # Stops a benchmark that hangs. It is not a performance threshold.
 TIMEOUT_SECONDS = 30 * 60

@@ -73,15 +73,26 @@ def _memory_folder() -> Path | None:
 
 @pytest.fixture(scope="session")
 async def servers() -> AsyncIterator[Servers]:
-    shared = Servers(parent=_memory_folder())
+    shared = Servers(parent=_memory_folder(), sharded=bool(os.environ.get("TEST_SHARDED")))
     yield shared
     await shared.stop()
 
 
 @pytest.fixture(scope="module")
+async def sharded() -> AsyncIterator[Servers]:
+    """Separate servers, of which only a sharded MongoDB cluster is running."""
+    own = Servers(parent=_memory_folder(), sharded=True)
+    try:
+        await own.mongodb()
+        yield own
+    finally:
+        await own.stop()
+
+
+@pytest.fixture(scope="module")
 async def cleaner(servers: Servers) -> AsyncIterator[Mongo]:
     """The client that empties and drops a module's databases. Sharing it saves a login per test."""
-    client = Mongo(f"{await servers.mongodb()}/admin?replicaSet=rs0", service="cleaner")
+    client = Mongo(f"{await servers.mongodb()}/admin", service="cleaner")
     yield client
     await client.close()
 
@@ -89,7 +100,7 @@ async def cleaner(servers: Servers) -> AsyncIterator[Mongo]:
 @asynccontextmanager
 async def _new_database(servers: Servers, cleaner: Mongo) -> AsyncIterator[str]:
     name = f"t_{uuid.uuid4().hex[:12]}"
-    yield f"{await servers.mongodb()}/{name}?authSource=admin&replicaSet=rs0"
+    yield f"{await servers.mongodb()}/{name}?authSource=admin"
 
     async def dropped() -> bool:
         # A killed process's transaction holds its locks until MongoDB aborts it.

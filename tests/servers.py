@@ -16,6 +16,7 @@ from local import configuration, environment, fetch, ports, stack
 from local.components.managed_process import ManagedProcess
 from local.configuration import StackConfig
 from local.supervisor import Supervisor
+from sharded_cluster import ShardedCluster
 
 STOP_SECONDS = 2.0
 OPTIONS = {
@@ -49,9 +50,16 @@ class Servers:
     Args:
         parent: where that folder is created. Defaults to the system's temporary directory.
         checkout: the source tree that provides the services and their queues.
+        sharded: replaces mongod with a sharded cluster.
     """
 
-    def __init__(self, parent: Path | None = None, checkout: Path = configuration.ROOT) -> None:
+    def __init__(
+        self,
+        parent: Path | None = None,
+        checkout: Path = configuration.ROOT,
+        *,
+        sharded: bool = False,
+    ) -> None:
         self.checkout = checkout
         fetch.fetch_all(print)
         self.folder = Path(tempfile.mkdtemp(prefix="eventonight-test-", dir=parent))
@@ -60,8 +68,16 @@ class Servers:
         self.setup = _without_chat_limits(setup)
         paths = self.setup.paths
         paths.bootstrap_secrets()
+        components = {
+            component.name: _for_tests(component) for component in stack.infrastructure(self.setup)
+        }
+        if sharded:
+            cluster = ShardedCluster(paths)
+            self.setup = cluster.declared_in(self.setup)
+            for component in cluster.components(OPTIONS["mongod"]):
+                components[component.name] = dataclasses.replace(component, stop_timeout=0)
         self.supervisor = Supervisor(
-            [_for_tests(component) for component in stack.infrastructure(self.setup)],
+            list(components.values()),
             logs=paths.folder("logs"),
             mark=str(paths.state),
             changed=lambda: None,

@@ -33,6 +33,7 @@ SUITE_BY_FIXTURE = {
     "cluster": "e2e",
     "product": "system",
     "with_realm": "system",
+    "sharded": "system",
     "vhost": "broker",
     "servers": "service",
 }

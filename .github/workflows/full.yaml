@@ -13,7 +13,7 @@ jobs:
       fail-fast: false
       matrix:
         suites:
-        - lint test-coverage test-hostile
+        - lint test-coverage test-hostile test-sharded
         - test-faults
         - test-browser
         - test-cluster

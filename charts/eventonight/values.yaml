@@ -134,6 +134,11 @@ mongodb:
     # Without srvHost: the replica set's name, and some or all of its members as host:port.
     replicaSet: "" # rs0
     hosts: []
+    # srvHost or hosts name the mongos routers of a sharded cluster. Excludes backup and restore.
+    sharded: false
+    # The shard on which each service's database is created, such as {ticketing: sales}. MongoDB
+    # chooses for the other services. An existing database is never moved.
+    shards: {}
     # Connect with TLS and verify host names. `caSecret` is an existing Secret with ca.crt. Without
     # it, the image's CA certificates are used.
     tls: false

@@ -389,6 +389,8 @@ _INVALID: dict[str, Mapping[str, Any]] = {
     "configure-permission": {"messaging/users/chat/permissions/configure": ".*"},
     "unsafe-single-member": {"unsafe/allowSingleMember": False},
     "srv-with-hosts": {f"{SET}/srvHost": "mongodb.example"},
+    "sharded-with-members": {f"{SET}/management": "Full", f"{SET}/sharded": True},
+    "shard-without-cluster": {f"{SET}/databases/ticketing/shard": "sales"},
 }
 _ON_KIND = {
     *("report-drift", "pod", "extra-queue", "queue-policy", "renamed-secrets"),

@@ -40,6 +40,8 @@ TWO_SETS = [
     for name in ("a", "b")
 ]
 
+_SHARDED = {"replicaSets": [{**_SET, "management": "DatabasesAndUsers", "sharded": True}]}
+
 MAIL = {"host": "smtp.example", "port": 587, "encryption": "StartTLS", "sender": "a@b.example"}
 
 INVALID_EDITS: list[tuple[str, Any, str]] = [
@@ -90,6 +92,16 @@ INVALID_EDITS: list[tuple[str, Any, str]] = [
         {**TWO_SETS[0], "management": "DatabasesAndUsers"},
         "need management: Full",
     ),
+    ("spec/mongodb/replicaSets/0/sharded", True, "sharded needs management"),
+    ("spec/mongodb/replicaSets/0/databases/0/shard", "a", "shard needs sharded: true"),
+    *[
+        (
+            "spec",
+            {**DOCUMENT["spec"], "mongodb": _SHARDED, section: {"repository": REPOSITORY}},
+            "do not support a sharded MongoDB cluster",
+        )
+        for section in ("backup", "restore")
+    ],
     ("spec/services/0/port", 70_000, "port"),
     ("spec/update", {"policy": "patch"}, "update.policy needs version"),
     ("spec/update", {"registry": "https://registry.example"}, "registry"),
@@ -353,6 +365,7 @@ INVALID_EDITS: list[tuple[str, Any, str]] = [
 
 # Unusual values that validation must accept.
 VALID_EDITS: list[tuple[str, Any]] = [
+    ("spec/mongodb", _SHARDED),
     ("spec/payments/fee", {"percent": "50.00"}),
     ("spec/payments", {"fee": {"fixed": {"JPY": "50"}}}),
     *[

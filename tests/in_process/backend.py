@@ -66,7 +66,7 @@ class _BackendServers(Servers):
             "KEYCLOAK_URL": self.url("keycloak"),
             "KEYCLOAK_REALM": "eventonight",
             "TOKEN_ISSUER": ISSUER,
-            "MONGO_URL": f"{self._mongodb_url}/{database}?authSource=admin&replicaSet=rs0",
+            "MONGO_URL": f"{self._mongodb_url}/{database}?authSource=admin",
             "S3_ENDPOINT": self._shared.url("s3"),
             "S3_BUCKET": self.setup.resource.spec.object_store.bucket,
             "S3_ACCESS_KEY": s3_keys["accessKey"],

@@ -90,7 +90,7 @@ class Installation:
         for name in catalogue.CONTEXTS:
             variables = servers.environment(name)
             variables["AMQP_URL"] = f"{variables['AMQP_URL'].rpartition('/')[0]}/{vhost}"
-            variables["MONGO_URL"] = f"{mongodb_url}/{vhost}_{name}?authSource=admin&replicaSet=rs0"
+            variables["MONGO_URL"] = f"{mongodb_url}/{vhost}_{name}?authSource=admin"
             variables["SEND_VERIFICATION"] = "true"
             self.environ |= {f"{name.upper()}_{key}": value for key, value in variables.items()}
             if name in DATABASES:

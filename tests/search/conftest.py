@@ -14,7 +14,7 @@ from services.kit.storage.mongo import Mongo
 @pytest.fixture(scope="session")
 async def corpus(servers: Servers) -> AsyncIterator[SearchCorpus]:
     name = f"t_{uuid.uuid4().hex[:12]}"
-    url = f"{await servers.mongodb()}/{name}?authSource=admin&replicaSet=rs0"
+    url = f"{await servers.mongodb()}/{name}?authSource=admin"
     database = Mongo(url, service="test")
     samples = [*Corpus(NOW.replace(tzinfo=None)).events(COUNT), *handwritten_events()]
     events = MongoEvents(database)

@@ -53,6 +53,7 @@
 {{- end -}}
 {{- include "etn.checks.secrets" . -}}
 {{- include "etn.checks.external" . -}}
+{{- include "etn.checks.shards" . -}}
 {{- include "etn.checks.backup" . -}}
 {{- include "etn.checks.gateway" . -}}
 {{- include "etn.checks.routing" . -}}
@@ -130,6 +131,22 @@ Validate the `external` settings, which are allowed only if the bundled server i
 {{- end -}}
 {{- end }}
 
+{{- define "etn.checks.shards" -}}
+{{- $v := .Values -}}
+{{- $external := $v.mongodb.external -}}
+{{- if and $external.shards (not $external.sharded) }}{{ fail "mongodb.external.shards is set: set mongodb.external.sharded" }}{{ end -}}
+{{- $services := list -}}
+{{- range (include "etn.product" . | fromYaml).databases }}{{ $services = append $services .user }}{{ end -}}
+{{- range $name, $_ := $external.shards -}}
+{{- if not (has $name $services) }}{{ fail (printf "mongodb.external.shards.%s: no such service with a database; choose from: %s" $name (join ", " $services)) }}{{ end -}}
+{{- end -}}
+{{- range list "backup" "restore" -}}
+{{- if and $external.sharded (get $v .).enabled -}}
+{{- fail (printf "%s.enabled: the built-in %s does not support mongodb.external.sharded. Use the cluster's own backup tool; see docs/guides/sharded-mongodb.md" . .) -}}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
 {{- define "etn.checks.gateway" -}}
 {{- $v := .Values -}}
 {{- $gateway := $v.gateway -}}
@@ -167,6 +184,7 @@ Validate the `external` settings, which are allowed only if the bundled server i
 {{- $hasProxy := or (eq $v.scheme "https") $v.ingress.enabled $v.gatewayAPI.enabled $v.cloudflared.enabled -}}
 {{- $hasReceiver := and $v.prometheus.enabled (or $v.alertmanager.mailTo $v.alertmanager.webhook) -}}
 {{- $hasAlerts := and $v.monitoring.rules (or $v.monitoring.enabled $hasReceiver) -}}
+{{- $backupAdvice := $v.mongodb.external.sharded | default false | ternary "The built-in backup does not support a sharded cluster. Back up MongoDB, PostgreSQL, the images and the Secrets with other tools (docs/guides/sharded-mongodb.md), then allow noBackup" "Set backup.enabled" -}}
 {{- $problems := dict
   "simulatedPayments" (and (eq $v.payments.provider "simulated") "tickets are issued for fake payments. Set payments.provider to stripe")
   "noPayments" (and (eq $v.payments.provider "none") "tickets are issued without payment. Set payments.provider to stripe")
@@ -174,7 +192,7 @@ Validate the `external` settings, which are allowed only if the bundled server i
   "publicMailCatcher" (and $v.mail.showCaught "any visitor can read password reset links. Set mail.showCaught to false")
   "noTrustedProxies" (and $hasProxy (not $v.gateway.trustedProxies) "all visitors share the proxy's rate limit. Set gateway.trustedProxies")
   "plainHTTP" (and (ne $v.scheme "https") "passwords are sent unencrypted. Set scheme to https")
-  "noBackup" (and (not $v.backup.enabled) "lost data cannot be restored. Set backup.enabled")
+  "noBackup" (and (not $v.backup.enabled) (print "lost data cannot be restored. " $backupAdvice))
   "noMonitoring" (and (not $hasAlerts) "no alert is sent when sales or backups stop. Set monitoring.enabled, or prometheus.enabled with alertmanager.mailTo or alertmanager.webhook, and keep monitoring.rules")
   "demoData" (and $v.seed.enabled "the demo accounts have public passwords. Set seed.enabled to false")
 -}}

@@ -122,6 +122,9 @@ spec:
       keyfileSecretRef: {name: {{ include "etn.secretName" (list . "mongodbKeyfile") }}}
       {{- else }}
       management: DatabasesAndUsers
+      {{- if $v.mongodb.external.sharded }}
+      sharded: true
+      {{- end }}
       {{- with $v.mongodb.external.srvHost }}
       srvHost: {{ quote . }}
       tls: true
@@ -132,6 +135,9 @@ spec:
       {{- end }}
       {{- include "etn.caSecretRef" $v.mongodb.external | nindent 6 }}
       adminSecretRef: {name: {{ include "etn.secretName" (list . "mongodbAdmin") }}}
+      {{- range $database := $product.databases }}
+      {{- with get ($v.mongodb.external.shards | default dict) $database.user }}{{ $_ := set $database "shard" . }}{{ end }}
+      {{- end }}
       databases:
       {{- toYaml $product.databases | nindent 6 }}
   {{- $volumes := list }}

@@ -10,7 +10,7 @@ from bson.raw_bson import DEFAULT_RAW_BSON_OPTIONS
 from pymongo import AsyncMongoClient
 
 from eventonight_operator.backup import files, oplog, programs
-from eventonight_operator.backup.errors import BackupError
+from eventonight_operator.backup.errors import BackupError, RejectedError
 from eventonight_operator.backup.settings import ReplicaSetSettings
 
 TIMEOUT_MS = 30_000
@@ -40,6 +40,18 @@ class ReplicaSet:
             serverSelectionTimeoutMS=TIMEOUT_MS,
             socketTimeoutMS=SOCKET_TIMEOUT_MS,
         )
+
+    async def reject_mongos(self) -> None:
+        """Reject a sharded cluster, whose oplogs cannot be read or replayed through mongos.
+
+        Raises:
+            RejectedError: The URL leads to a mongos.
+        """
+        if await self.client.is_mongos:
+            raise RejectedError(
+                "mongodb: the server is a mongos, and backup and restore do not support a sharded "
+                "cluster. Use the cluster's own backup tool."
+            )
 
     async def identity(self) -> str:
         """Return the ID that MongoDB generated when the replica set was initiated."""

@@ -75,6 +75,7 @@ class Restore:
         """
         started = time.monotonic()
         plan = self.plan
+        await self.stores.reject_mongos()
         self._check_stores()
         await self._check_empty()
         await self._check_original_stopped()

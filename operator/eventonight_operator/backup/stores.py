@@ -41,6 +41,11 @@ class Stores:
         """The database of the users service."""
         return self.databases[self.users_database]
 
+    async def reject_mongos(self) -> None:
+        """Raise `RejectedError` if one of the replica sets is actually a sharded cluster."""
+        for replica_set in self.replica_sets:
+            await replica_set.reject_mongos()
+
     def replica_set_of(self, database: str) -> ReplicaSet:
         """Return the replica set that hosts a database."""
         return next(

@@ -228,6 +228,7 @@ class Writer:
 
     async def _refresh(self) -> str:
         """Reload the catalogue, and return the timeline that this installation may write."""
+        await self._stores.reject_mongos()
         await self.inventory.load()
         exists = True
         try:

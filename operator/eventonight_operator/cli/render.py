@@ -164,6 +164,8 @@ def _lines(resource: Document, overview: Document | None) -> Iterator[Line]:
     yield 1, "", f"realm {summary.get('realm') or UNKNOWN}"
     yield 1, "", f"replica set members {summary.get('mongo') or UNKNOWN}"
     yield from _members(overview)
+    for placement in status.get("shards") or []:
+        yield 2, "", f"{placement['database']} on shard {placement['shard']}"
     yield from _drift(status)
     if "backup" in status:
         yield from _backup(status["backup"], 1)
@@ -208,7 +210,7 @@ def _members(overview: Document | None) -> Iterator[Line]:
     for name, states in (overview or {}).get("members", {}).items():
         yield 2, "", name
         for host, state in states.items():
-            healthy = state in {"PRIMARY", "SECONDARY"}
+            healthy = state in {"PRIMARY", "SECONDARY", "MONGOS"}
             yield 3, "green" if healthy else "yellow", f"{host} {state.lower()}"
 
 

@@ -117,6 +117,7 @@ class StatusReporter:
             if system_states is None
             else status_fields.summary_of_deletion(system_states),
             services=status_fields.services(results.get("workloads"), old.services),
+            shards=status_fields.shards(results.get("mongodb"), old.shards),
             converged=old.converged,
             drift=old.drift,
             update=old.update,

@@ -136,7 +136,7 @@ def _stores(spec: Spec, namespace: str) -> Iterator[Variable]:
 def _replica_set(replica_set: ReplicaSet, prefix: str, namespace: str) -> Iterator[Variable]:
     scheme = "mongodb+srv" if replica_set.srv_host else "mongodb"
     ca_bundle = CaBundle.from_reference(prefix.lower(), replica_set.ca_secret_ref)
-    options = [] if replica_set.srv_host else [f"replicaSet={replica_set.name}"]
+    options = [f"replicaSet={replica_set.name}"] if replica_set.required_set_name else []
     options += ["tls=true"] if replica_set.tls else []
     options += [f"tlsCAFile={ca_bundle.path}"] if ca_bundle else []
     url = f"{scheme}://{','.join(replica_set.seeds(namespace))}/?{'&'.join(options)}"

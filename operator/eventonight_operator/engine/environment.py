@@ -217,8 +217,9 @@ def _database(spec: Spec, name: str, namespace: str) -> list[Variable]:
         for database in replica_set.databases:
             if database.user == name:
                 scheme = "mongodb+srv" if replica_set.srv_host else "mongodb"
+                set_name = replica_set.required_set_name
                 options = f"authSource={database.name}"
-                options += "" if replica_set.srv_host else f"&replicaSet={replica_set.name}"
+                options += f"&replicaSet={set_name}" if set_name else ""
                 ca_bundle = CaBundle.from_reference("mongodb", replica_set.ca_secret_ref)
                 options += "&tls=true" if replica_set.tls else ""
                 options += f"&tlsCAFile={ca_bundle.path}" if ca_bundle else ""

@@ -16,6 +16,7 @@ class SystemHealth(msgspec.Struct, frozen=True):
         working: Whether the system still serves requests despite the problem.
         components: Name, ready count and desired count of each separately reported component.
         critical: Number of replica sets or queues that have lost quorum or are one failure away.
+        shards: Name and shard of each database that is in a sharded cluster.
     """
 
     ready: int = 0
@@ -25,3 +26,4 @@ class SystemHealth(msgspec.Struct, frozen=True):
     working: bool = True
     components: tuple[tuple[str, int, int], ...] = ()
     critical: int = 0
+    shards: tuple[tuple[str, str], ...] = ()

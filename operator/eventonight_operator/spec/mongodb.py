@@ -30,6 +30,16 @@ class Database(Camel, frozen=True, kw_only=True, rename="camel"):
     secret_ref: Annotated[
         SecretRef, Meta(description="Secret with username and password. Generated if missing.")
     ]
+    shard: (
+        Annotated[
+            Name,
+            Meta(
+                description="Shard on which the database is created. MongoDB chooses one if this "
+                "is omitted. The operator never moves an existing database."
+            ),
+        ]
+        | None
+    ) = None
 
 
 class StatefulSetRef(Camel, frozen=True, kw_only=True, rename="camel"):
@@ -48,9 +58,11 @@ class StatefulSetRef(Camel, frozen=True, kw_only=True, rename="camel"):
 
 
 class ReplicaSet(Camel, frozen=True, kw_only=True, rename="camel"):
-    """A MongoDB replica set with authentication."""
+    """A MongoDB replica set, or an external sharded cluster, with authentication."""
 
-    name: Annotated[Name, Meta(description="Replica set name.")] = "rs0"
+    name: Annotated[
+        Name, Meta(description="Replica set name. For a sharded cluster, any constant name.")
+    ] = "rs0"
     management: Annotated[
         Literal["Full", "DatabasesAndUsers"],
         Meta(
@@ -59,6 +71,13 @@ class ReplicaSet(Camel, frozen=True, kw_only=True, rename="camel"):
             "hosts only as a seed list."
         ),
     ] = "Full"
+    sharded: Annotated[
+        bool,
+        Meta(
+            description="hosts or srvHost name the mongos routers of a sharded cluster. Needs "
+            "management: DatabasesAndUsers, and excludes spec.backup and spec.restore."
+        ),
+    ] = False
     srv_host: (
         Annotated[DnsName, Meta(description="Host name of a mongodb+srv:// URL, instead of hosts.")]
         | None
@@ -112,6 +131,11 @@ class ReplicaSet(Camel, frozen=True, kw_only=True, rename="camel"):
     def manages_members(self) -> bool:
         """Whether the operator may change the replica set's configuration."""
         return self.management == "Full"
+
+    @property
+    def required_set_name(self) -> str | None:
+        """The ``replicaSet`` option of clients. An SRV record has its own, and mongos has none."""
+        return None if self.srv_host or self.sharded else self.name
 
     def addresses(self, namespace: str, pods: int = 0) -> list[str]:
         """Return host:port of each member in joining order, extended to ``pods`` if larger.

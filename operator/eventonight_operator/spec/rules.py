@@ -215,6 +215,31 @@ RULES: tuple[Rule, ...] = (
         message="two databases share a user",
         check=lambda node: len(_names(node["databases"], "user")) == len(node["databases"]),
     ),
+    Rule(
+        path="spec.mongodb.replicaSets[]",
+        cel="!self.sharded || self.management != 'Full'",
+        message="sharded needs management: DatabasesAndUsers",
+        check=lambda node: not (node.get("sharded") and _manages_members(node)),
+    ),
+    Rule(
+        path="spec.mongodb.replicaSets[]",
+        cel="self.sharded || !self.databases.exists(d, has(d.shard))",
+        message="a database's shard needs sharded: true",
+        check=lambda node: (
+            bool(node.get("sharded")) or not any(d.get("shard") for d in node["databases"])
+        ),
+    ),
+    Rule(
+        path="spec",
+        cel="!(has(self.backup) || has(self.restore)) || "
+        "!self.mongodb.replicaSets.exists(r, r.sharded)",
+        message="backup and restore do not support a sharded MongoDB cluster: remove them, and use "
+        "the cluster's own backup tool",
+        check=lambda node: (
+            not (node.get("backup") or node.get("restore"))
+            or not any(r.get("sharded") for r in node["mongodb"]["replicaSets"])
+        ),
+    ),
     _declared("queue", "queues"),
     _declared("exchange", "exchanges"),
     Rule(

@@ -119,6 +119,13 @@ class ServiceStatus(StatusStruct, frozen=True, kw_only=True, rename="camel"):
     wanted: Annotated[Count, Meta(description="Desired number of pods.")]
 
 
+class DatabaseShard(StatusStruct, frozen=True, kw_only=True, rename="camel"):
+    """The location of one database in a sharded cluster."""
+
+    database: Annotated[Label, Meta(description="Name of the database.")]
+    shard: Annotated[Label, Meta(description="The shard that stores the database.")]
+
+
 class Converged(StatusStruct, frozen=True, kw_only=True, rename="camel"):
     """Last fully applied generation of each system. Later differences count as drift."""
 
@@ -163,6 +170,13 @@ class Status(StatusStruct, frozen=True, kw_only=True, rename="camel"):
     services: Annotated[
         list[ServiceStatus], Meta(max_length=16, description="Pod counts of each service.")
     ] = field(default_factory=list)
+    shards: (
+        Annotated[
+            list[DatabaseShard],
+            Meta(max_length=256, description="Current shard of each database, if it has one."),
+        ]
+        | None
+    ) = None
     converged: Annotated[
         Converged, Meta(description="Last fully applied generation of each system.")
     ] = Converged()

@@ -9,6 +9,7 @@ from eventonight_operator.engine.plan import RETIRED, ROTATED, Action
 from eventonight_operator.spec.status import (
     MAX_DRIFT,
     Converged,
+    DatabaseShard,
     Drift,
     ServiceStatus,
     Status,
@@ -73,6 +74,16 @@ def services(results: LastResult | None, old: list[ServiceStatus]) -> list[Servi
     return [
         ServiceStatus(name=n, ready=r, wanted=w) for n, r, w in results.outcome.health.components
     ]
+
+
+def shards(
+    results: LastResult | None, old: list[DatabaseShard] | None
+) -> list[DatabaseShard] | None:
+    """Return the most recently observed shard of each database, or ``None`` without shards."""
+    if results is None or results.outcome.health is None:
+        return old
+    observed = results.outcome.health.shards
+    return [DatabaseShard(database=database, shard=shard) for database, shard in observed] or None
 
 
 def converged(old: Converged, system: str, generation: int) -> Converged:

@@ -7,7 +7,7 @@ from typing import Any, Final
 import bson
 import msgspec
 
-from services.kit.storage.mongo import Collection, Document
+from services.kit.storage.mongo import Collection, Document, uses_mongos
 
 # How long MongoDB waits before returning an empty batch, which confirms that nothing changed.
 AWAIT_MS: Final = 400
@@ -19,6 +19,8 @@ BUSY_BATCHES: Final = 10
 LINGER_SECONDS: Final = 0.06
 # An open stream costs one command per AWAIT_MS, so it closes when its cache is unused this long.
 IDLE_SECONDS: Final = 10.0
+# How often caches are cleared in a sharded cluster. Must be below MAX_SILENCE_SECONDS.
+EXPIRY_SECONDS: Final = 0.8
 NEVER: Final = float("-inf")
 # The names of the fields that an update changed. The result is null for other operations.
 UPDATED_FIELDS: Final[Document] = {
@@ -58,6 +60,10 @@ class ChangeStream:
 
     PyMongo's `watch` resumes silently after a failure and yields one change at a time, so its
     caller cannot know whether it has caught up.
+
+    In a sharded cluster, no stream is opened and `interrupted` is called periodically instead.
+    mongos withholds a change until every shard has passed its time, which can take more than ten
+    seconds, and returns empty batches in the meantime (ADR 118).
 
     Args:
         collection: The collection to watch.
@@ -101,13 +107,27 @@ class ChangeStream:
         """Read the change stream whenever it is needed, until cancelled or until a read fails."""
         while True:
             await self._needed.wait()
-            await self._read_until_idle()
+            start_time = await self._start_time()
+            if uses_mongos(self._collection.database):
+                await self._expire_until_idle()
+            else:
+                await self._read_until_idle(start_time)
             self._needed.clear()
             self._interrupted()
 
-    async def _read_until_idle(self) -> None:
+    async def _expire_until_idle(self) -> None:
         loop = asyncio.get_running_loop()
-        start = {"startAtOperationTime": await self._start_time()}
+        try:
+            while loop.time() - self._used_at < IDLE_SECONDS:
+                self._interrupted()
+                self._caught_up_at = loop.time()
+                await asyncio.sleep(EXPIRY_SECONDS)
+        finally:
+            self._caught_up_at = NEVER
+
+    async def _read_until_idle(self, start_time: bson.Timestamp) -> None:
+        loop = asyncio.get_running_loop()
+        start = {"startAtOperationTime": start_time}
         # PyMongo annotates the result as a find cursor, which lacks `try_next`.
         batches: Any = await self._collection.aggregate_raw_batches(
             [{"$changeStream": start}, {"$project": self._projection}], maxAwaitTimeMS=AWAIT_MS

@@ -41,6 +41,8 @@ IN_FLIGHT = 100
 POLL_SECONDS = 2.0
 # A service's only replica backs off to this interval. Its lease then expires between polls.
 MAX_POLL_SECONDS = 10.0
+# Replaces the change stream in a sharded cluster, where changes arrive seconds late (ADR 118).
+SHARDED_POLL_SECONDS = 0.2
 # Pause after a batch, for each message beyond the first, so that batches grow only under load.
 BATCH_DELAY_SECONDS = 0.01
 MAX_BATCH_DELAY_SECONDS = 0.1
@@ -227,9 +229,11 @@ class Relay:
         if not self._lease_deadline:
             await asyncio.sleep(POLL_SECONDS)
             return
-        # A change stream makes MongoDB scan every write, so open one only if other instances of the
-        # service may be writing to the outbox.
-        if self._lease.is_contested:
+        if self._lease.is_contested and mongo.uses_mongos(self._rows.database):
+            await _within(SHARDED_POLL_SECONDS, self._wake.wait)
+        elif self._lease.is_contested:
+            # A change stream makes MongoDB scan every write, so open one only if other instances of
+            # the service may be writing to the outbox.
             self._listening.set()
             await _within(POLL_SECONDS, self._wake.wait)
             self._listening.clear()

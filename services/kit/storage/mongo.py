@@ -58,6 +58,8 @@ MAX_ID_LENGTH = 1_000
 OUTAGE_CODES = frozenset(
     {6, 7, 11, 13, 18, 89, 91, 189, 262, 371, 9001, 10107, 11600, 11602, 13435, 13436, 14031}
 )
+# The outages that mongos reports: a shard has no primary or is too slow, or a database is moving.
+SHARD_OUTAGE_CODES = frozenset({133, 202, 249, 319, 13388})
 # A dummy update that acts like SELECT FOR UPDATE, because transactions conflict only on writes.
 LOCK: Document = {"$inc": {"locks": 1}}
 # The exceptions that a PyMongo call can raise.
@@ -75,6 +77,11 @@ _after_commit: WeakKeyDictionary[AsyncClientSession, list[Callable[[], object]]]
 def session() -> AsyncClientSession | None:
     """Return the current transaction's MongoDB session, or ``None`` outside a transaction."""
     return _session.get()
+
+
+def uses_mongos(database: AsyncDatabase[Document]) -> bool:
+    """Return whether a database is in a sharded cluster. False before the first command."""
+    return database.client.topology_description.topology_type_name == "Sharded"
 
 
 def after_commit(callback: Callable[[], object]) -> None:
@@ -290,11 +297,12 @@ class SharedRead(Generic[Key, Result]):
 @outages.is_outage.register(errors.PyMongoError)
 def is_outage(error: BaseException) -> bool:
     """Return whether an error means that MongoDB is temporarily unavailable."""
+    codes = OUTAGE_CODES | SHARD_OUTAGE_CODES
     if isinstance(error, errors.BulkWriteError):  # Only the nested errors have specific codes.
         details = (*error.details["writeErrors"], *error.details["writeConcernErrors"])
-        return error.timeout or any(detail["code"] in OUTAGE_CODES for detail in details)
+        return error.timeout or any(detail["code"] in codes for detail in details)
     if isinstance(error, errors.OperationFailure):
-        return error.code in OUTAGE_CODES or error.timeout
+        return error.code in codes or error.timeout
     return isinstance(error, errors.ConnectionFailure | errors.WTimeoutError) or (
         isinstance(error, errors.PyMongoError) and error.timeout
     )
@@ -332,6 +340,14 @@ async def _run_once(client_session: AsyncClientSession, work: Callable[[], Await
     for callback in _after_commit.pop(client_session, ()):
         callback()
     return result
+
+
+def _free_disk_ratio(stats: Document) -> float | None:
+    """Return the free share of the fullest disk in a ``dbStats`` reply, if it reports a disk."""
+    # mongos adds up the disks of all shards, and lists each shard's own reply in `raw`.
+    servers = stats["raw"].values() if "raw" in stats else [stats]
+    disks = [server for server in servers if server.get("fsTotalSize")]
+    return min((1 - disk["fsUsedSize"] / disk["fsTotalSize"] for disk in disks), default=None)
 
 
 def _listeners(service: str) -> list[CommandListener]:
@@ -390,6 +406,7 @@ class Mongo:
                 return await work()
 
         with pymongo.timeout(TRANSACTION_SECONDS):
+            await self._contact_shard()
             async with self._client.start_session() as client_session:
                 while True:
                     with suppress(_WriteConflictError):
@@ -399,12 +416,22 @@ class Mongo:
     async def snapshot(self, work: Callable[[], Awaitable[T]]) -> T:
         """Run reads on a consistent snapshot, with a longer timeout than a transaction has."""
         with pymongo.timeout(SNAPSHOT_SECONDS):
+            await self._contact_shard()
             async with self._client.start_session(snapshot=True) as client_session:
                 token = _session.set(client_session)
                 try:
                     return await work()
                 finally:
                     _session.reset(token)
+
+    async def _contact_shard(self) -> None:
+        """Read from the database's shard, if there is one, to learn its cluster time (ADR 118).
+
+        A mongos starts a snapshot at the latest time that it or the client has seen. That time can
+        precede a write that another mongos has acknowledged.
+        """
+        if uses_mongos(self.database):
+            await self["ping"].find_one()
 
     async def ensure_indexes(self, indexes: Indexes) -> None:
         """Create missing indexes. This can take minutes on a large collection."""
@@ -429,8 +456,7 @@ class Mongo:
         while True:
             with suppress(*FAILURES):
                 stats = await self.database.command("dbStats")
-                if total := stats.get("fsTotalSize"):
-                    free = 1 - stats["fsUsedSize"] / total
+                if (free := _free_disk_ratio(stats)) is not None:
                     metrics.DISK_FREE.labels(self.service).set(free)
             await asyncio.sleep(DISK_CHECK_SECONDS)
 
@@ -441,6 +467,8 @@ class Mongo:
     async def ping(self) -> None:
         """Raise an exception unless the primary is reachable."""
         await self.database.command("hello")
+        # A mongos responds to `hello` by itself, even if the shard is down.
+        await self._contact_shard()
 
     async def close(self) -> None:
         """Close all connections."""

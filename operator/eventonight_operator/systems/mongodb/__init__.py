@@ -11,7 +11,7 @@ from eventonight_operator.engine.ownership import OwnerMarker
 from eventonight_operator.engine.plan import RETIRED, Action, Fields, Key, Objects, diff
 from eventonight_operator.engine.secretstore import CredentialUsage, SecretStore, with_rotations
 from eventonight_operator.spec import MongoDB, reserved
-from eventonight_operator.systems.mongodb import members
+from eventonight_operator.systems.mongodb import members, shards
 from eventonight_operator.systems.mongodb.accounts import AS_IN_SECRET, user_name
 from eventonight_operator.systems.mongodb.connection import translate_errors
 from eventonight_operator.systems.mongodb.members import NAME, ReplicaSetView
@@ -108,6 +108,7 @@ class Mongo:
             if self._is_declared(path) and ("database", path) not in observed
         ]
         for name, replica_set in self._sets.items():
+            steps += shards.misplaced(replica_set.spec, observed)
             if not replica_set.spec.manages_members:
                 continue
             view = observed_set(observed, name)
@@ -214,6 +215,11 @@ class Mongo:
             worst.reason,
             worst.message,
             critical=sum(map(members.is_critical, views.values())),
+            shards=tuple(
+                (name.partition("/")[2], fields["shard"])
+                for (_, name), fields in sorted(observed.items())
+                if "shard" in fields
+            ),
         )
 
     async def check(self, action: Action) -> None:

@@ -11,7 +11,7 @@ from eventonight_operator.engine.errors import ObjectRejectedError, SystemFaultE
 from eventonight_operator.engine.plan import Fields, Key
 from eventonight_operator.engine.secretstore import SecretStore, account_password, credentials
 from eventonight_operator.spec import Database, ReplicaSet
-from eventonight_operator.systems.mongodb import connection
+from eventonight_operator.systems.mongodb import connection, shards
 from eventonight_operator.systems.mongodb.connection import Connection, Connector, Login
 
 AS_IN_SECRET = "as in its Secret"  # noqa: S105 - A placeholder, not a password.
@@ -84,13 +84,20 @@ class Accounts:
                     "roles": _roles(present),
                     "authenticationRestrictions": await self._restrictions(client, database),
                 }
-        existing = await client.list_database_names()
-        for database in self.spec.databases:
-            if database.name in existing:
-                objects["database", f"{name}/{database.name}"] = await self._database(
-                    client, database.name
-                )
+        for database_name, fields in (await self._existing_databases(client)).items():
+            marker = await self._database(client, database_name)
+            objects["database", f"{name}/{database_name}"] = {**fields, **marker}
         return objects
+
+    async def _existing_databases(self, client: Connection) -> dict[str, Fields]:
+        """Return the declared databases that exist, each with its shard if it has one."""
+        declared = [database.name for database in self.spec.databases]
+        if self.spec.sharded:
+            # Unlike listDatabases, this includes empty databases and needs no other shard.
+            located = await shards.locate(client, declared)
+            return {name: {"shard": shard} for name, shard in located.items()}
+        existing = await client.list_database_names()
+        return {name: {} for name in declared if name in existing}
 
     def _relevant_roles(self, user: Mapping[str, Any]) -> list[str]:
         """Return a user's roles on the managed databases or on ``admin``, except monitoring."""

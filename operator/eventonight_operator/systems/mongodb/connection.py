@@ -22,7 +22,7 @@ REFUSED = re.compile(r"\[Errno 111\] .*")
 MAX_REASON = 300
 AUTHENTICATION_FAILED = 18
 UNAUTHORIZED = 13
-# Condition reasons for the MongoDB error codes that a retry cannot fix.
+# Condition reasons by MongoDB error code. Any other error is reported as Progressing.
 REASONS: Mapping[int, Reason] = {
     AUTHENTICATION_FAILED: "DatabaseUnauthorized",
     UNAUTHORIZED: "DatabaseUnauthorized",
@@ -30,6 +30,7 @@ REASONS: Mapping[int, Reason] = {
     9: "InvalidReference",  # FailedToParse
     31: "InvalidReference",  # RoleNotFound
     73: "InvalidReference",  # InvalidNamespace
+    133: "DatabaseUnreachable",  # FailedToSatisfyReadPreference: a shard has no primary.
     13297: "InvalidReference",  # DatabaseDifferCase
 }
 
@@ -78,11 +79,12 @@ class Connector:
     def primary(
         self, hosts: Sequence[str], login: Login | None
     ) -> AbstractAsyncContextManager[Connection]:
-        """Connect to the current primary of the replica set."""
+        """Connect to the current primary of the replica set, or to the mongos routers."""
         srv_host = self._spec.srv_host
+        set_name = self._spec.required_set_name
         return self._open(
             [f"mongodb+srv://{srv_host}"] if srv_host else hosts,
-            **({} if srv_host else {"replicaSet": self._spec.name}),
+            **({"replicaSet": set_name} if set_name else {}),
             serverSelectionTimeoutMS=ELECTION_MS,
             timeoutMS=ELECTION_MS,
             **(login or Login()),

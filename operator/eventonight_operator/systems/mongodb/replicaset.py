@@ -8,7 +8,7 @@ from typing import Any, Protocol
 
 import msgspec
 from pymongo.asynchronous.database import AsyncDatabase
-from pymongo.errors import OperationFailure, PyMongoError
+from pymongo.errors import OperationFailure, PyMongoError, ServerSelectionTimeoutError
 
 from eventonight_operator.engine import ownership
 from eventonight_operator.engine.errors import SystemFaultError
@@ -22,7 +22,7 @@ from eventonight_operator.engine.secretstore import (
 )
 from eventonight_operator.spec import ReplicaSet
 from eventonight_operator.spec.mongodb import MAX_MEMBERS, Database
-from eventonight_operator.systems.mongodb import connection
+from eventonight_operator.systems.mongodb import connection, shards
 from eventonight_operator.systems.mongodb.accounts import (
     AS_IN_SECRET,
     MARKER_COLLECTION,
@@ -184,7 +184,12 @@ class ReplicaSetClient:
             }
 
     async def _primary_host(self, client: Connection) -> str:
+        """Return the host of the primary, or of a mongos in a sharded cluster."""
         hello = await client.admin.command("hello")
+        shards.check_server_type(self.spec, self.addresses[0], hello)
+        if self.spec.sharded:
+            host, port = min(client.nodes)
+            return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
         if "setName" not in hello:
             message = f"mongodb.replicaSets: {self.addresses[0]} is not a replica set"
             raise SystemFaultError("InvalidReference", message)
@@ -194,7 +199,8 @@ class ReplicaSetClient:
         """Return the state of each member, without the cost of checking every account."""
         if not self.spec.manages_members:
             async with self._primary(await self._accounts.admin_login()) as client:
-                return {await self._primary_host(client): "PRIMARY"}
+                state = "MONGOS" if self.spec.sharded else "PRIMARY"
+                return {await self._primary_host(client): state}
         pods = await self._pods()
         hellos = await self._hello_all(self.hosts(pods), pods)
         members = [host for host, hello in hellos.items() if hello.get("setName")]
@@ -258,6 +264,8 @@ class ReplicaSetClient:
             }
             message = f"{self.spec.name}: none of {', '.join(hosts)} is reachable"
             raise SystemFaultError("DatabaseUnreachable", ": ".join([message, *sorted(causes)[:1]]))
+        for host, hello in hellos.items():
+            shards.check_server_type(self.spec, host, hello)
         return hellos
 
     async def apply(self, action: Action, object_name: str) -> None:
@@ -362,8 +370,8 @@ class ReplicaSetClient:
         """Check that a database can be created.
 
         Raises:
-            SystemFaultError: An existing database has the same name in different case, or the
-                administrator's Secret is unusable.
+            SystemFaultError: An existing database has the same name in different case, the
+                database's shard does not exist, or the administrator's Secret is unusable.
             PyMongoError: The databases could not be listed.
         """
         async with self._primary(await self._accounts.admin_login()) as client:
@@ -371,6 +379,10 @@ class ReplicaSetClient:
                 if other != name and other.lower() == name.lower():
                     message = f"{self.spec.name} already has {other}, which differs only in case"
                     raise SystemFaultError("InvalidReference", message)
+            await shards.target_shard(client, self._database_named(name))
+
+    def _database_named(self, name: str) -> Database:
+        return next(database for database in self.spec.databases if database.name == name)
 
     def _database_of(self, object_name: str) -> Database:
         return next(d for d in self.spec.databases if f"{d.name}/{d.user}" == object_name)
@@ -381,6 +393,8 @@ class ReplicaSetClient:
         username = database.user
         roles = [{"role": "readWrite", "db": database.name}]
         async with self._primary(await self._accounts.admin_login()) as client:
+            # With a user, the service's first write would create the database on any shard.
+            await shards.place(client, database)
             target = client[database.name]
             present = bool((await target.command("usersInfo", username))["users"])
             await _put_account(target, username, password, roles, present=present)
@@ -395,6 +409,7 @@ class ReplicaSetClient:
     async def _create_database(self, name: str) -> None:
         """Re-create a missing database by creating the collection for its ownership record."""
         async with self._primary(await self._accounts.admin_login()) as client:
+            await shards.place(client, self._database_named(name))
             if MARKER_COLLECTION not in await client[name].list_collection_names():
                 FENCE.check(NAME)
                 await client[name].create_collection(MARKER_COLLECTION)
@@ -406,6 +421,7 @@ class ReplicaSetClient:
 
     async def _put_marker(self, name: str, marker: Fields) -> None:
         async with self._primary(await self._accounts.admin_login()) as client:
+            await shards.place(client, self._database_named(name))
             FENCE.check(NAME)
             await client[name][MARKER_COLLECTION].replace_one(
                 {"_id": ownership.KIND}, dict(marker), upsert=True
@@ -477,7 +493,13 @@ class ReplicaSetClient:
                 yield client
         else:
             async with self._connector.primary(hosts, login) as client:
-                await client.admin.command("hello")
+                try:
+                    await client.admin.command("hello")
+                except ServerSelectionTimeoutError:
+                    # A driver that expects a replica set ignores a mongos, and does not say why.
+                    if isinstance(hello := await self._connector.hello(hosts[0]), dict):
+                        shards.check_server_type(self.spec, hosts[0], hello)
+                    raise
                 yield client
 
 
