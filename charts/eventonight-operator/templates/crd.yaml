@@ -4812,11 +4812,11 @@ spec:
                     description: MongoDB replica sets to manage.
                     type: array
                     items:
-                      description: A MongoDB replica set with authentication.
+                      description: A MongoDB replica set, or an external sharded cluster, with authentication.
                       type: object
                       properties:
                         name:
-                          description: Replica set name.
+                          description: Replica set name. For a sharded cluster, any constant name.
                           type: string
                           maxLength: 120
                           minLength: 1
@@ -4831,6 +4831,11 @@ spec:
                           - Full
                           default: Full
                           type: string
+                        sharded:
+                          description: 'hosts or srvHost name the mongos routers of a sharded cluster.
+                            Needs management: DatabasesAndUsers, and excludes spec.backup and spec.restore.'
+                          type: boolean
+                          default: false
                         srvHost:
                           description: Host name of a mongodb+srv:// URL, instead of hosts.
                           type: string
@@ -4949,6 +4954,13 @@ spec:
                                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                 required:
                                 - name
+                              shard:
+                                description: Shard on which the database is created. MongoDB chooses one
+                                  if this is omitted. The operator never moves an existing database.
+                                type: string
+                                maxLength: 120
+                                minLength: 1
+                                pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                             required:
                             - name
                             - user
@@ -4980,6 +4992,10 @@ spec:
                         message: two databases share a user
                         messageExpression: '''two databases share a user: %s''.format([self.databases.filter(d,
                           !self.databases.exists_one(e, e.user == d.user)).map(d, d.user)])'
+                      - rule: '!self.sharded || self.management != ''Full'''
+                        message: 'sharded needs management: DatabasesAndUsers'
+                      - rule: self.sharded || !self.databases.exists(d, has(d.shard))
+                        message: 'a database''s shard needs sharded: true'
                       - rule: '!has(self.caSecretRef) || self.tls'
                         message: 'caSecretRef needs tls: true'
                       - rule: self.databases.all(a, self.databases.exists_one(b, b.secretRef.name == a.secretRef.name))
@@ -5470,6 +5486,9 @@ spec:
                 t.port == s.port)).map(s, s.name)])'
             - rule: self.unsafe.allowSingleMember || self.mongodb.replicaSets.all(r, r.members > 1)
               message: a single member has no redundancy; set unsafe.allowSingleMember to allow it
+            - rule: '!(has(self.backup) || has(self.restore)) || !self.mongodb.replicaSets.exists(r, r.sharded)'
+              message: 'backup and restore do not support a sharded MongoDB cluster: remove them, and
+                use the cluster''s own backup tool'
             - rule: self.messaging.queues.all(q, self.services.exists(s, s.name == q.owner))
               message: queue owner is not a declared service
               messageExpression: '''queue owner is not a declared service: %s''.format([self.messaging.queues.filter(q,
@@ -5798,6 +5817,26 @@ spec:
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - name
+              shards:
+                description: Current shard of each database, if it has one.
+                type: array
+                items:
+                  description: The location of one database in a sharded cluster.
+                  type: object
+                  properties:
+                    database:
+                      description: Name of the database.
+                      type: string
+                      maxLength: 256
+                    shard:
+                      description: The shard that stores the database.
+                      type: string
+                      maxLength: 256
+                  required:
+                  - database
+                  - shard
+                maxItems: 256
+                x-kubernetes-list-type: atomic
               converged:
                 description: Last fully applied generation of each system.
                 type: object

@@ -252,3 +252,10 @@ def test_status_of_ready_installation_fails_unless_backups_are_healthy(
         "status": {"conditions": conditions},
     }
     assert plugin_module.status(cluster, Namespace(name="", tonight=False)) == exit_status
+
+
+def test_status_shows_shard_of_each_database() -> None:
+    resource = document(shards=[{"database": "ticketing_db", "shard": "sales"}])
+    text = render.format_installation(resource, {"members": {"rs0": {"router:27017": "MONGOS"}}})
+    assert "router:27017 mongos" in text
+    assert "ticketing_db on shard sales" in text

@@ -73,7 +73,10 @@ class Site:
         return Mongo(replace(self._mongodb, replica_sets=[cluster]), self)
 
     async def reconcile(self, shard: str | None, **fields: Any) -> Outcome:
-        return await attempt(self.system(shard, **fields), self.context)
+        """Run a pass. The outcome omits the notice about the cluster's own administrator."""
+        outcome = await attempt(self.system(shard, **fields), self.context)
+        remaining = tuple(step for step in outcome.remaining if step.name != "rs0/admin/admin")
+        return replace(outcome, remaining=remaining)
 
     async def shard(self) -> str | None:
         row = await self._root.config.databases.find_one({"_id": self.name})
