@@ -169,12 +169,12 @@ class Meter:
         url = f"{self._env.servers.url('rabbitmq_metrics')}/metrics"
         text = (await self._env.client.http.get(url)).raise_for_status().text
 
-        def total(name: str) -> int:
-            pattern = rf"^rabbitmq_global_messages_{name}_total\S* (\d+)$"
+        def total(name: str) -> float:
+            pattern = rf"^rabbitmq_global_messages_{name}_total\S* (\S+)$"
             values = re.findall(pattern, text, re.MULTILINE)
             if not values:
                 raise UnexpectedResultError(f"RabbitMQ has no counter of {name} messages")
-            return sum(map(int, values))
+            return sum(map(float, values))
 
         return total("delivered") - total("redelivered") > total("acknowledged")
 
