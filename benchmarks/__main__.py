@@ -42,6 +42,7 @@ NAMES = (
     "rush",
     *ONSALE,
     "backup",
+    "sizes",
 )
 # Stops a benchmark that hangs. It is not a performance threshold.
 TIMEOUT_SECONDS = 30 * 60
