@@ -16,8 +16,10 @@ from benchmarks.measuring import http_client
 from benchmarks.measuring.http_client import UnexpectedResultError
 from benchmarks.onsale.relay import Relay
 
-ATTEMPTS = 20
+ATTEMPTS = 30
 RETRY_SECONDS = 2.0
+# The `Retry-After` of a checkout that is overloaded.
+OVERLOAD_SECONDS = 10.0
 QUEUE_POLL_SECONDS = 2.0
 SOLD_OUT = ("sold-out", "in-carts")
 
@@ -161,7 +163,8 @@ class Guest:
             self._shop.statuses[status] += 1
             if 0 < status < HTTPStatus.TOO_MANY_REQUESTS:
                 return Response(status, json.loads(response))
-            await asyncio.sleep(RETRY_SECONDS)
+            is_overloaded = status == HTTPStatus.TOO_MANY_REQUESTS
+            await asyncio.sleep(OVERLOAD_SECONDS if is_overloaded else RETRY_SECONDS)
         raise UnexpectedResultError(f"{path} failed {ATTEMPTS} times: {status} {response!r}")
 
     async def _exchange(self, request: bytes) -> tuple[int, bytes]:

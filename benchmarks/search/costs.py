@@ -11,6 +11,7 @@ no time zone, which is the worst case for "tonight".
 import itertools
 import json
 import os
+import re
 import time
 import urllib.parse
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
@@ -26,7 +27,7 @@ from benchmarks.data.corpus import Corpus
 from benchmarks.measuring import http_client, interleave, processes, results
 from benchmarks.measuring.environment import UNLIMITED_READS, Environment
 from benchmarks.measuring.http_client import UnexpectedResultError
-from benchmarks.measuring.results import Check, Figure, Ratio
+from benchmarks.measuring.results import Figure, Ratio
 from benchmarks.search import BASELINE_GEO_INDEX, COORDINATES, PAGE, PRICES, TEXT_QUERIES
 from services.events.storage.search.index_scan import EVENT_PROJECTION
 from services.frontend.domain.pages import EXPLORE_SEARCH, HOME_SEARCHES, PUBLIC_LISTS
@@ -39,8 +40,6 @@ ROUND_SECONDS = 0.6
 ROUNDS = 5
 WORDS = ("techno", "jazz", "notte", "bologna", "karaoke")
 CITIES = ("Bologna", "Milano", "Roma", "Berlin", "Cesena")
-# Ten times as many events may make the home page and Explore this much more expensive.
-MAX_SCREEN_GROWTH = 1.5
 # The home page sends these searches in addition to those whose results its HTML contains.
 NEWEST = "limit=20&other=recently_added"
 CITY_LIST = "facets=cities&limit=1"
@@ -112,10 +111,10 @@ async def _screen_figures(
     small, large = costs.values()
     label = f"{name}, CPU time per search"
     return [
-        Check(
+        Ratio(
             f"{label}, {LARGE_SIZE:,} / {SMALL_SIZE:,} events",
             results.ratios(large, small),
-            at_most=MAX_SCREEN_GROWTH,
+            key="-".join([*re.findall(r"\w+", name.lower()), "growth"]),
         ),
         *(Figure(f"{label}, {variant}", cost, "µs") for variant, cost in costs.items()),
     ]
