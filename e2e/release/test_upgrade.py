@@ -107,6 +107,6 @@ def test_upgrade_and_rollback_during_sale_fail_no_request_and_lose_no_data(
             switch_to(release, etn)
             measurements.record(f"both charts to {release.name}", time.monotonic() - started, 180)
             sale.wait_for_purchases()
-    assert sale.failures == []
     sale.assert_no_data_lost()
     wait_until(lambda: queued_messages(etn) == 0, seconds=90, every=3)
+    assert sale.failures == []
