@@ -91,6 +91,9 @@ metadata:
   {{- include "etn.metadata" $component | nindent 2 }}
 spec:
   replicas: {{ $v.replicas }}
+  # An upgrade starts a new pod of every service, which delays endpoint updates on a busy node. Old
+  # gateway pods stay until that peak has passed. Those of release 0.2.0 stop within 5 s.
+  minReadySeconds: 30
   selector:
     matchLabels:
       {{- include "etn.selector" $component | nindent 6 }}
