@@ -317,9 +317,9 @@ def test_idle_cluster_raises_no_new_alert_for_thirty_minutes(on_call: OnCall) ->
     earlier = on_call.query("group without (alertstate) (ALERTS)")
 
     def is_silent() -> bool:
-        return all(
-            alert in earlier for alert in on_call.query("group without (alertstate) (ALERTS)")
-        )
+        alerts = on_call.query("group without (alertstate) (ALERTS)")
+        assert [alert for alert in alerts if alert not in earlier] == []
+        return True
 
     assert_stays_true(is_silent, seconds=1_800, every=15)
     assert on_call.query('increase(eventonight_operator_journeys_total{result="passed"}[30m]) > 20')
