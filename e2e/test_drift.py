@@ -121,7 +121,8 @@ def changes(etn: Installation, broker: httpx.Client, realms: httpx.Client) -> li
     spec = etn.get()["spec"]
     vhost = spec["messaging"]["vhost"]
     base = f"admin/realms/{spec['identity']['realm']['name']}"
-    first, second, third = [queue["name"] for queue in spec["messaging"]["queues"]][:3]
+    queues = spec["messaging"]["queues"]
+    first, second, third = [queue["name"] for queue in queues if queue["partitions"] == 1][:3]
     name = spec["messaging"]["users"][1]["name"]
     # After a credential rotation, the service uses its alternate username.
     usernames = [

@@ -236,9 +236,9 @@ class Player:
 
 def is_archived(resource: Document, moment: datetime) -> bool:
     """Return whether backups are healthy, and the newest restorable window ends after a time."""
-    backup = resource["status"].get("backup", {})
-    windows = backup.get("windows") if backup.get("state") == "Healthy" else None
-    if not windows:
+    windows = resource["status"].get("backup", {}).get("windows")
+    # The operator updates the condition one pass after `status.backup`.
+    if not windows or _condition(resource, "BackupsHealthy").get("status") != "True":
         return False
     return datetime.fromisoformat(windows[-1]["end"]) > moment
 
