@@ -151,12 +151,27 @@ class Installation:
             await database.close()
 
 
+@pytest.fixture(scope="module")
+async def provider_settings(with_realm: Servers) -> AsyncIterator[dict[str, str]]:
+    """An empty payment simulator, because other tests' payments would look like lost orders."""
+    servers = Servers(parent=with_realm.folder)
+    try:
+        await servers.need("payments")
+        yield {
+            "TICKETING_PAYMENTS_URL": servers.url("payments"),
+            "TICKETING_PAYMENTS_SECRET_KEY": servers.setup.paths.secret("payments")["secretKey"],
+        }
+    finally:
+        await servers.stop()
+
+
 @pytest.fixture
-async def installation(with_realm: Servers, vhost: str) -> AsyncIterator[Installation]:
+async def installation(
+    with_realm: Servers, vhost: str, provider_settings: dict[str, str]
+) -> AsyncIterator[Installation]:
     servers = with_realm
     name = vhost.rpartition("/")[2]
     await servers.provision("rabbitmq")
-    await servers.need("payments")
     await servers.object_store()
     messaging = servers.setup.resource.spec.messaging
     spec = msgspec.structs.replace(messaging, vhost=name, users=[])
@@ -166,6 +181,7 @@ async def installation(with_realm: Servers, vhost: str) -> AsyncIterator[Install
         for grant in (await admin.get(f"vhosts/{messaging.vhost}/permissions")).json():
             (await admin.put(f"permissions/{name}/{grant['user']}", json=grant)).raise_for_status()
     installation = Installation(servers, await servers.mongodb(), name)
+    installation.environ |= provider_settings
     yield installation
     await installation.close()
 

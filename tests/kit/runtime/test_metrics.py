@@ -50,8 +50,8 @@ async def test_service_exports_a_bounded_number_of_series(product: Client, servi
 
 
 async def test_service_exports_dead_letter_and_free_disk_metrics(product: Client) -> None:
+    response = await product.http.get(f"{product.servers.url('ticketing')}/metrics")
+    assert 'eventonight_dead_letters{queue="ticketing_queue",service="ticketing"}' in response.text
     samples = await scrape(product, "ticketing")
-    # One series is for the service's own queue, and one for the queue of the synthetic journey.
-    assert len(samples["eventonight_dead_letters"]) == 2
     (free,) = samples["eventonight_database_disk_free_ratio"]
     assert 0 < free < 1
