@@ -1,7 +1,8 @@
 """Limits the concurrency and the total time of expensive work, so that it cannot starve the rest.
 
 A bulkhead with a `share` is a token bucket whose tokens are seconds (ADR 116). Callers are charged
-for the time that they hold a slot, and wait in line while the bucket is empty.
+for the time that they hold a slot, and wait in line while the bucket is empty. A client that has
+used more than half of the share is *heavy*, and gets only the time that the others leave.
 """
 
 import asyncio
@@ -11,7 +12,8 @@ from collections.abc import AsyncIterator, Hashable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from math import ceil, inf
-from typing import Final
+from operator import attrgetter
+from typing import Final, TypeVar
 
 from services.contracts.errors import TooManyRequestsError
 from services.kit.runtime import metrics
@@ -24,19 +26,36 @@ BURST_PERIOD_SECONDS: Final = 15.0
 UNKNOWN_SECONDS: Final = 0.05
 # Work that recently took at most this long may borrow time while the bucket is empty.
 SHORT_SECONDS: Final = 0.25
+# A client stays heavy for at most about this long, even after a large export.
+MAX_HEAVY_SECONDS: Final = 60.0
 MAX_KINDS: Final = 2_000
+MAX_CLIENTS: Final = 10_000
+_RANK: Final = attrgetter("rank")
+
+Key = TypeVar("Key")
+Value = TypeVar("Value")
 
 
-@dataclass(eq=False, frozen=True, kw_only=True)
+@dataclass(eq=False, kw_only=True)
 class _Caller:
     """A caller that waits for a slot or holds one. The lowest `rank` is admitted first."""
 
     kind: Hashable
     client: str
-    expected_seconds: float
-    rank: float
+    backlog: int
     is_admitted: asyncio.Future[bool]
+    is_heavy: bool = False
+    expected_seconds: float = 0.0
     charged: list["_TokenBucket"] = field(default_factory=list)
+
+    @property
+    def rank(self) -> tuple[bool, float]:
+        return self.is_heavy, self.expected_seconds * (1 + self.backlog)
+
+    @property
+    def work(self) -> Hashable:
+        """The key of the expected duration. Heavy clients must not raise it for the others."""
+        return self.kind, self.is_heavy
 
 
 class Bulkhead:
@@ -44,7 +63,7 @@ class Bulkhead:
 
     Without a `share`, callers are admitted in order of arrival. With one, the bulkhead measures how
     long each kind of work takes. Cheap work then goes before expensive work, and a client or a kind
-    with a long backlog goes last.
+    with a long backlog goes later. Heavy clients go last.
 
     Args:
         name: Plural noun for the error message and the metrics, such as ``calendars``.
@@ -90,24 +109,23 @@ class Bulkhead:
             self._release(caller, _now() - started_at)
 
     async def _acquire(self, kind: Hashable, client: str) -> _Caller:
-        expected_seconds = self._budget.expected_seconds(kind) if self._budget else 0.0
-        if self._budget and self._budget.delay(kind, expected_seconds) > self._wait_seconds:
-            raise self._rejection()
-        backlog = self._waiting_by_kind[kind] + self._waiting_by_client[client]
         caller = _Caller(
             kind=kind,
             client=client,
-            expected_seconds=expected_seconds,
-            rank=expected_seconds * (1 + backlog),
+            backlog=self._waiting_by_kind[kind] + self._waiting_by_client[client],
             is_admitted=asyncio.get_running_loop().create_future(),
         )
+        if self._budget:
+            self._budget.estimate(caller)
+            if self._budget.delay(caller) > self._wait_seconds:
+                raise self._rejection()
         self._enqueue(caller)
         try:
             if not caller.is_admitted.done():
                 await asyncio.wait([caller.is_admitted], timeout=self._wait_seconds)
         except asyncio.CancelledError:
             if self._stop_waiting(caller):
-                self._release(caller, expected_seconds)
+                self._release(caller, caller.expected_seconds)
             raise
         if not self._stop_waiting(caller):
             raise self._rejection()
@@ -119,11 +137,11 @@ class Bulkhead:
         for bucket in caller.charged:
             bucket.spend(seconds - caller.expected_seconds)
         if self._budget:
-            self._budget.record(caller.kind, seconds)
+            self._budget.record(caller, seconds)
         self._admit()
 
     def _enqueue(self, caller: _Caller) -> None:
-        bisect.insort(self._waiting, caller, key=lambda waiting: waiting.rank)
+        bisect.insort(self._waiting, caller, key=_RANK)
         self._waiting_by_kind[caller.kind] += 1
         self._waiting_by_client[caller.client] += 1
         if len(self._waiting) > MAX_WAITING:
@@ -150,7 +168,11 @@ class Bulkhead:
         while self._waiting and self._free_slots:
             caller = self._waiting[0]
             if self._budget:
-                delay = self._budget.delay(caller.kind, caller.expected_seconds)
+                if not caller.is_heavy and self._budget.is_heavy(caller.client):
+                    self._budget.estimate(caller)
+                    bisect.insort(self._waiting, self._waiting.pop(0), key=_RANK)
+                    continue
+                delay = self._budget.delay(caller)
                 if delay > self._wait_seconds:
                     self._dequeue(caller, is_admitted=False)
                     continue
@@ -188,31 +210,51 @@ class _TokenBucket:
 
 
 class _TimeBudget:
-    """A share of time, and the recent duration of each kind of work.
+    """A share of time, the recent duration of each kind of work, and each client's recent use.
 
     Work pays its expected duration in advance, so only unexpectedly slow work leaves a debt. Short
-    work can then borrow at half the rate, and the other half repays the debt.
+    work can then borrow at half the rate, and the other half repays the debt. A heavy client cannot
+    borrow, and must leave half of the bucket for the others.
     """
 
     def __init__(self, share: float) -> None:
+        self._share = share
         self._total = _TokenBucket(share)
         self._loans = _TokenBucket(share / 2)
-        self._seconds_by_kind: OrderedDict[Hashable, float] = OrderedDict()
+        self._reserve = self._total.capacity / 2
+        self._seconds_by_work: OrderedDict[Hashable, float] = OrderedDict()
+        self._usage_by_client: OrderedDict[str, _TokenBucket] = OrderedDict()
 
-    def expected_seconds(self, kind: Hashable) -> float:
-        """Return the expected duration of a kind of work, at most the bucket's capacity."""
-        return min(self._seconds_by_kind.get(kind, UNKNOWN_SECONDS), self._total.capacity)
+    def is_heavy(self, client: str) -> bool:
+        """Return whether a client has recently used more than half of the share."""
+        usage = self._usage_by_client.get(client)
+        return usage is not None and usage.delay(0) > 0
 
-    def record(self, kind: Hashable, seconds: float) -> None:
-        """Update the moving average of a kind's duration."""
-        self._seconds_by_kind[kind] = (self._seconds_by_kind.pop(kind, seconds) + seconds) / 2
-        if len(self._seconds_by_kind) > MAX_KINDS:
-            self._seconds_by_kind.popitem(last=False)
+    def estimate(self, caller: _Caller) -> None:
+        """Set whether a caller is heavy, and its expected duration."""
+        caller.is_heavy = self.is_heavy(caller.client)
+        seconds = self._seconds_by_work.get(caller.work, UNKNOWN_SECONDS)
+        caller.expected_seconds = min(seconds, self._reserve)
 
-    def delay(self, kind: Hashable, seconds: float) -> float:
-        """Return how long work of this kind must wait until it can pay this many seconds."""
+    def record(self, caller: _Caller, seconds: float) -> None:
+        """Update the client's use, and the moving average of the work's duration."""
+        if caller.client:
+            usage = self._usage_by_client.pop(caller.client, None) or _TokenBucket(self._share / 2)
+            if usage.delay(0) < MAX_HEAVY_SECONDS:
+                usage.spend(seconds)
+            _store(self._usage_by_client, caller.client, usage, MAX_CLIENTS)
+        # This work itself may have made the client heavy.
+        caller.is_heavy |= self.is_heavy(caller.client)
+        average = (self._seconds_by_work.pop(caller.work, seconds) + seconds) / 2
+        _store(self._seconds_by_work, caller.work, average, MAX_KINDS)
+
+    def delay(self, caller: _Caller) -> float:
+        """Return how long a caller must wait until it can pay its expected duration."""
+        seconds = caller.expected_seconds
+        if caller.is_heavy:
+            return self._total.delay(seconds + self._reserve)
         delay = self._total.delay(seconds)
-        is_short = self._seconds_by_kind.get(kind, inf) <= SHORT_SECONDS
+        is_short = self._seconds_by_work.get(caller.work, inf) <= SHORT_SECONDS
         return min(delay, self._loans.delay(seconds)) if is_short else delay
 
     def pay(self, seconds: float) -> list[_TokenBucket]:
@@ -221,6 +263,12 @@ class _TimeBudget:
         for bucket in buckets:
             bucket.spend(seconds)
         return buckets
+
+
+def _store(cache: OrderedDict[Key, Value], key: Key, value: Value, max_size: int) -> None:
+    cache[key] = value
+    if len(cache) > max_size:
+        cache.popitem(last=False)
 
 
 def _decrement(counts: Counter[Hashable], key: Hashable) -> None:

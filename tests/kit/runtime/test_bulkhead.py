@@ -128,6 +128,34 @@ def test_flood_from_one_client_does_not_block_the_same_kind_for_others(simulate:
     assert traffic.rejected["search"]
 
 
+@pytest.mark.parametrize("connections", [1, 3, 8])
+@pytest.mark.parametrize(("kind", "flood_cost"), [("pdf", 1.0), ("pdf", 3.0), ("list", 0.01)])
+def test_heavy_client_gets_only_the_time_that_others_leave(
+    simulate: Simulate, connections: int, kind: str, flood_cost: float
+) -> None:
+    limit = Bulkhead("reads", 2, share=SHARE, wait_seconds=5)
+    flood = Traffic(limit)
+    honest = Traffic(limit)
+
+    async def repeat() -> None:
+        while True:
+            await flood.send(kind, flood_cost, "stranger")
+            await asyncio.sleep(0.01)
+
+    async def run() -> None:
+        async with asyncio.TaskGroup() as tasks:
+            floods = [tasks.create_task(repeat()) for _ in range(connections)]
+            # The first requests of the flood are not known to be slow, and can leave a debt.
+            await asyncio.sleep(2 * BURST_PERIOD_SECONDS)
+            await asyncio.gather(honest.sustain(1, "pdf", 0.02), honest.sustain(1, "door", 0.06))
+            for task in floods:
+                task.cancel()
+
+    simulate(run())
+    assert not honest.rejected
+    assert flood.seconds + honest.seconds >= SHARE * FLOOD_SECONDS
+
+
 def test_caller_is_rejected_without_waiting_if_the_debt_outlasts_the_wait(
     simulate: Simulate,
 ) -> None:
