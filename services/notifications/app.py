@@ -241,7 +241,8 @@ def build_emails(
             lane=lane,
             queue=stores.email_queue,
             events=stores.events,
-            contacts=contacts,
+            # Codes and tickets must not go to an address whose change has just been undone.
+            contacts=contacts if lane == "bulk" else users,
             invitations=users,
             notices=users,
             restrictions=stores.restrictions,

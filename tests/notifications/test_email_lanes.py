@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from datetime import timedelta
+from functools import partial
 from typing import Any
 from unittest.mock import AsyncMock, Mock
 
@@ -135,13 +136,10 @@ async def test_replicas_send_each_email_once(database: Mongo, relay: StrictRelay
     relay.is_accepting.clear()
     await MongoEmailQueue(database).add(emails("tickets", 40))
 
-    async def has_sent_all() -> bool:
-        return await database[COLLECTION].count_documents({"outcome": "sent"}) == 40
-
     async with replica(database, relay), replica(database, relay), replica(database, relay):
         await relay.until_waiting(6)
         relay.is_accepting.set()
-        await eventually(has_sent_all)
+        await eventually(partial(_has_sent, database, 40))
     assert sorted(relay.names) == sorted(email.user_id for email in emails("tickets", 40))
 
 
@@ -170,6 +168,33 @@ async def test_backlog_metric_counts_due_emails(database: Mongo, relay: StrictRe
     async with replica(database, relay):
         # The two workers may claim their emails before or after the count.
         assert (await eventually(reported))["bulk"] in {7, 8, 9}
+
+
+async def test_ticket_emails_of_events_take_turns(database: Mongo) -> None:
+    queue = MongoEmailQueue(database)
+    event_ids = ["rush"] * 5 + ["club", "venue", None]
+    for number, event_id in enumerate(event_ids):
+        metadata = {"eventId": event_id} if event_id else {}
+        await queue.add([notification("order-confirmed", str(number), metadata, (), utc_now())])
+    claimed = [await queue.claim("tickets", utc_now()) for _ in event_ids]
+    assert "".join(email.user_id for email in claimed if email) == "50671234"
+
+
+async def test_tickets_go_to_current_address_before_its_change_is_announced(
+    database: Mongo, relay: StrictRelay, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with replica(database, relay) as queue:
+        for count, name in enumerate(("thief", "owner"), start=1):
+            contact = Contact(f"{name}@example.com", is_verified=True, language="en")
+            monkeypatch.setattr(Lookups, "get", AsyncMock(return_value=contact))
+            order = {"orderId": name, "eventId": "e", "eventName": "Notte"}
+            await queue.add([notification("order-confirmed", "anna", order, (name,), utc_now())])
+            await eventually(partial(_has_sent, database, count))
+    assert relay.names == ["thief", "owner"]
+
+
+async def _has_sent(database: Mongo, count: int) -> bool:
+    return await database[COLLECTION].count_documents({"outcome": "sent"}) == count
 
 
 async def test_emails_queued_by_previous_release_are_claimed(database: Mongo) -> None:

@@ -39,9 +39,12 @@ PRIORITIES: Mapping[Lane, Sequence[object]] = {
     "tickets": [False, "guest-buyer"],
     "bulk": [True, LOW_PRIORITY],
 }
+EVENT_ID = "metadata.eventId"
+UNFINISHED: Document = {"dueAt": {"$exists": True}}
 INDEXES: Indexes = {
     COLLECTION: [
-        IndexModel(["isBulk", "dueAt"], partialFilterExpression={"dueAt": {"$exists": True}}),
+        IndexModel(["isBulk", "dueAt"], partialFilterExpression=UNFINISHED),
+        IndexModel(["isBulk", EVENT_ID, "dueAt"], partialFilterExpression=UNFINISHED),
         IndexModel("userId"),
         IndexModel("about"),
         IndexModel("metadata.orderId", sparse=True),
@@ -55,6 +58,7 @@ class MongoEmailQueue:
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
+        self._last_event_id = ""
         self.pollers: Mapping[Lane, Poller] = {
             lane: Poller(partial(mongo.next_due, self._rows, _in_lanes(lane))) for lane in LANES
         }
@@ -87,10 +91,23 @@ class MongoEmailQueue:
 
     async def claim(self, lane: Lane, now: datetime) -> Notification | None:
         """Return a lane's next due email, and hide it from other workers during the lease."""
-        row = await mongo.claim_due(
-            self._rows, _in_lanes(lane), now, until=now + LEASE, first_by=["isBulk"]
-        )
+        if lane == "tickets":
+            row = await self._claim_round_robin(_in_lanes(lane), now)
+        else:
+            row = await self._claim(_in_lanes(lane), now, first_by="isBulk")
         return None if row is None else from_document(row, Notification)
+
+    async def _claim_round_robin(self, query: Document, now: datetime) -> Document | None:
+        """Claim the oldest email of the next event, so that one event's rush delays no other."""
+        later_events = {**query, EVENT_ID: {"$gt": self._last_event_id}}
+        row = await self._claim(later_events, now, first_by=EVENT_ID)
+        row = row or await self._claim(query, now, first_by=EVENT_ID)
+        if row is not None:
+            self._last_event_id = row["metadata"].get("eventId") or ""
+        return row
+
+    async def _claim(self, query: Document, now: datetime, *, first_by: str) -> Document | None:
+        return await mongo.claim_due(self._rows, query, now, until=now + LEASE, first_by=[first_by])
 
     async def count_due(self, now: datetime) -> Mapping[Lane, int]:
         """Return the number of emails in each lane that are due and not claimed."""
@@ -110,7 +127,7 @@ class MongoEmailQueue:
         if failed_at is not None:
             fields["attemptFailedAt"] = failed_at
         # If the lease has expired, another worker may have sent the email.
-        unfinished = {"_id": notification_id, "dueAt": {"$exists": True}}
+        unfinished = {"_id": notification_id, **UNFINISHED}
         await self._rows.update_one(unfinished, {"$set": fields})
 
     async def finish(self, notification_id: str, outcome: str, at: datetime) -> None:

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.storage.revocations import Revocations
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.core.application.order_writer import OrderWriter
@@ -77,6 +78,10 @@ def build(  # noqa: PLR0913 - each dependency is a named argument
             flyers=flyers,
             guest_contacts=guest_contacts,
             is_simulated=core.settings.is_simulated,
+            # A long wait would block a worker that other emails need. The email is retried later.
+            large_emails=Bulkhead(
+                "large ticket emails", 1, share=core.settings.expensive_read_share, wait_seconds=1
+            ),
             clock=core.clock,
         ),
         messages=OrganizerMessageUseCases(

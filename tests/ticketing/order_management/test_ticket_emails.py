@@ -1,6 +1,7 @@
 """The content that ticketing provides for the emails that work as tickets."""
 
 import io
+import math
 from datetime import UTC, datetime, timedelta
 
 import msgspec
@@ -12,8 +13,12 @@ from PIL import Image
 from client import seller_details
 from in_process.backend import Backend
 from services.contracts.orders import EmailedTickets
+from services.kit.runtime import bulkhead
 from services.ticketing.accounting.domain.sellers import PayoutPause, Seller, SellerDetails
-from services.ticketing.order_management.application.ticket_emails import MAX_QR_CODES
+from services.ticketing.order_management.application.ticket_emails import (
+    MAX_QR_CODES,
+    MAX_UNLIMITED_PAGES,
+)
 from services.ticketing.tickets.gateways import flyers
 from ticketing.door.harness import Door
 from ticketing.guest_checkout.buyer import Buyer
@@ -58,6 +63,19 @@ async def test_email_has_only_current_codes_of_its_recipient(backend: Backend) -
     assert qr_urls(for_friend) == [received.code]
     assert len(pypdfium2.PdfDocument(for_payer.pdf)) == len(kept)
     assert len(pypdfium2.PdfDocument(for_friend.pdf)) == 1
+
+
+async def test_only_large_emails_wait_for_their_share_of_time(
+    backend: Backend, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    door = await Door.open(backend)
+    ticket, *_ = await door.tickets(MAX_UNLIMITED_PAGES + 1)
+    (single,) = await door.tickets(1)
+    monkeypatch.setattr(bulkhead._TimeBudget, "delay", lambda *_: math.inf)
+    path = f"/internal/orders/{ticket.order_id}/email?language=en&link="
+    response = await backend.ticketing("GET", path, headers=await backend.service())
+    assert response.status_code == 429
+    assert await fetch(backend, f"/orders/{single.order_id}")
 
 
 async def test_email_has_total_flyer_and_reply_address_until_event_is_hidden(

@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass
 from typing import Final
 
@@ -11,6 +12,7 @@ from msgspec.structs import replace
 from services.contracts.errors import NotFoundError
 from services.contracts.languages import language_or_default
 from services.contracts.orders import EmailedTicket, EmailedTickets
+from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.core.domain.money import major
@@ -23,6 +25,8 @@ from services.ticketing.tickets.gateways.flyers import HttpFlyers
 
 # Further tickets are listed with their short code only. The attached PDF has every QR code.
 MAX_QR_CODES: Final = 10
+# A page takes about 10 ms to render, and an order can have 100 tickets.
+MAX_UNLIMITED_PAGES: Final = 10
 FLYER_WIDTH: Final = 320
 
 
@@ -32,6 +36,7 @@ class TicketEmails:
 
     Args:
         is_simulated: whether payments are simulated.
+        large_emails: limits the time for emails with many tickets, which would delay the others.
     """
 
     tickets: TicketUseCases
@@ -39,6 +44,7 @@ class TicketEmails:
     sellers: MongoSellers
     flyers: HttpFlyers
     is_simulated: bool
+    large_emails: Bulkhead
     clock: Clock = utc_now
 
     async def for_order(self, order_id: str, language: str, link_id: str) -> EmailedTickets:
@@ -72,9 +78,13 @@ class TicketEmails:
         if link_id and guest_buyer is None:
             raise NotFoundError("no such recipient")
         language = language_or_default(guest_buyer.language if guest_buyer else language)
-        printables, holder_language = await self.tickets.print_data(tickets)
-        pdf = await self.tickets.printer.pdf(printables, holder_language)
-        return replace(await self._content(printables, language), pdf=pdf, guest_buyer=guest_buyer)
+        order, _ = tickets[0]
+        is_large = len(tickets) > MAX_UNLIMITED_PAGES
+        async with self.large_emails.slot(client=order.event_id) if is_large else nullcontext():
+            printables, holder_language = await self.tickets.print_data(tickets)
+            pdf = await self.tickets.printer.pdf(printables, holder_language)
+            content = await self._content(printables, language)
+        return replace(content, pdf=pdf, guest_buyer=guest_buyer)
 
     async def _content(
         self, printables: Sequence[PrintableTicket], language: str
