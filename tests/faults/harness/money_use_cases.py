@@ -22,7 +22,13 @@ from services.kit.runtime import poller
 from services.kit.runtime.clock import utc_now
 from services.kit.storage.mongo import Document
 
-CONNECT = {"PAYOUT_MODE": "connect", "SETTLEMENT_CURRENCIES": "USD"}
+CONNECT = {
+    "PAYOUT_MODE": "connect",
+    "SETTLEMENT_CURRENCIES": "USD",
+    # The sellers are new and have no second factor, which would hold their payouts.
+    "PAYOUT_OBJECTION_HOURS": "0",
+    "PAYOUT_REQUIRE_SECOND_FACTOR": "false",
+}
 JOB_SECONDS = 3.0
 RATE_LIMIT_ATTEMPTS = 20
 RATE_LIMIT_SECONDS = 0.5
