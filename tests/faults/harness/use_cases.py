@@ -8,7 +8,7 @@ from typing import Any
 
 import httpx
 
-from client import Person, random_ip_header
+from client import Person, local_date, random_ip_header
 from faults.harness.load_clients import LoadClients, new_name, registration_body
 from local import demo_administrator
 
@@ -420,6 +420,9 @@ def uploading_scans(clients: LoadClients) -> SetUp:
         terms = {"type": "STANDARD", "price": 0, "quantity": 1}
         ticket_type = await prepare(f"{event_path}/ticket-types", terms)
         await prepare(f"{event_path}/guests", {"ticketTypeId": ticket_type["id"], "name": "Ada"})
+        # The door rejects a scan long before the start.
+        start = {"date": local_date(hours=1)}
+        await database["events"].update_one({"_id": event_id}, {"$set": start})
         device = {"name": "Phone", "kind": "lead", "gateId": "main"}
         added = await prepare(f"{event_path}/door/devices", device)
         paired = await prepare("/door/pairing", {"code": added["pairingUrl"].partition("#")[2]})
