@@ -54,7 +54,7 @@ class _Caller:
 
     @property
     def work(self) -> Hashable:
-        """The key of the expected duration. Heavy clients must not raise it for the others."""
+        """The key under which durations are averaged. Heavy clients have separate averages."""
         return self.kind, self.is_heavy
 
 
@@ -168,6 +168,7 @@ class Bulkhead:
         while self._waiting and self._free_slots:
             caller = self._waiting[0]
             if self._budget:
+                # The client can have become heavy while this caller was waiting.
                 if not caller.is_heavy and self._budget.is_heavy(caller.client):
                     self._budget.estimate(caller)
                     bisect.insort(self._waiting, self._waiting.pop(0), key=_RANK)
@@ -243,7 +244,7 @@ class _TimeBudget:
             if usage.delay(0) < MAX_HEAVY_SECONDS:
                 usage.spend(seconds)
             _store(self._usage_by_client, caller.client, usage, MAX_CLIENTS)
-        # This work itself may have made the client heavy.
+        # Work that makes its client heavy must not raise the average of the other clients.
         caller.is_heavy |= self.is_heavy(caller.client)
         average = (self._seconds_by_work.pop(caller.work, seconds) + seconds) / 2
         _store(self._seconds_by_work, caller.work, average, MAX_KINDS)
