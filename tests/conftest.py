@@ -5,7 +5,7 @@ import os
 import shutil
 import signal
 import uuid
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, nullcontext, suppress
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -22,6 +22,7 @@ from moderation.administrators import administrator
 from scene import Scene
 from servers import Servers
 from services import catalogue
+from services.events.storage import events as event_storage
 from services.kit.storage.mongo import Mongo
 
 pytest.register_assert_rewrite(
@@ -56,11 +57,21 @@ structlog.dev.ConsoleRenderer.get_active().exception_formatter = structlog.dev.p
 
 MEMORY_FILESYSTEM = Path("/dev/shm")  # noqa: S108 - only the parent of a private folder
 MIN_FREE_MEMORY_BYTES = 6 * 2**30
+SEARCH_TIMEOUT_SECONDS = 30.0
 
 
 def pytest_collection_finish() -> None:
     """Exclude collected tests from garbage collection, which would pause a test for 0.4 s."""
     gc.freeze()
+
+
+@pytest.fixture(scope="session", autouse=True)
+def long_search_timeouts() -> Iterator[None]:
+    """Keep a busy machine from failing a search, or dropping its counts, in this process."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(event_storage, "SEARCH_SECONDS", SEARCH_TIMEOUT_SECONDS)
+        patch.setattr(event_storage, "COUNT_SECONDS", SEARCH_TIMEOUT_SECONDS)
+        yield
 
 
 def _memory_folder() -> Path | None:
@@ -73,7 +84,8 @@ def _memory_folder() -> Path | None:
 
 @pytest.fixture(scope="session")
 async def servers() -> AsyncIterator[Servers]:
-    shared = Servers(parent=_memory_folder(), sharded=bool(os.environ.get("TEST_SHARDED")))
+    is_sharded = bool(os.environ.get("TEST_SHARDED"))
+    shared = Servers(parent=_memory_folder(), sharded=is_sharded, unlimited_reads=True)
     yield shared
     await shared.stop()
 

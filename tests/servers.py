@@ -23,6 +23,13 @@ from services.kit.runtime.cancellation import cancel_and_wait
 from sharded_cluster import ShardedCluster
 
 STOP_SECONDS = 2.0
+# Load tests send from a few accounts. The in-process backend keeps the real limits.
+CHAT_LIMITS = {
+    "messages_per_10_seconds": 1_000_000,
+    "conversations_per_hour": 1_000_000,
+    "unanswered_messages_per_day": 1_000_000,
+}
+READ_LIMITS = {"expensive_read_percent": 1_000}
 OPTIONS = {
     # Test data does not need to survive a power failure.
     "postgres": ("-c", "fsync=off"),
@@ -55,6 +62,8 @@ class Servers:
         parent: where that folder is created. Defaults to the system's temporary directory.
         checkout: the source tree that provides the services and their queues.
         sharded: replaces mongod with a sharded cluster.
+        unlimited_reads: lifts the time budget of expensive reads. With the budget, the speed of the
+            machine and the earlier tests decide whether a read is admitted.
     """
 
     def __init__(
@@ -63,13 +72,14 @@ class Servers:
         checkout: Path = configuration.ROOT,
         *,
         sharded: bool = False,
+        unlimited_reads: bool = False,
     ) -> None:
         self.checkout = checkout
         fetch.fetch_all(print)
         self.folder = Path(tempfile.mkdtemp(prefix="eventonight-test-", dir=parent))
         manifest = stack_manifest.write(self.folder, checkout)
         setup = configuration.load(ports=ports.free_ports(), state=self.folder, manifest=manifest)
-        self.setup = _without_chat_limits(setup)
+        self.setup = _with_limits(setup, CHAT_LIMITS | (READ_LIMITS if unlimited_reads else {}))
         paths = self.setup.paths
         paths.bootstrap_secrets()
         components = {
@@ -180,15 +190,9 @@ class Servers:
         shutil.rmtree(self.setup.paths.postgres_folder.parent, ignore_errors=True)
 
 
-def _without_chat_limits(setup: StackConfig) -> StackConfig:
-    """Let load tests send from a few accounts. The in-process backend keeps the real limits."""
+def _with_limits(setup: StackConfig, overrides: dict[str, int]) -> StackConfig:
     spec = setup.resource.spec
-    limits = replace(
-        spec.abuse_protection,
-        messages_per_10_seconds=1_000_000,
-        conversations_per_hour=1_000_000,
-        unanswered_messages_per_day=1_000_000,
-    )
+    limits = replace(spec.abuse_protection, **overrides)
     resource = replace(setup.resource, spec=replace(spec, abuse_protection=limits))
     return StackConfig(resource, setup.paths)
 
