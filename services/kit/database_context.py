@@ -62,6 +62,11 @@ class DatabaseSettings(ClientSettings, frozen=True, kw_only=True):
         """The seconds per second that one replica may spend on expensive reads (ADR 116)."""
         return self.expensive_read_percent / 100
 
+    def read_budget(self, name: str) -> Bulkhead:
+        """Create a time budget for expensive reads. `name` is a plural noun."""
+        share = self.expensive_read_share
+        return Bulkhead(name, 2, share=share, wait_seconds=EXPENSIVE_READ_WAIT_SECONDS)
+
 
 class DatabaseContext(Context):
     """Extends `Context` with a database, an outbox and a Keycloak service account.
@@ -85,12 +90,7 @@ class DatabaseContext(Context):
         self.intents = Intents(self.database)
         self.restrictions = MongoRestrictions(self.database)
         self.restrictions.on_change(self.cache.clear)
-        self.expensive_reads = Bulkhead(
-            "expensive reads",
-            2,
-            share=settings.expensive_read_share,
-            wait_seconds=EXPENSIVE_READ_WAIT_SECONDS,
-        )
+        self.expensive_reads = settings.read_budget("expensive reads")
         self._intent_grace = settings.intent_grace
         self._recovery_handlers: dict[str, RecoveryHandler] = {}
         self._balancer_jobs: dict[str, Job] = {}

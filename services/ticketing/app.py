@@ -15,6 +15,7 @@ from services.ticketing.catalog.gateways.events_client import HttpEventsClient
 from services.ticketing.checkout import wiring as checkout_wiring
 from services.ticketing.consistency import wiring as consistency_wiring
 from services.ticketing.core.application.order_writer import OrderWriter
+from services.ticketing.core.http.budgets import DOOR_READS
 from services.ticketing.core.wiring import Core, Feature, build_core, build_order_writer, merge
 from services.ticketing.disputes import wiring as disputes_wiring
 from services.ticketing.door import wiring as door_wiring
@@ -79,6 +80,7 @@ def build(settings: Settings) -> Service:
         withdrawals=features.catalog.withdrawals,
         summaries=features.reports.summaries,
     )
+    context.state[DOOR_READS] = settings.read_budget("door reads")
     context.sandbox = replace(context.sandbox, jobs=["payments", "bookkeeping"])
     return context.service(
         API,

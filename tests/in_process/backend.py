@@ -17,6 +17,7 @@ from unittest.mock import patch
 from urllib.parse import urlsplit
 
 import httpx
+from litestar.datastructures import State
 
 from api_documents import check_response
 from client import Client, Person, eventually
@@ -117,6 +118,10 @@ class Backend(Client):
         """Return an object that a service injects into its handlers, such as its use cases."""
         provider: Any = self._services[service].app.dependencies[name]
         return provider.dependency()
+
+    def state(self, service: str) -> State:
+        """Return the state of a service's application."""
+        return self._services[service].app.state
 
     async def register(self, role: str = "member", username: str | None = None) -> Person:
         """Register a user, and wait until every service has handled `user.created`."""

@@ -11,6 +11,7 @@ from litestar.handlers import BaseRouteHandler, HTTPRouteHandler
 from litestar.types import ASGIApp, Message, Receive, Scope, Send
 
 from services.contracts.errors import TooManyRequestsError
+from services.contracts.guest_buyers import is_guest_buyer
 from services.kit.http import paging
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import AnyConnection, dependency
@@ -39,10 +40,12 @@ class ExpensiveRead:
         only_with: If set, a request is expensive only with one of these query parameters, or if it
             asks for a deep page.
         only_if: If set, returns whether a request is expensive. It must itself be cheap.
+        budget: The key of the route's `Bulkhead` in the application's state.
     """
 
     only_with: Collection[str] | None = None
     only_if: Callable[[AnyConnection], Awaitable[bool]] | None = None
+    budget: str = "expensive_reads"
 
     def __call__(self, handler: HTTPRouteHandler) -> HTTPRouteHandler:
         """Decorate a route of a service that has a database."""
@@ -66,7 +69,7 @@ class ExpensiveRead:
         if self.only_with is None or filters or is_deep:
             slot: _Slot = connection.state[_STATE_KEY]
             await slot.acquire(
-                connection.app.state.expensive_reads,
+                connection.app.state[self.budget],
                 kind=(handler.handler_id, filters, is_deep),
                 client=await _client(connection),
             )
@@ -77,7 +80,9 @@ DEEP_PAGES: Final = ExpensiveRead(only_with=())
 
 
 async def _client(connection: AnyConnection) -> str:
-    if caller := connection.scope.get("auth"):
+    caller = connection.scope.get("auth")
+    # A guest buyer has another user ID for each order, and would never count as a heavy client.
+    if caller and not is_guest_buyer(caller.user_id or ""):
         return str(caller.user_id)
     proxies: TrustedProxies = await dependency(connection, "trusted_proxies")
     chain = ",".join(connection.headers.getall("x-forwarded-for", []))

@@ -30,6 +30,7 @@ from services.kit.runtime.clock import instant_text, utc
 from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.domain.emails import email_address, valid_language
 from services.ticketing.core.domain.orders import GuestKind, Order
+from services.ticketing.core.http.budgets import DOOR_READS
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.core.http.schemas import EXAMPLE_TYPE
 from services.ticketing.guest_list import domain
@@ -113,7 +114,7 @@ class GuestListController(Controller):
     guards = (reject_unknown_parameters,)
     security = BEARER
 
-    @ExpensiveRead()
+    @ExpensiveRead(budget=DOOR_READS)
     @get(
         responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
         summary="List the guest list",

@@ -17,6 +17,7 @@ from services.kit.http.expensive_reads import DEEP_PAGES, ExpensiveRead
 from services.kit.http.paging import cursor_window
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text
+from services.ticketing.core.http.budgets import DOOR_READS
 from services.ticketing.core.http.parameters import Number
 from services.ticketing.door.application.management import ListedDevice
 from services.ticketing.door.domain.devices import PAIRING_LIFETIME
@@ -126,7 +127,7 @@ class DoorController(Controller):
         """
         await door.management.revoke_device(caller, event_id, device_id)
 
-    @ExpensiveRead()
+    @ExpensiveRead(budget=DOOR_READS)
     @get(
         "/live",
         opt=MANAGE_DOOR,

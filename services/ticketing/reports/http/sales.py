@@ -18,6 +18,7 @@ from services.kit.http.teams import team_permission
 from services.kit.identity.verifier import Identity
 from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.domain.orders import Order, Ticket
+from services.ticketing.core.http.budgets import DOOR_READS
 from services.ticketing.core.http.csv import (
     BYTE_ORDER_MARK,
     CSV,
@@ -66,7 +67,7 @@ class SalesController(Controller):
         """Return sales by ticket type and by day. Only the event's creator can read them."""
         return sales_schemas.sales(event_id, await sales.get_report(caller, event_id))
 
-    @ExpensiveRead(only_with=["name"])
+    @ExpensiveRead(only_with=["name"], budget=DOOR_READS)
     @get(
         "/attendees",
         responses=documented(400, 401, 404, 503, codes={403: ["step-up-required"]}),
