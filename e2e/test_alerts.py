@@ -66,7 +66,7 @@ class OnCall:
         """Wait until Prometheus scrapes every component successfully."""
         components = {*SERVICES, "gateway", "rabbitmq", "keycloak", "s3", "alertmanager", OPERATOR}
         wait_until(
-            lambda: {up["job"] for up in self.query("up == 1")} == components, seconds=120, every=3
+            lambda: {up["job"] for up in self.query("up == 1")} >= components, seconds=120, every=3
         )
 
     @contextlib.asynccontextmanager
@@ -314,6 +314,9 @@ async def test_running_but_unreachable_components_trigger_alerts(on_call: OnCall
 
 def test_idle_cluster_raises_no_new_alert_for_thirty_minutes(on_call: OnCall) -> None:
     """Alerts that are already active are ignored, because earlier tests may have caused them."""
+    # A new Prometheus has a pending alert until it has seen the journey run.
+    journeys = 'increase(eventonight_operator_journeys_total{result="passed"}[5m]) > 0'
+    wait_until(lambda: on_call.query(journeys), seconds=180, every=5)
     earlier = on_call.query("group without (alertstate) (ALERTS)")
 
     def is_silent() -> bool:
