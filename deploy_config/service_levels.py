@@ -31,6 +31,9 @@ SALE = f'service="ticketing",route=~"{SALE_ROUTES}"'
 USER_ROUTES = 'route!~"/health.*|/metrics"'
 # Sign-in and sale routes have their own SLOs. Exclude them, so one fault raises one alert.
 OTHER_ROUTES = f'{USER_ROUTES},route!~"{SIGN_IN_ROUTES}|{SALE_ROUTES}"'
+# Ticket emails queue for their PDFs on internal routes. If a user waits for an internal request,
+# the calling service reports that time.
+PUBLIC_ROUTES = f'{USER_ROUTES},route!~"/internal/.*"'
 # These requests hash passwords or decode images, so they have a higher latency threshold.
 SLOW_REQUESTS = 'method="POST",service=~"users|events|media"'
 FAILED = 'status=~"5.."'
@@ -134,10 +137,10 @@ LEVELS = (
     ServiceLevel(
         name="latency",
         alert="EvenToNightServiceSlow",
-        all=f"{DURATION}_count{{{USER_ROUTES}}}",
+        all=f"{DURATION}_count{{{PUBLIC_ROUTES}}}",
         good=(
-            f'{DURATION}_bucket{{{SLOW_REQUESTS},{USER_ROUTES},le="5.0"}}',
-            f'{DURATION}_bucket{{{USER_ROUTES},le="1.0"}}',
+            f'{DURATION}_bucket{{{SLOW_REQUESTS},{PUBLIC_ROUTES},le="5.0"}}',
+            f'{DURATION}_bucket{{{PUBLIC_ROUTES},le="1.0"}}',
         ),
         by=("service",),
         error_budget=0.01,

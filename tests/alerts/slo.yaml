@@ -56,6 +56,8 @@ tests:
   - {series: 'eventonight_http_request_duration_seconds_count{namespace="n",service="users",method="POST",route="/register"}', values: 0+25x90}
   - {series: 'eventonight_http_request_duration_seconds_bucket{namespace="n",service="users",method="POST",route="/register",le="1.0"}', values: 0x90}
   - {series: 'eventonight_http_request_duration_seconds_bucket{namespace="n",service="users",method="POST",route="/register",le="5.0"}', values: 0+25x90}
+  - {series: 'eventonight_http_request_duration_seconds_count{namespace="n",service="ticketing",route="/internal/orders/{order_id}/email"}', values: 0+25x90}
+  - {series: 'eventonight_http_request_duration_seconds_bucket{namespace="n",service="ticketing",route="/internal/orders/{order_id}/email",le="1.0"}', values: 0x90}
   promql_expr_test:
   - expr: group by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 70m

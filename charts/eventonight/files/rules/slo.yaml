@@ -27,34 +27,34 @@ groups:
     labels:
       level: availability
   - record: eventonight:burn_rate:5m
-    expr: (sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics"}[5m]))
-      - sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_bucket{method="POST",service=~"users|events|media",route!~"/health.*|/metrics",le="5.0"}[5m])
-      or ignoring (le) increase(eventonight_http_request_duration_seconds_bucket{route!~"/health.*|/metrics",le="1.0"}[5m])))
-      / sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics"}[5m]))
+    expr: (sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics",route!~"/internal/.*"}[5m]))
+      - sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_bucket{method="POST",service=~"users|events|media",route!~"/health.*|/metrics",route!~"/internal/.*",le="5.0"}[5m])
+      or ignoring (le) increase(eventonight_http_request_duration_seconds_bucket{route!~"/health.*|/metrics",route!~"/internal/.*",le="1.0"}[5m])))
+      / sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics",route!~"/internal/.*"}[5m]))
       / 0.01
     labels:
       level: latency
   - record: eventonight:burn_rate:30m
-    expr: (sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics"}[30m]))
-      - sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_bucket{method="POST",service=~"users|events|media",route!~"/health.*|/metrics",le="5.0"}[30m])
-      or ignoring (le) increase(eventonight_http_request_duration_seconds_bucket{route!~"/health.*|/metrics",le="1.0"}[30m])))
-      / sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics"}[30m]))
+    expr: (sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics",route!~"/internal/.*"}[30m]))
+      - sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_bucket{method="POST",service=~"users|events|media",route!~"/health.*|/metrics",route!~"/internal/.*",le="5.0"}[30m])
+      or ignoring (le) increase(eventonight_http_request_duration_seconds_bucket{route!~"/health.*|/metrics",route!~"/internal/.*",le="1.0"}[30m])))
+      / sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics",route!~"/internal/.*"}[30m]))
       / 0.01
     labels:
       level: latency
   - record: eventonight:burn_rate:1h
-    expr: (sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics"}[1h]))
-      - sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_bucket{method="POST",service=~"users|events|media",route!~"/health.*|/metrics",le="5.0"}[1h])
-      or ignoring (le) increase(eventonight_http_request_duration_seconds_bucket{route!~"/health.*|/metrics",le="1.0"}[1h]))
-      > 10) / sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics"}[1h]))
+    expr: (sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics",route!~"/internal/.*"}[1h]))
+      - sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_bucket{method="POST",service=~"users|events|media",route!~"/health.*|/metrics",route!~"/internal/.*",le="5.0"}[1h])
+      or ignoring (le) increase(eventonight_http_request_duration_seconds_bucket{route!~"/health.*|/metrics",route!~"/internal/.*",le="1.0"}[1h]))
+      > 10) / sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics",route!~"/internal/.*"}[1h]))
       / 0.01
     labels:
       level: latency
   - record: eventonight:burn_rate:6h
-    expr: (sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics"}[6h]))
-      - sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_bucket{method="POST",service=~"users|events|media",route!~"/health.*|/metrics",le="5.0"}[6h])
-      or ignoring (le) increase(eventonight_http_request_duration_seconds_bucket{route!~"/health.*|/metrics",le="1.0"}[6h]))
-      > 10) / sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics"}[6h]))
+    expr: (sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics",route!~"/internal/.*"}[6h]))
+      - sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_bucket{method="POST",service=~"users|events|media",route!~"/health.*|/metrics",route!~"/internal/.*",le="5.0"}[6h])
+      or ignoring (le) increase(eventonight_http_request_duration_seconds_bucket{route!~"/health.*|/metrics",route!~"/internal/.*",le="1.0"}[6h]))
+      > 10) / sum by (namespace, service) (increase(eventonight_http_request_duration_seconds_count{route!~"/health.*|/metrics",route!~"/internal/.*"}[6h]))
       / 0.01
     labels:
       level: latency
