@@ -66,7 +66,7 @@ class OnCall:
         """Wait until Prometheus scrapes every component successfully."""
         components = {*SERVICES, "gateway", "rabbitmq", "keycloak", "s3", "alertmanager", OPERATOR}
         wait_until(
-            lambda: {up["job"] for up in self.query("up == 1")} >= components, seconds=120, every=3
+            lambda: {up["job"] for up in self.query("up == 1")} == components, seconds=120, every=3
         )
 
     @contextlib.asynccontextmanager
