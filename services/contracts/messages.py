@@ -119,6 +119,7 @@ class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
     ``lastEntry`` is "HH:MM" in the venue's time zone. ``restrictedAt`` is when an entry rule of the
     published event last became stricter, which lets earlier buyers withdraw. A collaborator has
     rights only while its entry in ``inviters``, if it has one, names a user who may edit the event.
+    ``seriesId`` identifies the series that the event belongs to, if any.
     """
 
     event_id: str
@@ -140,6 +141,7 @@ class EventDetails(Message, frozen=True, kw_only=True, rename="camel"):
     last_entry: str | None = None
     restricted_at: str | None = None
     inviters: list[Inviter] | None = None
+    series_id: str | None = None
 
 
 class EventCreated(EventDetails, frozen=True, kw_only=True, rename="camel"):
@@ -167,6 +169,7 @@ class EventPublished(Message, frozen=True, kw_only=True, rename="camel"):
     """An event was published.
 
     An ``unlisted`` event must not be announced. The message is sent again when it is first listed.
+    ``seriesId`` identifies the series that the event belongs to, if any.
     """
 
     routing_key: ClassVar[str] = "event.published"
@@ -177,6 +180,7 @@ class EventPublished(Message, frozen=True, kw_only=True, rename="camel"):
     creator_id: str
     creator_name: str
     unlisted: bool = False
+    series_id: str | None = None
 
 
 class EventRef(Message, frozen=True, kw_only=True, rename="camel"):
