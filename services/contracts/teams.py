@@ -44,6 +44,7 @@ class Permission(StrEnum):
     MANAGE_PAYOUTS = "manage-payouts"
     EDIT_PROFILE = "edit-profile"
     MANAGE_TEAM = "manage-team"
+    MANAGE_AUDIENCE = "manage-audience"
 
 
 ROLE_PERMISSIONS: Final[Mapping[TeamRole, frozenset[Permission]]] = {
@@ -58,6 +59,7 @@ ROLE_PERMISSIONS: Final[Mapping[TeamRole, frozenset[Permission]]] = {
             Permission.CONTACT_ATTENDEES,
             Permission.CHECK_IN,
             Permission.MANAGE_DOOR,
+            Permission.MANAGE_AUDIENCE,
         }
     ),
     TeamRole.FINANCE: frozenset(
@@ -91,10 +93,13 @@ class Grant(msgspec.Struct, frozen=True, rename="camel"):
 
     @property
     def permissions(self) -> frozenset[Permission]:
-        """The permissions of the role."""
+        """The permissions of the role. The audience belongs to all events together."""
         if self.role not in list(TeamRole):
             return frozenset()
-        return ROLE_PERMISSIONS[TeamRole(self.role)]
+        permissions = ROLE_PERMISSIONS[TeamRole(self.role)]
+        if self.event_ids is not None:
+            return permissions - {Permission.MANAGE_AUDIENCE}
+        return permissions
 
 
 class MembershipLookup(msgspec.Struct, frozen=True):
