@@ -20,6 +20,7 @@ from services.ticketing.promo_codes import http as promo_codes
 from services.ticketing.promoters import http as promoters
 from services.ticketing.refunds import http as refunds
 from services.ticketing.reports import http as reports
+from services.ticketing.sale_setups import http as sale_setups
 from services.ticketing.tickets import http as tickets
 from services.ticketing.transfers import http as transfers
 from services.ticketing.waiting_list import http as waiting_list
@@ -42,6 +43,7 @@ HTTP_LAYERS = (
     transfers,
     waiting_list,
     order_management,
+    sale_setups,
     leftovers,
     admin,
     disputes,

@@ -31,6 +31,7 @@ from services.ticketing.promo_codes import wiring as promo_codes_wiring
 from services.ticketing.promoters import wiring as promoters_wiring
 from services.ticketing.refunds import wiring as refunds_wiring
 from services.ticketing.reports import wiring as reports_wiring
+from services.ticketing.sale_setups import wiring as sale_setups_wiring
 from services.ticketing.settings import TicketingSettings as Settings
 from services.ticketing.tickets import wiring as tickets_wiring
 from services.ticketing.transfers import wiring as transfers_wiring
@@ -227,6 +228,9 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         promo_codes=promo_codes.management,
         guests=guest_list.use_cases,
     )
+    sale_setups = sale_setups_wiring.build(
+        core, ticket_types=catalog.ticket_types, door=door.management
+    )
     # Restore hooks and erasures run in this order. Ticket codes are revoked before transfers are
     # repeated, and the seller is erased last.
     merged = merge(
@@ -246,6 +250,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         guest_checkout.feature,
         promoters.feature,
         promo_codes.feature,
+        sale_setups.feature,
         leftovers.feature,
         consistency.feature,
         admin.feature,

@@ -46,7 +46,7 @@ class Events(Replica[Event]):
             if event.is_on_sale and event.creator_id in creator_ids
         ]
 
-    async def set_buyer_limit(self, event_id: str, limit: int) -> None:
+    async def set_buyer_limit(self, event_id: str, limit: int | None) -> None:
         self.change(event_id, buyer_limit=limit)
 
     async def set_capacity(self, event_id: str, capacity: int | None) -> None:

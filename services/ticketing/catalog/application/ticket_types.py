@@ -218,8 +218,20 @@ class TicketTypeUseCases:
         if ticket_type.is_paid and self.require_verified_email:
             caller.check_verified_email()
         if ticket_type.is_paid and not can_be_paid:
-            message = "price: paid tickets need an active payout account: set up payouts first"
-            raise ConflictError(message, code="payout-account-required", field="price")
+            raise _payout_account_error()
+
+    async def find_charge_error(self, organization_id: str) -> ConflictError | None:
+        """Return why an organization may not offer new paid tickets. Do not call in a transaction.
+
+        Raises:
+            UnavailableError: the payment provider is unavailable.
+        """
+        if not await self.payout_accounts.may_charge(organization_id):
+            return _payout_account_error()
+        needs_approval = self.payment_settings.requires_seller_approval
+        if needs_approval and not await self.seller_approvals.is_verified(organization_id):
+            return _seller_approval_error()
+        return None
 
     async def _check_approved(
         self, caller: Identity, before: TicketType, after: TicketType
@@ -232,8 +244,7 @@ class TicketTypeUseCases:
         ):
             return
         if not await self.seller_approvals.is_verified(caller.as_user()):
-            message = "price: paid tickets need a verified organization: request verification first"
-            raise ConflictError(message, code="seller-approval-required", field="price")
+            raise _seller_approval_error()
 
     async def _latest_event(self, event_id: str, terms: Terms) -> Event | None:
         """Fetch the current event if the ticket settings have sale dates or price phases.
@@ -501,6 +512,16 @@ class TicketTypeUseCases:
             raise ForbiddenError("eventId: you do not have permission for this event")
         event.check_seller(caller.user_id)
         return event
+
+
+def _payout_account_error() -> ConflictError:
+    message = "price: paid tickets need an active payout account: set up payouts first"
+    return ConflictError(message, code="payout-account-required", field="price")
+
+
+def _seller_approval_error() -> ConflictError:
+    message = "price: paid tickets need a verified organization: request verification first"
+    return ConflictError(message, code="seller-approval-required", field="price")
 
 
 def _phase(terms: PhaseTerms, currency: str, minimum: int) -> Phase:

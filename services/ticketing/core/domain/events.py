@@ -39,6 +39,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         time_zone: the time zone of the venue.
         site: the map pin and the country of the venue.
         baseline: what the next change is compared with. Ticketing owns this field.
+        series_id: the series that the event is a night of. It is never cleared.
         night_of: the local date of the evening that the event belongs to.
         poster: the public URL of the uploaded flyer.
         is_unlisted: whether the event must be left out of public lists.
@@ -68,6 +69,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     location_address: str | None = None
     site: Site | None = None
     baseline: moves.Baseline | None = None
+    series_id: str | None = None
     night_of: str | None = None
     poster: str | None = None
     is_unlisted: bool | None = None
@@ -231,6 +233,7 @@ def from_message(details: EventDetails) -> Event:
         location_name=details.location_name or "",
         location_address=details.location_address or "",
         site=details.site,
+        series_id=details.series_id or None,
         night_of=details.night_of,
         is_unlisted=details.unlisted,
         poster=details.poster or "",

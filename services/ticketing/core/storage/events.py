@@ -46,8 +46,8 @@ class MongoEvents(MongoReplica[Event]):
         query = {"creatorId": {"$in": list(creator_ids)}, "status": "PUBLISHED"}
         return await self._rows.distinct("_id", query, session=mongo.session())
 
-    async def set_buyer_limit(self, event_id: str, limit: int) -> None:
-        """Set how many tickets of an event one buyer may have."""
+    async def set_buyer_limit(self, event_id: str, limit: int | None) -> None:
+        """Set how many tickets of an event one buyer may have. None restores the default."""
         change = {"$set": {"buyerLimit": limit}}
         await self._rows.update_one({"_id": event_id}, change, session=mongo.session())
 

@@ -61,6 +61,9 @@ UNCLAIMED_HOLD: Document = {"status": "PENDING", "$expr": {"$eq": ["$dueAt", "$h
 WITHOUT_SESSION: Document = {"checkout.url": None, "payment.sessionId": None}
 WITHOUT_CARTS: Document = {"isCart": None}
 RELEASED_CART: Document = {"isCart": True, "status": "CANCELLED"}
+HELD_OR_EVER_SOLD: Document = {
+    "$or": [{"tickets.status": {"$ne": "PAYMENT_FAILED"}}, {"payment.received": {"$gt": 0}}]
+}
 # The holder of a ticket, after `$unwind`.
 HOLDER_ID: Document = {"$ifNull": ["$tickets.holderId", "$userId"]}
 INDEXES: mongo.Indexes = {

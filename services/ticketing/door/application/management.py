@@ -52,7 +52,7 @@ class EventDoor(msgspec.Struct, frozen=True):
 class DoorManagement:
     """Manages an event's door. `app_url` is the web app's origin.
 
-    Except for `gate_of`, each method raises `NotFoundError` for an unknown event, and
+    Except for `gate_of`, each method with a caller raises `NotFoundError` for an unknown event, and
     `ForbiddenError` unless the caller is the event's creator or a co-host with `DoorAccess`.
     """
 
@@ -88,17 +88,26 @@ class DoorManagement:
         settings = settings.applicable_to(event)
 
         async def work() -> None:
-            now = self.clock()
-            stored = await self.settings.get(settings.id)
-            if last_order_at := await self.orders.last_order_at(settings.id):
-                settings.check_closing_notice(stored, event, now)
-                settings.check_keeps_reentry(stored, last_order_at, now)
-            check_gates(settings, _in_use(await self._list(event, settings)))
-            await self.settings.save(settings.with_reentry_since(stored, now))
+            await self.settings.save(await self.checked_change(event, settings))
             await audit.record_team_action(self.outbox, caller, "event.set-door-rules", settings.id)
 
         await self.transaction(work)
         return EventDoor(event, settings)
+
+    async def checked_change(self, event: Event, settings: DoorSettings) -> DoorSettings:
+        """Check new settings against an event's orders and devices, and return them for saving.
+
+        Raises:
+            InvalidError: the settings restrict the entry of an event with orders.
+            ConflictError: the settings do not fit the event's devices.
+        """
+        now = self.clock()
+        stored = await self.settings.get(settings.id)
+        if last_order_at := await self.orders.last_order_at(settings.id):
+            settings.check_closing_notice(stored, event, now)
+            settings.check_keeps_reentry(stored, last_order_at, now)
+        check_gates(settings, _in_use(await self._list(event, settings)))
+        return settings.with_reentry_since(stored, now)
 
     async def add_device(
         self, caller: Identity, event_id: str, *, name: str, kind: DeviceKind, gate_id: str

@@ -38,13 +38,7 @@ class MongoSales:
 
     async def has_orders(self, event_id: str) -> bool:
         """Return whether tickets of an event are held or were ever sold."""
-        query = {
-            "eventId": event_id,
-            "$or": [
-                {"tickets.status": {"$ne": "PAYMENT_FAILED"}},
-                {"payment.received": {"$gt": 0}},
-            ],
-        }
+        query = {"eventId": event_id, **orders.HELD_OR_EVER_SOLD}
         return await self._rows.find_one(query, {"_id": 1}) is not None
 
     async def search(

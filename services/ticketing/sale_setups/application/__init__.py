@@ -1,0 +1,1 @@
+"""Use cases of the `sale_setups` package."""
