@@ -62,6 +62,7 @@ nav:
           - guides/waiting-list.md
           - guides/promoters.md
           - guides/promo-codes.md
+          - guides/sales-by-source.md
           - guides/run-the-door.md
           - guides/get-paid.md
           - guides/teams.md
@@ -132,6 +133,7 @@ nav:
           - lifecycle/refunds.md
           - lifecycle/reports.md
           - lifecycle/resale.md
+          - lifecycle/sources.md
           - lifecycle/tickets.md
           - lifecycle/transfers.md
           - lifecycle/waiting-list.md

@@ -17,6 +17,7 @@ from services.seed.sellers import PaymentSettings
 # This member buys only where listed in `regulars`, which keeps her ticket list short.
 SHOWCASE_MEMBER = "alice95"
 TICKETS_PER_ORDER = (2, 1, 4, 3, 5)
+SOURCES = ("feed", "feed", "search", "search", "follow", None, None)
 LAST_TYPE_EVERY = 4
 NOT_CHECKED_IN_EVERY = 3
 PHASE_NAMES = ("Early bird", "Second release", "Third release")
@@ -30,6 +31,7 @@ class PlannedOrder(NamedTuple):
     buyer: str
     type_name: str
     attendees: list[str]
+    source: str | None
     is_checked_in: bool
     is_refunded: bool
     is_reissued: bool
@@ -50,6 +52,7 @@ def planned_orders(event: DemoEvent) -> list[PlannedOrder]:
             buyer=buyer,
             type_name=event.tickets[0 if (index + 1) % LAST_TYPE_EVERY else -1].name,
             attendees=[ACCOUNTS[buyer].name, *(friends.pop() for _ in range(size - 1))],
+            source=rng.choice(SOURCES),
             is_checked_in=event.state == "past"
             or (event.state == "running" and index % NOT_CHECKED_IN_EVERY > 0),
             is_refunded=index >= event.orders - event.refunds,
@@ -166,6 +169,7 @@ class Sale:
             ],
             "successUrl": f"{self.api.gateway}/",
             "cancelUrl": f"{self.api.gateway}/",
+            "source": planned.source,
         }
         checkout = await self.api.call(
             "POST",

@@ -160,6 +160,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         return_urls=payments.return_urls,
         code_lookup=promo_codes.lookup,
         code_uses=promo_codes.uses,
+        promoters=promoters.repository,
         ticket_type_use_cases=catalog.ticket_types,
         seller_approvals=accounting.verifications,
         entry_rules=door_wiring.build_entry_rules(core),

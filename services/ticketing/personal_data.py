@@ -107,6 +107,8 @@ class UserData:
                     "eventId": order.event_id,
                     "status": order.status,
                     "ref": order.ref,
+                    "source": order.source,
+                    "campaignId": order.campaign_id,
                 }
                 payment = {
                     "currency": order.currency,

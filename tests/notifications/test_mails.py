@@ -240,6 +240,13 @@ async def test_notification_about_blocked_user_is_not_emailed(harness: MailHarne
         assert len(await harness.send(minutes=30)) == mails
 
 
+async def test_new_event_email_names_the_source_of_a_sale(harness: MailHarness) -> None:
+    await harness.stored.set_preferences("anna", Preferences(mailed=frozenset({"new_event"})))
+    await harness.notify("new_event", "club", "e")
+    (mail,) = await harness.send(minutes=30)
+    assert "/events/e?source=follow" in mail.text
+
+
 @pytest.mark.parametrize("kind", ["like", "follow"])
 async def test_undone_like_or_follow_is_not_emailed(harness: MailHarness, kind: ListedKind) -> None:
     await harness.stored.set_preferences("anna", Preferences(mailed=frozenset({kind})))

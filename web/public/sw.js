@@ -110,6 +110,7 @@ self.addEventListener("notificationclick", (event) => {
 function notificationUrl({ type, conversationId, eventId }) {
   if (conversationId) return `/chat/${conversationId}`;
   if (type === "waiting-list-offer") return `/events/${eventId}/tickets`;
+  if (type === "new_event" && eventId) return `/events/${eventId}?source=follow`;
   if (TICKET_TYPES.includes(type)) return "/tickets";
   if (type === "organizer-message") return "/notifications";
   return eventId ? `/events/${eventId}` : "/notifications";

@@ -9,6 +9,7 @@ import {
 import { checkAdminAccess } from "@/admin/access";
 import { isLanguage, LANGUAGES, preferredLanguage, setLanguage } from "@/kit/language";
 import { pagePosition } from "@/kit/pagePosition";
+import { dropCopiedSaleSource, hideSaleSource, restoreSaleSource } from "@/kit/saleSource";
 import { warmUpIntl } from "@/kit/warmUp";
 import { pages } from "@/routes";
 import { checkOrganizerAccess, followTeamAccess } from "@/teams/navigation";
@@ -20,7 +21,10 @@ let isBack = false;
 // Register this listener first, because the router's own listener may complete the navigation.
 window.addEventListener("popstate", () => {
   isBack = true;
+  restoreSaleSource();
 });
+dropCopiedSaleSource();
+restoreSaleSource();
 
 // An event's short link. The redirect keeps the query, which holds the promoter and the promo code.
 const shortLink: RouteRecordRaw = {
@@ -66,6 +70,7 @@ router.beforeEach(async (to, from) => {
 
 followTeamAccess(router);
 router.afterEach(() => {
+  hideSaleSource();
   pagePosition.afterNavigation(isBack);
   isBack = false;
 });

@@ -216,6 +216,8 @@ def render_digest(
     has_event_page = items[0].event is not None or items[0].kind == "collaboration-invited"
     if len(event_ids) == 1 and has_event_page:
         app_url = f"{app_url}{locale}/events/{event_ids.pop()}"
+        if any(item.kind == "new_event" for item in items):
+            app_url += "?source=follow"
     email = Email(
         language=locale,
         heading=heading,

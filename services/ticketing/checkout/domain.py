@@ -29,6 +29,7 @@ from services.ticketing.core.domain.orders import (
 )
 from services.ticketing.core.domain.refs import parse_ref
 from services.ticketing.core.domain.refund_policies import RefundPolicy
+from services.ticketing.core.domain.sources import attribute
 from services.ticketing.core.domain.stock import StockChange, sold_out_error
 from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.promo_codes.domain import PromoCode, normalized
@@ -53,6 +54,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 
     Args:
         expected_total: the total that the buyer saw, in major units.
+        source: the `source` of the buyer's link. It is unchecked until `attributed` is called.
+        campaign_id: the `campaign` of that link.
         language: the language of the page on which the buyer orders.
         ip_address: a guest buyer's IP address, which invalid promo codes are counted by.
         mailbox_id: see `Order`.
@@ -70,6 +73,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     expected_currency: str | None = None
     expected_refund_policy: RefundPolicy | None = None
     ref: str | None = None
+    source: str | None = None
+    campaign_id: str | None = None
     code: str | None = None
     guest_buyer: GuestBuyer | None = None
     language: str | None = None
@@ -93,7 +98,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             self, expected_total=None, expected_currency=None, expected_refund_policy=None, ref=None
         )
         purchase = replace(purchase, language=None, ip_address=None, mailbox_id=None)
-        purchase = replace(purchase, return_token="")
+        purchase = replace(purchase, return_token="", source=None, campaign_id=None)
         return hashlib.sha256(msgspec.json.encode(purchase)).hexdigest()
 
     def validated(self) -> "Purchase":
@@ -119,6 +124,11 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             success_url=texts.web_url("successUrl", self.success_url),
             cancel_url=texts.web_url("cancelUrl", self.cancel_url),
         )
+
+    def attributed(self, *, has_promoter: bool) -> "Purchase":
+        """Return a copy with the source and the campaign to store on the order."""
+        source, campaign_id = attribute(self.source, self.campaign_id, has_promoter=has_promoter)
+        return replace(self, source=source, campaign_id=campaign_id)
 
     def check_availability(
         self, ticket_types: Mapping[str, TicketType], now: datetime, allotted: Mapping[str, int]
@@ -204,6 +214,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             guest_buyer=self.guest_buyer,
             mailbox_id=self.mailbox_id,
             ref=parse_ref(self.ref),
+            source=self.source,
+            campaign_id=self.campaign_id,
             language=self.language,
             refund_policy=event.refund_policy,
             event_start=start.replace(tzinfo=UTC) if start else None,
@@ -239,6 +251,8 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             guest_buyer=buyer,
             mailbox_id=self.mailbox_id,
             ref=parse_ref(self.ref),
+            source=self.source,
+            campaign_id=self.campaign_id,
             language=self.language,
             version=cart.version + 1,
         )

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from services.ticketing.catalog.application.ticket_types import TicketTypeUseCases
 from services.ticketing.checkout.application.checkout import CheckoutUseCases
-from services.ticketing.checkout.application.ports import BuyerSecrets
+from services.ticketing.checkout.application.ports import BuyerSecrets, PromoterRefs
 from services.ticketing.checkout.application.quotes import QuoteUseCases
 from services.ticketing.checkout.application.reservations import Reservations
 from services.ticketing.checkout.http import Dependencies
@@ -37,6 +37,7 @@ def build(  # noqa: PLR0913 - one named argument per dependency
     return_urls: ReturnUrls,
     code_lookup: PromoCodeLookup,
     code_uses: PromoCodeUses,
+    promoters: PromoterRefs,
     ticket_type_use_cases: TicketTypeUseCases,
     seller_approvals: SellerApprovals,
     entry_rules: EntryRulesSource,
@@ -55,6 +56,7 @@ def build(  # noqa: PLR0913 - one named argument per dependency
         order_writer=order_writer,
         code_lookup=code_lookup,
         code_uses=code_uses,
+        promoters=promoters,
         restrictions=core.restrictions,
         transaction=core.sales_commit,
         collects_payment=provider is not None,

@@ -10,6 +10,7 @@ from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.revocations import Revocations
+from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import SOLD
 from services.ticketing.core.storage import orders
 from services.ticketing.promoters.domain import MAX_PROMOTERS, Promoter, PromoterTotals
@@ -49,6 +50,11 @@ class MongoPromoters:
     async def find_by_token(self, token_digest: str) -> Promoter | None:
         """Return the promoter who has this secret, or None."""
         return await self._find({"tokenDigest": token_digest})
+
+    async def has_ref(self, event_id: str, event: Event, ref: str) -> bool:
+        """Return whether a promoter of an event has this `ref`."""
+        query = {"eventId": event_id, "organizationId": event.creator_id, "ref": ref}
+        return await self._find(query) is not None
 
     async def _find(self, query: Document) -> Promoter | None:
         row = await self._rows.find_one(query, session=mongo.session())

@@ -15,9 +15,11 @@ async def totals(sale: LiveSale) -> tuple[int, float]:
     rows = [
         report,
         *report["days"],
+        *report["sources"],
         *(await sale.call("GET", overview_path))["items"],
         *(await sale.call("GET", "promoters"))["items"],
     ]
+    assert {row["source"] for row in report["sources"]} <= {"promoter"}
     (figures,) = {(row["sold"], row["revenue"]["amount"]) for row in rows}
     return figures
 

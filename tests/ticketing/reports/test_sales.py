@@ -143,7 +143,7 @@ async def test_reported_revenue_matches_ledger_balance(database: Mongo, payment:
     await reports.orders.insert(replace(order, ref="bob"))
     booked = -balances(order)["tickets"] if payment.received else 3_000
     for _ in ("before the summary", "after the summary"):
-        totals, days = await reports.sales.report("event", UTC_ZONE)
+        totals, days, _ = await reports.sales.report("event", UTC_ZONE)
         revenues = [total.amount for total in totals if total.status in SOLD]
         assert (revenues, [day.amount for day in days]) == ([booked], [booked])
         await reports.summarize()

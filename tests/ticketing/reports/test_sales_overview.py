@@ -39,7 +39,8 @@ async def test_daily_sales_are_net_of_refunds_and_separate_currencies(database: 
         await reports.orders.insert(replace(order, id=f"order_{number}", tickets=tickets))
     overview = MongoSalesOverview(database, reports.summaries)
     for _ in ("before the summary", "after the summary"):
-        assert list(map(astuple, await overview.by_day("club", NOW.date(), NOW.date()))) == [
+        days, _sources = await overview.by_day("club", NOW.date(), NOW.date())
+        assert list(map(astuple, days)) == [
             ("2026-05-01", "EUR", 2, 4, 5_500),
             ("2026-05-01", "GBP", 1, 2, 3_000),
         ]

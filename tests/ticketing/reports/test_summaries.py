@@ -62,7 +62,7 @@ async def save_like_old_release(reports: Reports, order: Order) -> None:
 
 
 async def revenue(reports: Reports) -> int:
-    totals, days = await reports.sales.report("event", UTC_ZONE)
+    totals, days, _ = await reports.sales.report("event", UTC_ZONE)
     assert sum(total.amount for total in totals) == sum(day.amount for day in days)
     return sum(total.amount for total in totals)
 
@@ -176,7 +176,7 @@ async def test_days_follow_changed_time_zone(reports: Reports) -> None:
     await store(reports, replace(paid(1, "Ada"), created_at=NOW.replace(hour=23)))
     await MongoEvents(reports.database).put("event", Event(time_zone="Asia/Tokyo"), 1)
     for _ in ("before the summary", "after the summary"):
-        _, days = await reports.sales.report("event", ZoneInfo("Asia/Tokyo"))
+        _, days, _ = await reports.sales.report("event", ZoneInfo("Asia/Tokyo"))
         assert [(day.date, day.amount) for day in days] == [("2026-05-02", 1_000)]
         await reports.summarize()
     assert await reports.database["orders"].count_documents({"summary.zone": "Asia/Tokyo"}) == 1

@@ -54,7 +54,7 @@ async def test_payer_is_refunded_once_with_booking_fee_after_the_next_buyer_has_
     await asyncio.gather(list_ticket(platform, order), list_ticket(platform, order))
     await sale.run_jobs()
     assert await platform.pod.orders.event_ids("anna") == [EVENT]
-    totals, _ = await Reports(platform.database).sales.report(EVENT, UTC_ZONE)
+    totals, _, _ = await Reports(platform.database).sales.report(EVENT, UTC_ZONE)
     assert [(total.status, total.amount) for total in totals] == [("ACTIVE", order.total)]
 
     unpaid = await sale.check_out("bruno")

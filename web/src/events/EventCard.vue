@@ -8,12 +8,14 @@ import { eventRoute } from "@/events/routes";
 import { tagName } from "@/events/tags";
 import LikeButton from "@/interactions/LikeButton.vue";
 import { t } from "@/kit/language";
+import type { LinkSource } from "@/kit/saleSource";
 import { formatDay, formatTimeRange } from "@/kit/time";
 
 const {
   event,
   first = false,
   list = "event",
+  source = undefined,
   // The default suits the grid, where cards are horizontal on phones.
   sizes = "(width < 33rem) 35vw, 18rem",
 } = defineProps<{
@@ -21,6 +23,8 @@ const {
   first?: boolean;
   /** A prefix that keeps the link's ID unique if the event appears in several lists. */
   list?: string;
+  /** The source of a sale that starts with this card. */
+  source?: LinkSource;
   /** The `sizes` attribute of the poster image. */
   sizes?: string;
 }>();
@@ -39,7 +43,10 @@ const genre = computed(() => {
     <EventPoster :url="event.poster ?? ''" :sizes="sizes" :first="first" />
     <div class="details small">
       <h3>
-        <RouterLink :id="`${list}-${event.eventId}`" :to="eventRoute(event)">
+        <RouterLink
+          :id="`${list}-${event.eventId}`"
+          :to="{ ...eventRoute(event), query: { source } }"
+        >
           {{ title }}
         </RouterLink>
       </h3>

@@ -2,8 +2,13 @@
 /** A responsive grid of event cards. */
 import EventCard from "@/events/EventCard.vue";
 import type { Event } from "@/events/queries";
+import type { LinkSource } from "@/kit/saleSource";
 
-const { events, picked = "" } = defineProps<{ events: Event[]; picked?: string }>();
+const {
+  events,
+  picked = "",
+  source = undefined,
+} = defineProps<{ events: Event[]; picked?: string; source?: LinkSource }>();
 defineEmits<{ highlight: [id: string] }>();
 </script>
 
@@ -16,7 +21,7 @@ defineEmits<{ highlight: [id: string] }>();
       @pointerenter="$emit('highlight', event.eventId)"
       @focusin="$emit('highlight', event.eventId)"
     >
-      <EventCard :event="event" :first="index === 0" />
+      <EventCard :event="event" :first="index === 0" :source="source" />
     </li>
   </ul>
 </template>

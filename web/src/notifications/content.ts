@@ -99,7 +99,11 @@ export function notificationContent({
   const eventId = text("eventId");
   const outcome = text("outcome") || text("reason");
   const routes = {
-    event: { name: "event", params: { id: eventId } },
+    event: {
+      name: "event",
+      params: { id: eventId },
+      ...(type === "new_event" && { query: { source: "follow" } }),
+    },
     reviews: { name: "event", params: { id: eventId }, hash: "#reviews" },
     person: { name: "user", params: { id: personId } },
     sales: { name: "sales", params: { id: eventId } },

@@ -76,6 +76,7 @@ it("links each notification type to the related page", () => {
   const to = (type: Kind, metadata: Record<string, unknown>) =>
     notificationContent({ type, metadata }).to;
   expect(to("like", EVENT)).toEqual({ name: "event", params: { id: "event" } });
+  expect(to("new_event", EVENT)).toMatchObject({ name: "event", query: { source: "follow" } });
   expect(to("follow", { followerId: "ada" })).toEqual({ name: "user", params: { id: "ada" } });
   expect(to("tickets-sold", EVENT)).toEqual({ name: "sales", params: { id: "event" } });
   expect(to("order-confirmed", EVENT)).toEqual({ name: "tickets" });

@@ -62,6 +62,9 @@ it.each([
   ],
   [{ code: ["a1b", "c2d"], ref: "not a ref" }, { code: "A1B" }],
   [{ code: null, ref: "" }, {}],
+  [{ source: "feed", campaign: "c1" }, { source: "feed" }],
+  [{ source: "campaign", campaign: "a b" }, { source: "campaign" }],
+  [{ source: "promoter" }, {}],
 ])("reads the promotion from the query %j", (query, promotion) => {
   expect(promotionOf(query)).toEqual(promotion);
 });
@@ -72,6 +75,15 @@ it("sends the promotion, and keeps it in the URL for a cancelled payment", async
     code: "FRIENDS",
     ref: "owl",
     cancelUrl: "https://example.com/en/events/event_1/tickets?code=FRIENDS&ref=owl",
+  });
+});
+
+it("sends the source, and keeps it in the URL for a cancelled payment", async () => {
+  await buyOne(promotionOf({ source: "campaign", campaign: "c1" }));
+  expect(post.mock.calls[0]?.[1].body).toMatchObject({
+    source: "campaign",
+    campaign: "c1",
+    cancelUrl: "https://example.com/en/events/event_1/tickets?source=campaign&campaign=c1",
   });
 });
 

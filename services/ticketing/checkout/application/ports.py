@@ -1,7 +1,17 @@
-"""What the checkout needs from `guest_checkout`, which is a higher package."""
+"""What the checkout needs from `guest_checkout` and `promoters`, which are higher packages."""
 
 from datetime import datetime
 from typing import Protocol
+
+from services.ticketing.core.domain.events import Event
+
+
+class PromoterRefs(Protocol):
+    """Recognizes the links of promoters."""
+
+    async def has_ref(self, event_id: str, event: Event, ref: str) -> bool:
+        """Return whether a promoter of an event has this `ref`."""
+        ...
 
 
 class BuyerSecrets(Protocol):

@@ -15,6 +15,7 @@ from services.contracts.errors import (
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Replica, Restrictions
+from services.ticketing.checkout.application.ports import PromoterRefs
 from services.ticketing.checkout.domain import Purchase, is_open_cart, leaves_enough
 from services.ticketing.core.application import outgoing_messages
 from services.ticketing.core.application.buyer_orders import list_counted_orders
@@ -44,6 +45,7 @@ from services.ticketing.core.domain.orders import (
     purchase_ended_error,
     type_ids_of,
 )
+from services.ticketing.core.domain.refs import parse_ref
 from services.ticketing.core.domain.stock import StockChange, offer_owner
 from services.ticketing.core.domain.ticket_types import TicketType
 from services.ticketing.promo_codes.application.lookup import Client, PromoCodeLookup
@@ -53,6 +55,11 @@ from services.ticketing.tickets.application import EntryRulesSource
 
 HELD_ORDERS = Counter(
     "eventonight_holds_total", "Checkouts that reserved tickets, whether or not they were paid."
+)
+CHECKOUT_SOURCES = Counter(
+    "eventonight_checkout_sources_total",
+    "Orders by the source of the sale, whether or not they were paid. Carts are not counted.",
+    ["source"],
 )
 LIMITED_CHECKOUTS = Counter(
     "eventonight_limited_checkouts_total",
@@ -81,6 +88,7 @@ class Reservations:
     order_writer: OrderWriter
     code_lookup: PromoCodeLookup
     code_uses: PromoCodeUses
+    promoters: PromoterRefs
     restrictions: Restrictions
     transaction: EventTransaction
     collects_payment: bool
@@ -191,6 +199,9 @@ class Reservations:
         if purchase.is_cart and code and (code.rules.max_uses or code.rules.max_uses_per_buyer):
             raise confirmation_required_error("the promo code has a limited number of uses")
         buyer = await self._get_buyer(purchase.user_id)
+        if not purchase.is_cart:
+            event_id = next(iter(ticket_types.values())).event_id
+            purchase = await self._attribute(purchase, event_id, event)
         build = partial(self._build_order, order_id, purchase, event, buyer, code)
         has_listings = any(item.awaiting_resale for item in ticket_types.values())
         build = partial(build, has_listings=has_listings)
@@ -213,6 +224,7 @@ class Reservations:
         stored = await self._commit(order, work)
         if stored is not None:
             HELD_ORDERS.inc()
+            _count_source(stored)
         return stored
 
     async def check_out(
@@ -228,6 +240,7 @@ class Reservations:
             raise purchase_ended_error()
         event = await self._get_event_on_sale(ticket_types, purchase.user_id)
         buyer = await self._get_buyer(purchase.user_id)
+        purchase = await self._attribute(purchase, cart.event_id, event)
         order = purchase.from_cart(cart, event=event, language=buyer.language, now=self.clock())
         purchase.check_total(order)
         if purchase.guest_buyer and purchase.guest_buyer.is_unconfirmed:
@@ -240,7 +253,15 @@ class Reservations:
         elif payment_error := await self._find_payment_error(order, event):
             raise payment_error
         await check_login()
-        return await self._commit(order, partial(self._replace_cart, order, ticket_types, event))
+        stored = await self._commit(order, partial(self._replace_cart, order, ticket_types, event))
+        if stored is not None:
+            _count_source(stored)
+        return stored
+
+    async def _attribute(self, purchase: Purchase, event_id: str, event: Event) -> Purchase:
+        ref = parse_ref(purchase.ref)
+        has_promoter = ref is not None and await self.promoters.has_ref(event_id, event, ref)
+        return purchase.attributed(has_promoter=has_promoter)
 
     async def _replace_cart(
         self, order: Order, ticket_types: Mapping[str, TicketType], event: Event
@@ -461,6 +482,11 @@ class Reservations:
         if error := await self.code_uses.find_rejection(order):
             return error
         return resale_error() if await self.stock.discounts_listing(order) else None
+
+
+def _count_source(order: Order) -> None:
+    if order.source is not None:
+        CHECKOUT_SOURCES.labels(order.source).inc()
 
 
 def _check_unlocked(

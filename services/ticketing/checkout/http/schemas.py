@@ -102,6 +102,17 @@ class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True
         str | None,
         about("The `ref` of the link that the buyer followed. Ignored if malformed.", "night-owl"),
     ] = None
+    source: Annotated[
+        str | None,
+        about(
+            "The `source` of that link: `feed`, `search`, `follow` or `campaign`. Any other value "
+            "counts as a direct sale. A promoter's `ref` takes precedence.",
+            "search",
+        ),
+    ] = None
+    campaign: Annotated[
+        str | None, about("The campaign ID in that link. Ignored if malformed.", "")
+    ] = None
     language: Annotated[
         str | None,
         about("Language of the payment page, emails and tickets. Defaults to the buyer's.", "en"),
@@ -135,6 +146,8 @@ class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True
             expected_currency=self.expected_currency,
             code=self.code,
             ref=self.ref,
+            source=self.source,
+            campaign_id=self.campaign,
             language=self.language,
             cart_token=self.cart_token or None,
             email=self.email or None,

@@ -501,6 +501,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         is_cart: whether the order only holds tickets until its buyer checks out (ADR 100).
         cart_code: the promo code that a cart was priced with, even if it changed no price.
         ref: the `ref` of the link that the buyer followed. It may belong to no promoter.
+        source: what led the buyer to the event. Read it with `sources.source_of`.
+        campaign_id: the campaign that the buyer's link named, if the source is a campaign.
         language: the language of the page on which the buyer ordered, if the client sent it. It
             takes precedence over the language of the buyer's profile.
     """
@@ -539,6 +541,8 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     is_cart: bool = False
     cart_code: str | None = None
     ref: str | None = None
+    source: str | None = None
+    campaign_id: str | None = None
     language: str | None = None
 
     @property

@@ -27,6 +27,7 @@ from services.ticketing.core.domain.orders import (
     Ticket,
     door_state,
 )
+from services.ticketing.core.domain.sources import source_of
 from services.ticketing.core.domain.ticket_codes import MAX_GENERATION, EntryCodes
 from services.ticketing.core.http.money_schemas import (
     EXAMPLE_ID,
@@ -52,6 +53,13 @@ Generation = Annotated[
     about("Increases whenever the ticket's code is replaced. A new ticket has generation 0.", 0),
 ]
 
+Source = Annotated[
+    str,
+    about(
+        "What led to the sale: `feed`, `search`, `follow`, `campaign`, `promoter`, `direct`, "
+        "`guest-list`, or `unknown` for older orders. Later releases can add values."
+    ),
+]
 OrderNumber = Annotated[
     str, about("Short number to show and to search by. It is not a unique key.", "K7QM-4X2P")
 ]
@@ -179,6 +187,10 @@ class OrderView(View, frozen=True, kw_only=True):
     ref: Annotated[
         str | None, about("The `ref` of the buyer's link. It may belong to no promoter.")
     ] = None
+    source: Source
+    campaign_id: Annotated[
+        str | None, about("The campaign that the buyer's link named. It may not exist.")
+    ] = None
     guest_email: Annotated[
         str | None, about("Email address of a guest buyer. Only that buyer receives it.")
     ] = None
@@ -273,6 +285,8 @@ def order_view(details: OrderDetails, viewer_id: str | None) -> OrderView:
         buyer_username=buyer.username or None,
         guest_kind=order.guest.kind if order.guest else None,
         ref=order.ref,
+        source=source_of(order),
+        campaign_id=order.campaign_id,
         owed=money(order.owed, order.currency) if order.has_failed_refund else None,
         held_until=optional_time(order.held_until) if order.status == "PENDING" else None,
         payment_url=(order.checkout.url or None)

@@ -21,6 +21,7 @@ from services.kit.http.schemas import CursorPage, Date, NaiveTimestamp, View, ab
 from services.kit.http.teams import team_permission
 from services.ticketing.core.application.bulk_guard import BulkGuard
 from services.ticketing.core.domain.orders import Order, OrderDetails
+from services.ticketing.core.domain.sources import source_of
 from services.ticketing.core.domain.ticket_codes import ticket_id_in
 from services.ticketing.core.http.csv import (
     BYTE_ORDER_MARK,
@@ -51,6 +52,9 @@ COLUMNS = (
     "promo code",
     "discount",
     "time zone",
+    "source",
+    "campaign",
+    "ref",
 )
 GUEST_BUYER = "(guest buyer)"
 OrganizerOrders = NamedDependency[OrganizerOrderUseCases]
@@ -229,6 +233,9 @@ async def _lines(orders: AsyncIterator[tuple[OrderDetails, ZoneInfo]]) -> AsyncI
             order.code.text if order.code else "",
             amount_cell(order.discount, order.currency),
             zone.key,
+            source_of(order),
+            escape_formulas(order.campaign_id or ""),
+            order.ref or "",
         )
         yield csv_line(values)
 

@@ -42,13 +42,14 @@ class SalesUseCases:
         event.check_seller(caller.user_id)
         types = await self.ticket_types.list_all_by_event(event_id)
         order_currency = await self.orders.currency(event_id)
-        totals, days = await self.sales_queries.report(event_id, venue_zone(event))
+        totals, days, sources = await self.sales_queries.report(event_id, venue_zone(event))
         return Sales(
             currency=order_currency or currency_of(types),
             types=types,
             buyer_limit=event.buyer_limit or buyer_limits.DEFAULT_BUYER_LIMIT,
             totals=totals,
             days=days,
+            sources=sources,
         )
 
     async def attendees(

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from services.kit.identity.verifier import Identity
-from services.ticketing.reports.domain.results import DailySales, EventSales
+from services.ticketing.reports.domain.results import DailySales, EventSales, SourceSales
 from services.ticketing.reports.storage.sales_overview import MongoSalesOverview
 
 
@@ -17,8 +17,8 @@ class SalesOverviewUseCases:
 
     async def by_day(
         self, caller: Identity, organization_id: str, first: date, last: date
-    ) -> Sequence[DailySales]:
-        """Return an organization's sales per day and currency, oldest first.
+    ) -> tuple[Sequence[DailySales], Sequence[SourceSales]]:
+        """Return an organization's sales per day and currency, oldest first, and per source.
 
         Raises:
             ForbiddenError: the caller is not the organization.

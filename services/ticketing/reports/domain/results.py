@@ -33,6 +33,26 @@ class Day(msgspec.Struct, frozen=True):
     amount: int
 
 
+class CampaignSales(msgspec.Struct, frozen=True, kw_only=True):
+    """The sales of one campaign. `revenue` is in minor units, after refunds."""
+
+    campaign_id: str
+    orders: int
+    sold: int
+    revenue: int
+
+
+class SourceSales(msgspec.Struct, frozen=True, kw_only=True):
+    """The sales from one source in one currency. `revenue` is in minor units, after refunds."""
+
+    source: str
+    currency: str
+    orders: int
+    sold: int
+    revenue: int
+    campaigns: Sequence[CampaignSales]
+
+
 class Sales(msgspec.Struct, frozen=True, kw_only=True):
     """The sales report of an event.
 
@@ -42,12 +62,14 @@ class Sales(msgspec.Struct, frozen=True, kw_only=True):
         types: all ticket types, including withdrawn ones.
         totals: the ticket totals by type and status.
         days: the most recent days with sales, oldest first.
+        sources: the sales by source, most tickets first.
     """
 
     currency: str
     types: Sequence[TicketType]
     totals: Sequence[Total]
     days: Sequence[Day]
+    sources: Sequence[SourceSales]
     buyer_limit: int
 
 

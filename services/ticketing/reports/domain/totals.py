@@ -4,7 +4,7 @@ from collections import Counter, defaultdict
 from enum import StrEnum
 from zoneinfo import ZoneInfo
 
-from services.ticketing.core.domain import money
+from services.ticketing.core.domain import money, sources
 from services.ticketing.core.domain.orders import Order, Ticket, balances
 
 # `orders` counts orders. `revenue` is in minor units. The other figures count tickets.
@@ -19,6 +19,7 @@ class Kind(StrEnum):
         TYPE: the ticket type's ID and the ticket status.
         LOCAL_DAY: the date of the order in the event's time zone.
         UTC_DAY: the date of the order in UTC, and the currency.
+        SOURCE: the key of UTC_DAY, the source, and the campaign's ID or an empty text.
         EVENT: the event's ID.
         STATUS: the order status. Unlike the other kinds, it includes orders that were never paid.
     """
@@ -26,6 +27,7 @@ class Kind(StrEnum):
     TYPE = "type"
     LOCAL_DAY = "localDay"
     UTC_DAY = "utcDay"
+    SOURCE = "source"
     EVENT = "event"
     STATUS = "status"
 
@@ -62,7 +64,10 @@ def totals_of(order: Order, zone: ZoneInfo) -> Totals:
     admitted = sum(ticket.used_at is not None for ticket in order.tickets)
     sales = Counter(orders=min(sold, 1), sold=sold, revenue=revenue)
     totals[Kind.LOCAL_DAY, str(order.created_at.astimezone(zone).date())] += sales
-    totals[Kind.UTC_DAY, f"{order.created_at.date()}{SEPARATOR}{order.currency}"] += sales
+    utc_day = f"{order.created_at.date()}{SEPARATOR}{order.currency}"
+    totals[Kind.UTC_DAY, utc_day] += sales
+    if (source := sources.source_of(order)) != sources.UNKNOWN:
+        totals[Kind.SOURCE, SEPARATOR.join((utc_day, source, order.campaign_id or ""))] += sales
     totals[Kind.EVENT, order.event_id] += sales + Counter(admitted=admitted)
     return totals
 

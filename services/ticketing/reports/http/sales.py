@@ -64,7 +64,7 @@ class SalesController(Controller):
         operation_id="getSalesReport",
     )
     async def sales(self, event_id: FromPath[str], caller: Caller, sales: Reports) -> SalesView:
-        """Return sales by ticket type and by day. Only the event's creator can read them."""
+        """Return sales by ticket type, day and source. Only the event's creator can read them."""
         return sales_schemas.sales(event_id, await sales.get_report(caller, event_id))
 
     @ExpensiveRead(only_with=["name"], budget=DOOR_READS)

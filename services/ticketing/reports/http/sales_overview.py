@@ -22,6 +22,7 @@ from services.kit.http.teams import team_permission
 from services.ticketing.core.http.money_schemas import MoneyView, money
 from services.ticketing.reports.application.sales_overview import SalesOverviewUseCases
 from services.ticketing.reports.domain.results import DailySales, EventSales
+from services.ticketing.reports.http.source_schemas import SourceSalesViews, source_view
 
 UseCases = NamedDependency[SalesOverviewUseCases]
 
@@ -39,6 +40,7 @@ class DailySalesList(View, frozen=True, kw_only=True):
     """One item for each day and currency that had sales, oldest first."""
 
     items: Annotated[list[DailySalesView], about("One item for each day and currency.")]
+    sources: SourceSalesViews
 
 
 class EventSalesView(View, frozen=True, kw_only=True):
@@ -82,10 +84,12 @@ class SalesOverviewController(Controller):
         first: FirstDay,
         last: LastDay,
     ) -> DailySalesList:
-        """Return the daily sales of the events that the caller created."""
+        """Return the daily sales of the events that the caller created, and their sources."""
         days = parse_days(first, last)
-        sales = await sales_overview.by_day(caller, organization_id, days[0], days[-1])
-        return DailySalesList(items=list(map(_daily_view, sales)))
+        sales, sources = await sales_overview.by_day(caller, organization_id, days[0], days[-1])
+        return DailySalesList(
+            items=list(map(_daily_view, sales)), sources=list(map(source_view, sources))
+        )
 
     @ExpensiveRead()
     @get(

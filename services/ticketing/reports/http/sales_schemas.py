@@ -12,6 +12,7 @@ from services.ticketing.core.http import schemas
 from services.ticketing.core.http.money_schemas import MoneyView, money
 from services.ticketing.core.http.schemas import TicketStatusView
 from services.ticketing.reports.domain.results import Attendee, Sales, Total
+from services.ticketing.reports.http.source_schemas import SourceSalesViews, source_view
 
 # Sales reports count tickets with these statuses as refunded.
 REFUNDED_STATUSES: Final[frozenset[TicketStatus]] = frozenset({"REFUNDED", "CANCELLED"})
@@ -59,6 +60,7 @@ class SalesView(View, frozen=True, kw_only=True):
     revenue: Annotated[MoneyView, about("Revenue after refunds.")]
     types: Annotated[list[TypeSalesView], about("Sales for each ticket type.")]
     days: Annotated[list[DayView], about("The last 366 days that had sales.")]
+    sources: SourceSalesViews
     buyer_limit: Annotated[int, about("Maximum number of tickets per buyer.")]
 
 
@@ -115,6 +117,7 @@ def sales(event_id: str, report: Sales) -> SalesView:
             DayView(date=day.date, sold=day.count, revenue=money(day.amount, currency))
             for day in report.days
         ],
+        sources=list(map(source_view, report.sources)),
     )
 
 

@@ -10,7 +10,8 @@ from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.core.domain.orders import Order, TicketStatus
 from services.ticketing.core.domain.ticket_codes import ticket_id_in
 from services.ticketing.core.storage import orders
-from services.ticketing.reports.domain.results import Attendee, Day, OrderFilter, Total
+from services.ticketing.reports.domain import by_source
+from services.ticketing.reports.domain.results import Attendee, Day, OrderFilter, SourceSales, Total
 from services.ticketing.reports.domain.totals import SEPARATOR, Kind
 from services.ticketing.reports.storage.search import MongoSearch
 from services.ticketing.reports.storage.summaries import MongoSummaries
@@ -75,14 +76,18 @@ class MongoSales:
         counts["PENDING"] = await self._rows.count_documents(unpaid)
         return sum(counts.values()) if status is None else counts.get(status, 0)
 
-    async def report(self, event_id: str, zone: ZoneInfo) -> tuple[Sequence[Total], Sequence[Day]]:
-        """Return an event's totals by ticket type and status, and by day, oldest first."""
-        totals = await self._summaries.totals([event_id], Kind.TYPE, Kind.LOCAL_DAY, zone=zone)
+    async def report(
+        self, event_id: str, zone: ZoneInfo
+    ) -> tuple[Sequence[Total], Sequence[Day], Sequence[SourceSales]]:
+        """Return an event's totals by ticket type and status, by day, and by source."""
+        kinds = (Kind.TYPE, Kind.LOCAL_DAY, *by_source.KINDS)
+        totals = await self._summaries.totals([event_id], *kinds, zone=zone)
         by_type = []
         days = []
         for (kind, key), figures in totals.items():
             if kind == Kind.LOCAL_DAY:
                 days.append(Day(key, figures["sold"], figures["revenue"]))
+            if kind != Kind.TYPE:
                 continue
             type_id, status = key.split(SEPARATOR)
             by_type.append(
@@ -95,7 +100,7 @@ class MongoSales:
                     given_away=figures["givenAway"],
                 )
             )
-        return by_type, days[-MAX_DAYS:]
+        return by_type, days[-MAX_DAYS:], by_source.sales_by_source(totals)
 
     async def attendees(self, event_id: str, window: Window) -> tuple[Sequence[Attendee], int]:
         """Return a page of an event's attendees in purchase order, and their total number."""

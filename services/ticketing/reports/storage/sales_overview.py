@@ -8,7 +8,8 @@ from pymongo import DESCENDING
 
 from services.kit.storage.mongo import Document, Mongo
 from services.ticketing.core.storage import events, ticket_types
-from services.ticketing.reports.domain.results import DailySales, EventSales
+from services.ticketing.reports.domain import by_source
+from services.ticketing.reports.domain.results import DailySales, EventSales, SourceSales
 from services.ticketing.reports.domain.totals import SEPARATOR, Kind
 from services.ticketing.reports.storage.summaries import MongoSummaries
 
@@ -23,13 +24,17 @@ class MongoSalesOverview:
         self._summaries = summaries
         self._ticket_types = database[ticket_types.COLLECTION]
 
-    async def by_day(self, creator_id: str, first: date, last: date) -> Sequence[DailySales]:
-        """Return the sales of a creator's events per UTC day and currency, oldest first."""
+    async def by_day(
+        self, creator_id: str, first: date, last: date
+    ) -> tuple[Sequence[DailySales], Sequence[SourceSales]]:
+        """Return the sales of a creator's events per UTC day, oldest first, and per source."""
         event_ids = await self._event_ids({"creatorId": creator_id})
         keys = (str(first), f"{last}{SEPARATOR}\uffff")
-        totals = await self._summaries.totals(event_ids, Kind.UTC_DAY, keys=keys)
+        totals = await self._summaries.totals(event_ids, *by_source.KINDS, keys=keys)
         days = []
-        for (_, key), figures in totals.items():
+        for (kind, key), figures in totals.items():
+            if kind != Kind.UTC_DAY:
+                continue
             day, currency = key.split(SEPARATOR)
             days.append(
                 DailySales(
@@ -40,7 +45,7 @@ class MongoSalesOverview:
                     revenue=figures["revenue"],
                 )
             )
-        return days
+        return days, by_source.sales_by_source(totals)
 
     async def by_event(self, creator_id: str, event_ids: Sequence[str]) -> Sequence[EventSales]:
         """Return the sales of events, omitting events of others and events without ticket types."""

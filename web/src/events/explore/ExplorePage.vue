@@ -147,6 +147,7 @@ watch(
             <EventGrid
               v-if="events.length"
               :events="events"
+              source="search"
               :picked="showsMap ? picked : ''"
               @highlight="picked = $event"
             />

@@ -44,7 +44,7 @@ const cards = useIncrementalList(() =>
     </header>
     <ul class="shelf" :class="{ loading: !cards.length }" :aria-busy="!events">
       <li v-for="(event, index) in cards" :key="event.eventId">
-        <EventCard :event="event" :first="first && index === 0" :sizes="SIZES">
+        <EventCard :event="event" :first="first && index === 0" :sizes="SIZES" source="feed">
           <p v-if="event.reasons?.[0]" class="quiet excerpt">{{ reasonLabel(event.reasons[0]) }}</p>
         </EventCard>
       </li>

@@ -93,7 +93,7 @@ const { mutate, error, isLoading, reset } = useMutation({
   mutation: async () => {
     // The buyer can change the selection while the quote is loading.
     const selection = items.value;
-    const sentPromotion = { code: code.value, ref: promotion.value.ref };
+    const sentPromotion = { ...promotion.value, code: code.value };
     // A quote that arrives after the click may contain a policy that the buyer has not seen.
     const expectedRefundPolicy = total.value ? refundPolicy.value?.tiers : undefined;
     const expectedTotal = await pricing.confirmTotal();

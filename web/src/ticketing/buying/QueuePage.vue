@@ -4,6 +4,7 @@ import { useRoute, useRouter } from "vue-router";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { tabStorage } from "@/kit/storage";
+import { loadPurchase } from "@/ticketing/buying/purchase";
 import { useQueue } from "@/ticketing/buying/queue";
 
 const route = useRoute();
@@ -15,6 +16,7 @@ if (route.hash && route.hash !== "#content") {
   void useRouter().replace({ hash: "" });
 }
 const token = tabStorage.getItem(storageKey) ?? "";
+const promotion = loadPurchase(eventId)?.hold?.promotion;
 const { position, progress, hasEnded, error } = useQueue(eventId, token);
 </script>
 
@@ -24,7 +26,10 @@ const { position, progress, hasEnded, error } = useQueue(eventId, token);
     <template v-if="hasEnded">
       <p role="alert">{{ t("queue.ended.text") }}</p>
       <p>
-        <RouterLink :to="{ name: 'checkout', params: { id: eventId } }" class="button main">
+        <RouterLink
+          :to="{ name: 'checkout', params: { id: eventId }, query: promotion }"
+          class="button main"
+        >
           {{ t("retry") }}
         </RouterLink>
       </p>

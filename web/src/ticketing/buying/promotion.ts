@@ -1,8 +1,10 @@
-/** The promo code and the promoter's `ref`. Only the URL carries them from page to page. */
+/** The promo code, the promoter's `ref` and the source. Only the URL carries them between pages. */
 import { computed } from "vue";
 import { useRoute, type LocationQuery } from "vue-router";
+import { saleSourceOf, type SaleSource } from "@/kit/saleSource";
+import type { Order } from "@/ticketing/types";
 
-export type Promotion = { code?: string; ref?: string };
+export type Promotion = { code?: string; ref?: string } & SaleSource;
 
 export const MAX_CODE_LENGTH = 40;
 
@@ -11,7 +13,16 @@ export function promotionOf(query: LocationQuery): Promotion {
   const first = (name: string) => [query[name]].flat()[0]?.trim() ?? "";
   const code = first("code").toUpperCase().slice(0, MAX_CODE_LENGTH);
   const ref = first("ref");
-  return { ...(code ? { code } : {}), ...(/^[\w-]{1,40}$/.test(ref) ? { ref } : {}) };
+  return {
+    ...(code ? { code } : {}),
+    ...(/^[\w-]{1,40}$/.test(ref) ? { ref } : {}),
+    ...saleSourceOf(query),
+  };
+}
+
+/** Returns the promotion that an order was placed with, so that a new attempt keeps it. */
+export function promotionOfOrder({ promoCode, ref, source, campaignId }: Order): Promotion {
+  return promotionOf({ code: promoCode ?? "", ref: ref ?? "", source, campaign: campaignId ?? "" });
 }
 
 /** Returns the current page's promotion, to be used as the query of links within the purchase. */
@@ -21,9 +32,10 @@ export function usePromotion() {
 }
 
 /** Returns the URL of an event's checkout. `site` is the origin with the language prefix. */
-export function checkoutUrl(site: string, eventId: string, { code, ref }: Promotion): string {
+export function checkoutUrl(site: string, eventId: string, promotion: Promotion): string {
   const url = new URL(`${site}/events/${eventId}/tickets`);
-  if (code) url.searchParams.set("code", code);
-  if (ref) url.searchParams.set("ref", ref);
+  for (const name of ["code", "ref", "source", "campaign"] as const) {
+    if (promotion[name]) url.searchParams.set(name, promotion[name]);
+  }
   return url.href;
 }

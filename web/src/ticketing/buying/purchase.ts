@@ -149,7 +149,7 @@ export async function buy(
   const { key, unconfirmed, hold } = saveSelection(eventId, items);
   const guest = userId.value ? undefined : describeGuest();
   const earlier = [unconfirmed, hold].find((candidate) => candidate?.key === key);
-  // Another code or guest needs a new order. Another `ref` does not.
+  // Another code or guest needs a new order. Another `ref` or source does not.
   const hasLostToken = guest && earlier && !earlier.isUnconfirmed && !guestToken();
   const isChanged =
     earlier &&

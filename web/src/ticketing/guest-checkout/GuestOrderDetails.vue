@@ -7,6 +7,7 @@ import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
 import { announce } from "@/kit/toasts";
+import { promotionOfOrder } from "@/ticketing/buying/promotion";
 import { finishGuestPurchase } from "@/ticketing/buying/purchase";
 import { downloadOrderPdf } from "@/ticketing/tickets/downloads";
 import AccountInvitation from "@/ticketing/guest-checkout/AccountInvitation.vue";
@@ -130,7 +131,7 @@ const { mutate: retryRefund } = useRetryRefund();
       :to="{
         name: 'checkout',
         params: { id: order.eventId },
-        query: { code: order.promoCode ?? undefined, ref: order.ref ?? undefined },
+        query: promotionOfOrder(order),
       }"
       class="button main"
     >

@@ -6,6 +6,7 @@ import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { announce } from "@/kit/toasts";
+import { promotionOfOrder } from "@/ticketing/buying/promotion";
 import { clearPurchase, loadPurchase } from "@/ticketing/buying/purchase";
 import { useConfirmationState } from "@/ticketing/orders/confirmation";
 import OrderDocuments from "@/ticketing/orders/OrderDocuments.vue";
@@ -61,7 +62,7 @@ watch(state, (newState) => {
         </p>
         <RouterLink
           v-else-if="state === 'failed' || state === 'expired'"
-          :to="{ name: 'checkout', params: { id: order.eventId } }"
+          :to="{ name: 'checkout', params: { id: order.eventId }, query: promotionOfOrder(order) }"
           class="button main"
         >
           {{ t("retry") }}

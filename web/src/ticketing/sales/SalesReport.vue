@@ -13,6 +13,7 @@ import SalesByDay from "@/ticketing/sales/SalesByDay.vue";
 import SalesByType from "@/ticketing/sales/SalesByType.vue";
 import KeyFigures from "@/workspace/reports/KeyFigures.vue";
 import { useEventFigures } from "@/workspace/reports/queries";
+import SalesBySource from "@/workspace/reports/SalesBySource.vue";
 
 const { event } = defineProps<{ event: Event }>();
 
@@ -34,6 +35,7 @@ const isSuspended = useIsOrganizerSuspended();
       :views="figures.views"
     />
     <SalesByType v-if="data.types.length" :sales="data" />
+    <SalesBySource :sources="data.sources" />
     <SalesByDay :days="data.days" />
     <BuyerLimit
       v-if="can('edit-events') && ['DRAFT', 'PUBLISHED'].includes(event.status) && !isSuspended"

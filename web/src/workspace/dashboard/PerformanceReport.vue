@@ -8,6 +8,7 @@ import BarChart from "@/workspace/reports/BarChart.vue";
 import { lastDays, revenueByCurrency, sumOf, toPoints } from "@/workspace/reports/charts";
 import KeyFigures from "@/workspace/reports/KeyFigures.vue";
 import { useDailyAudience, useDailySales } from "@/workspace/reports/queries";
+import SalesBySource from "@/workspace/reports/SalesBySource.vue";
 import SalesCharts from "@/workspace/reports/SalesCharts.vue";
 
 const PERIOD_DAYS = [7, 30, 90, 365];
@@ -44,12 +45,13 @@ const views = computed(
       <template #waiting><div class="skeleton" /></template>
       <template #default="{ data }">
         <KeyFigures
-          :sold="sumOf(data, (day) => day.sold)"
-          :revenue="revenueByCurrency(data)"
-          :orders="sumOf(data, (day) => day.orders)"
+          :sold="sumOf(data.items, (day) => day.sold)"
+          :revenue="revenueByCurrency(data.items)"
+          :orders="sumOf(data.items, (day) => day.orders)"
           :views="views"
         />
-        <SalesCharts :days="data" :period="period()" />
+        <SalesCharts :days="data.items" :period="period()" />
+        <SalesBySource :sources="data.sources" heading="h3" />
       </template>
     </QueryResult>
     <QueryResult v-slot="{ data }" :query="audience">

@@ -20,6 +20,8 @@ import OrderStatus from "@/workspace/orders/OrderStatus.vue";
 import { useResendTickets } from "@/workspace/orders/queries";
 import TicketReissue from "@/workspace/orders/TicketReissue.vue";
 import { isReissuable, ticketStates } from "@/workspace/orders/ticketStates";
+import CampaignName from "@/workspace/reports/CampaignName.vue";
+import { sourceLabel } from "@/workspace/reports/sources";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const route = useRoute();
@@ -109,6 +111,13 @@ const isSuspended = useIsOrganizerSuspended();
         <div v-if="data.discount">
           <dt>{{ t("codes.discount") }}</dt>
           <dd>{{ format(data.discount) }}</dd>
+        </div>
+        <div v-if="data.source && data.source !== 'unknown'">
+          <dt>{{ t("sources.source") }}</dt>
+          <dd>
+            {{ sourceLabel(data.source) }}
+            <template v-if="data.campaignId"> · <CampaignName :id="data.campaignId" /></template>
+          </dd>
         </div>
         <div v-if="data.ref">
           <dt>{{ t("orders.promoterRef") }}</dt>

@@ -15,11 +15,11 @@ function withQuery<Query>(query: Query) {
   return { params: { path: { organization_id: organizerId.value }, query } };
 }
 
+/** Queries the sales of a period by day and by source. */
 export function useDailySales(period: () => Period) {
   return useQuery({
     key: () => ["ticketing", "dailySales", period()],
-    query: async () =>
-      (await body(ticketing.GET(`${ORGANIZATION}/sales/days`, withQuery(period())))).items,
+    query: () => body(ticketing.GET(`${ORGANIZATION}/sales/days`, withQuery(period()))),
   });
 }
 
