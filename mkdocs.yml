@@ -68,6 +68,7 @@ nav:
           - guides/teams.md
       - Members:
           - guides/find-events.md
+          - guides/people-to-follow.md
           - guides/buy-tickets.md
           - guides/transfer-a-ticket.md
           - guides/secure-your-account.md
@@ -134,6 +135,7 @@ nav:
           - lifecycle/reports.md
           - lifecycle/resale.md
           - lifecycle/sources.md
+          - lifecycle/suggestions.md
           - lifecycle/tickets.md
           - lifecycle/transfers.md
           - lifecycle/waiting-list.md

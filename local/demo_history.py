@@ -39,7 +39,7 @@ IDLE_SECONDS = 6
 
 
 class Entry(msgspec.Struct, frozen=True, tag_field="kind", forbid_unknown_fields=True):
-    """A line of the journal. `target` is the ID of an event or of a followed organization."""
+    """A line of the journal. `target` is the ID of an event or of a followed account."""
 
     target: str
     seeded_at: datetime
@@ -83,7 +83,7 @@ class Like(Entry, frozen=True, tag="like"):
 
 
 class Follow(Entry, frozen=True, tag="follow"):
-    """A follow of an organization."""
+    """A follow of an account."""
 
     user_id: str
 

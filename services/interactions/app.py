@@ -10,15 +10,18 @@ from services.interactions.application.likes import LikeUseCases
 from services.interactions.application.page_views import PageViewUseCases
 from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases
+from services.interactions.application.suggestions import SuggestionUseCases
 from services.interactions.application.user_data import UserData
 from services.interactions.application.visibility import Visibility
 from services.interactions.http.api import API, RouteDependencies
 from services.interactions.http.cache_policy import USER_INVALIDATION
 from services.interactions.storage.relations import EVENTS, USERS
 from services.interactions.storage.stores import INDEXES, Stores, mongo_stores
+from services.interactions.storage.suggestions import MongoSuggestions
 from services.kit.caching.response_cache import BY_ID
 from services.kit.database_context import DatabaseContext, DatabaseSettings
 from services.kit.http.client_address import ProxyCount, TrustedProxies
+from services.kit.restore_hooks import RestoreHooks
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.settings import Url
 from services.kit.service import Service
@@ -40,6 +43,7 @@ class UseCases:
     attendance: AttendanceUseCases
     reviews: ReviewUseCases
     privacy: PrivacyUseCases
+    suggestions: SuggestionUseCases
     insights: InsightUseCases
     page_views: PageViewUseCases
     user_data: UserData
@@ -98,8 +102,15 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
         attendance=stores.attendance,
         follows=stores.follows,
         privacy=stores.privacy,
+        suggestions=stores.suggestions,
         outbox=stores.outbox,
         transactions=stores.transactions,
+    )
+    suggestions = SuggestionUseCases(
+        users=stores.users,
+        visibility=visibility,
+        follows=stores.follows,
+        suggestions=stores.suggestions,
     )
     insights = InsightUseCases(
         events=stores.events,
@@ -129,6 +140,7 @@ def build_use_cases(stores: Stores, clock: Clock = utc_now) -> UseCases:
         attendance=attendance,
         reviews=reviews,
         privacy=privacy,
+        suggestions=suggestions,
         insights=insights,
         page_views=page_views,
         user_data=user_data,
@@ -162,10 +174,14 @@ def build(settings: Settings) -> Service:
             follows=use_cases.follows,
             reviews=use_cases.reviews,
             privacy=use_cases.privacy,
+            suggestions=use_cases.suggestions,
             insights=use_cases.insights,
             page_views=use_cases.page_views,
             trusted_proxies=TrustedProxies(settings.trusted_hops),
         ),
         indexes=INDEXES,
+        restore_hooks=RestoreHooks(
+            reapply_revocations=MongoSuggestions(context.database).reapply_revocations
+        ),
         cached={EVENTS: BY_ID, USERS: USER_INVALIDATION},
     )

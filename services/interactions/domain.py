@@ -131,6 +131,7 @@ class User(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defau
     hides_likes: bool = False
     hides_attendance: bool = False
     shows_future_attendance: bool = False
+    hides_from_suggestions: bool = False
     followers: int = 0
     ratings: Ratings = {}
     assisted_ratings: Ratings = {}

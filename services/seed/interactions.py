@@ -9,7 +9,7 @@ VIEWS_PER_ORDER = 7
 
 
 async def follow(api: Api, account: DemoAccount, sessions: dict[str, Session]) -> None:
-    """Follow a member's favourite organizations."""
+    """Follow a member's favourite organizations and friends."""
     member = sessions[account.username]
     path = f"interactions/users/{member.id}/following"
     for username in account.follows:

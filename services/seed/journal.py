@@ -14,7 +14,7 @@ class Journal:
     path: Path | None
 
     def add(self, kind: str, target: str, **fields: object) -> None:
-        """Append an entry. `target` is the ID of the event or of the followed organization."""
+        """Append an entry. `target` is the ID of the event or of the followed account."""
         if self.path:
             entry = {"kind": kind, "target": target, "seeded_at": datetime.now(UTC), **fields}
             with self.path.open("ab") as file:

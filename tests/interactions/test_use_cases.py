@@ -38,7 +38,7 @@ from services.contracts.personal_data import Item
 from services.interactions import domain, messaging
 from services.interactions.app import build_use_cases
 from services.interactions.application.attendance import ParticipationFilter
-from services.interactions.application.ports import PageViews
+from services.interactions.application.ports import PageViews, Suggestions
 from services.interactions.application.reviews import ReviewContent
 from services.interactions.application.transactions import Transactions
 from services.interactions.domain import Day, Event, User
@@ -88,6 +88,8 @@ class Context:
             # test_page_views.py tests page views on a real database.
             page_views=AsyncMock(PageViews),
             privacy=Privacy(users),
+            # test_suggestions.py tests suggestions on a real database.
+            suggestions=AsyncMock(Suggestions),
             likes=likes,
             attendance=attendance,
             purchase_times=PurchaseTimes(self.database),

@@ -170,7 +170,7 @@ async def test_second_seed_run_creates_only_missing_data(product: Client) -> Non
         await product.gateway("GET", "/search", host="users", params={"prefix": "alice"})
     ).json()["data"][:1]
     response = await product.gateway("GET", f"/users/{member['id']}", host="interactions")
-    assert response.json()["totalFollowing"] == 3
+    assert response.json()["totalFollowing"] == 5
     sign_in = {"username": "sunset", "password": demo_accounts.PASSWORD}
     session = (await product.gateway("POST", "/login", host="users", json=sign_in)).json()
     auth = {"Authorization": f"Bearer {session['accessToken']}"}

@@ -251,6 +251,22 @@ class PurchaseTimes(Protocol):
     async def erase_event(self, event_id: str) -> None: ...
 
 
+class Suggestions(Protocol):
+    """Queries for people to follow, and the opt-outs from being suggested."""
+
+    async def followed_by(self, user_ids: Sequence[str], limit: int) -> Mapping[str, Sequence[str]]:
+        """Return the IDs of the accounts that each user followed last, at most `limit` each."""
+        ...
+
+    async def connected_to(self, user_id: str, other_ids: Collection[str]) -> set[str]:
+        """Return those of `other_ids` that a user follows, blocks or is blocked by."""
+        ...
+
+    async def set_opt_out(self, user_id: str, *, is_opted_out: bool) -> None:
+        """Store whether a user must not be suggested. An opt-out also survives a restore."""
+        ...
+
+
 class Privacy(Protocol):
     """Repository of users' privacy settings."""
 

@@ -9,6 +9,7 @@ from services.interactions.application.ports import (
     Follows,
     Likes,
     Privacy,
+    Suggestions,
 )
 from services.interactions.application.transactions import Transactions
 from services.interactions.application.user_lists import require_user
@@ -26,19 +27,19 @@ class PrivacyUseCases:
     attendance: Attendance
     follows: Follows
     privacy: Privacy
+    suggestions: Suggestions
     outbox: Outbox
     transactions: Transactions
 
-    async def get(self, caller: Identity, user_id: str) -> tuple[bool, bool, bool]:
-        """Return whether a user hides likes, hides attendance, and shows future attendance.
+    async def get(self, caller: Identity, user_id: str) -> User:
+        """Return a user with their privacy settings.
 
         Raises:
             ForbiddenError: the caller is not the given user.
             NotFoundError: the user is unknown.
         """
         caller.check_self(user_id)
-        user = await require_user(self.users, user_id)
-        return user.hides_likes, user.hides_attendance, user.shows_future_attendance
+        return await require_user(self.users, user_id)
 
     async def change(
         self,
@@ -48,11 +49,12 @@ class PrivacyUseCases:
         likes: bool,
         attendance: bool,
         shows_future: bool = False,
+        hides_from_suggestions: bool | None = None,
     ) -> None:
         """Replace a user's privacy settings. They also apply to existing likes and tickets.
 
         `likes` and `attendance` are True to hide that activity. `shows_future` is True to show
-        attendance at upcoming events.
+        attendance at upcoming events. `hides_from_suggestions` is None to keep that setting.
 
         Raises:
             ForbiddenError: the caller is not the given user.
@@ -73,6 +75,8 @@ class PrivacyUseCases:
                 raise NotFoundError("no such user")
             await self.likes.set_visibility(user_id, hidden=likes)
             await self.attendance.set_visibility(user_id, hidden=attendance, opted_in=shows_future)
+            if hides_from_suggestions is not None:
+                await self.suggestions.set_opt_out(user_id, is_opted_out=hides_from_suggestions)
             revision = await self.follows.touch(user_id)
             await self.outbox.append(changed, key=user_id, version=revision or 0)
 

@@ -125,6 +125,7 @@ class UserData:
                 "hidesLikes": user.hides_likes,
                 "hidesAttendance": user.hides_attendance,
                 "showsFutureAttendance": user.shows_future_attendance,
+                "hidesFromSuggestions": user.hides_from_suggestions,
             }
             yield Item({"userId": user_id, "name": user.name, "username": user.username, **hidden})
 

@@ -9,11 +9,13 @@ from services.interactions.application.likes import LikeUseCases
 from services.interactions.application.page_views import PageViewUseCases
 from services.interactions.application.privacy import PrivacyUseCases
 from services.interactions.application.reviews import ReviewUseCases
+from services.interactions.application.suggestions import SuggestionUseCases
 from services.interactions.domain import RATINGS
 from services.interactions.http.controllers import EventController, OrganizationController
 from services.interactions.http.page_views import PageViewController
 from services.interactions.http.parameters import MAX_LIMIT, STATUSES
 from services.interactions.http.snapshots import snapshot
+from services.interactions.http.suggestions import list_suggestions
 from services.interactions.http.users import UserController
 from services.kit.http.api_docs.openapi import Parameters, described, integer_parameter
 from services.kit.http.app import Api
@@ -66,7 +68,14 @@ PARAMETERS: Parameters = {
 
 API = Api(
     summary="Likes, follows, reviews with replies, attendance, blocks and page views.",
-    routes=[EventController, OrganizationController, UserController, PageViewController, snapshot],
+    routes=[
+        EventController,
+        OrganizationController,
+        UserController,
+        PageViewController,
+        list_suggestions,
+        snapshot,
+    ],
     legacy_error_format=status_object,
     parameters=PARAMETERS,
     status="ok",
@@ -82,6 +91,7 @@ class RouteDependencies(TypedDict):
     follows: FollowUseCases
     reviews: ReviewUseCases
     privacy: PrivacyUseCases
+    suggestions: SuggestionUseCases
     insights: InsightUseCases
     page_views: PageViewUseCases
     trusted_proxies: TrustedProxies

@@ -77,6 +77,13 @@ class Privacy(Input, frozen=True):
     shows_future_attendance: Annotated[
         bool, about("Whether other users can see attendance at upcoming events.", example=False)
     ] = False
+    hides_from_suggestions: Annotated[
+        bool | None,
+        about(
+            "Whether the user is never suggested to others. Omit it to keep the setting.",
+            example=False,
+        ),
+    ] = None
 
 
 class Done(View, frozen=True, kw_only=True):

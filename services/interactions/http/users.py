@@ -288,8 +288,14 @@ class UserController(Controller):
     async def privacy(
         self, user_id: FromPath[str], caller: Caller, privacy: NamedDependency[PrivacyUseCases]
     ) -> Privacy:
-        """Return whether the caller hides their likes and attendance."""
-        return Privacy(*await privacy.get(caller, user_id))
+        """Return whether the caller hides their likes and attendance, and can be suggested."""
+        user = await privacy.get(caller, user_id)
+        return Privacy(
+            hides_likes=user.hides_likes,
+            hides_attendance=user.hides_attendance,
+            shows_future_attendance=user.shows_future_attendance,
+            hides_from_suggestions=user.hides_from_suggestions,
+        )
 
     @put(
         "/privacy",
@@ -313,6 +319,7 @@ class UserController(Controller):
             likes=data.hides_likes,
             attendance=data.hides_attendance,
             shows_future=data.shows_future_attendance,
+            hides_from_suggestions=data.hides_from_suggestions,
         )
         return Done(message="Privacy updated", status_code=200)
 

@@ -62,7 +62,7 @@ class MongoRelation(Generic[Name]):
 
         Concurrent calls outside a transaction share one query.
         """
-        return await self._exists(_id(target, user_id))
+        return await self._exists(pair_id(target, user_id))
 
     async def _exist(self, pairs: Sequence[str]) -> Sequence[bool]:
         query = {"_id": {"$in": list(set(pairs))}}
@@ -117,7 +117,7 @@ class MongoRelation(Generic[Name]):
         The target is the liked or attended event, or the followed or blocked user. Return None if
         there was nothing to delete.
         """
-        query = {"_id": _id(target, user_id)}
+        query = {"_id": pair_id(target, user_id)}
         row = await self._rows.find_one_and_delete(query, session=mongo.session())
         return None if row is None else await self._count(target, -1, [row["createdAt"]])
 
@@ -159,7 +159,7 @@ class MongoRelation(Generic[Name]):
         shown: Document = {"target": target, "hidden": False}
         if needs_opt_in:
             shown["optedIn"] = True
-        ids = [_id(target, user_id) for user_id in first if user_id not in exclude]
+        ids = [pair_id(target, user_id) for user_id in first if user_id not in exclude]
         prioritized = (
             await self._find({**shown, "_id": {"$in": ids}}, Window(len(ids), 0)) if ids else []
         )
@@ -195,7 +195,7 @@ class MongoRelation(Generic[Name]):
         """Count the given users who like, attend, follow or block `target`."""
         if not user_ids:
             return 0
-        ids = [_id(target, user_id) for user_id in user_ids]
+        ids = [pair_id(target, user_id) for user_id in user_ids]
         return await self._rows.count_documents({"_id": {"$in": ids}})
 
     async def list_entries(
@@ -274,13 +274,14 @@ def _excluding(field: str, ids: Collection[str]) -> Document:
     return {field: {"$nin": list(ids)}} if ids else {}
 
 
-def _id(target: str, user_id: str) -> str:
+def pair_id(target: str, user_id: str) -> str:
+    """Return the ID of the document that relates a user to a target."""
     return f"{target}:{user_id}"
 
 
 def _document(target: str, entry: NewEntry) -> Document:
     return {
-        "_id": _id(target, entry.user_id),
+        "_id": pair_id(target, entry.user_id),
         "target": target,
         "userId": entry.user_id,
         "createdAt": entry.created_at,

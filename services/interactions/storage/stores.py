@@ -9,6 +9,8 @@ from services.interactions.storage import page_views, purchase_times, relations,
 from services.interactions.storage.insights import MongoInsights
 from services.interactions.storage.privacy import MongoPrivacy
 from services.interactions.storage.relations import EVENTS, USERS, MongoRelation
+from services.interactions.storage.suggestions import MongoSuggestions
+from services.kit.storage import revocations
 from services.kit.storage.group_commit import GroupCommit
 from services.kit.storage.mongo import Indexes, Mongo
 from services.kit.storage.ports import Outbox, Replica, Restrictions
@@ -19,6 +21,7 @@ INDEXES: Indexes = {
     **purchase_times.INDEXES,
     **relations.INDEXES,
     **reviews.INDEXES,
+    **revocations.INDEXES,
 }
 
 
@@ -32,6 +35,7 @@ class Stores:
     insights: ports.Insights
     page_views: ports.PageViews
     privacy: ports.Privacy
+    suggestions: ports.Suggestions
     likes: ports.Likes
     attendance: ports.Attendance
     purchase_times: ports.PurchaseTimes
@@ -53,6 +57,7 @@ def mongo_stores(
         insights=MongoInsights(database),
         page_views=page_views.MongoPageViews(database),
         privacy=MongoPrivacy(database),
+        suggestions=MongoSuggestions(database),
         likes=MongoRelation(database, "likes", of=EVENTS, counter="likes"),
         attendance=MongoRelation(database, "attendance", of=EVENTS, counter="participants"),
         purchase_times=purchase_times.MongoPurchaseTimes(database),

@@ -9,7 +9,7 @@
   palette: plum
   bio: Ballo anche da ferma.
   interests: [House, Disco, Jazz]
-  follows: [sunset, gattolento, cassastorta]
+  follows: [sunset, gattolento, cassastorta, tommi_v, priya_n]
 
 - username: tommi_v
   role: member
@@ -19,7 +19,7 @@
   palette: cobalt
   bio: Primo ad arrivare, ultimo a uscire.
   interests: [Techno, Club]
-  follows: [sunset, cassastorta, nachtpegel]
+  follows: [sunset, cassastorta, nachtpegel, alice95, jonas_k, camille, dayo]
 
 - username: priya_n
   role: member
@@ -29,7 +29,7 @@
   palette: market
   bio: Too many records, not enough shelves.
   interests: [Funk and Soul, UK Garage]
-  follows: [sunset, marmaladetransit, lowceiling]
+  follows: [sunset, marmaladetransit, lowceiling, dayo, niamh]
 
 - username: jonas_k
   role: member

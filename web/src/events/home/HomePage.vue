@@ -7,6 +7,7 @@ import CitySelect from "@/events/CitySelect.vue";
 import EventShelf from "@/events/home/EventShelf.vue";
 import { currentPosition } from "@/events/home/geolocation";
 import { useShelves } from "@/events/home/shelves";
+import PeopleToFollow from "@/interactions/people/PeopleToFollow.vue";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
@@ -78,6 +79,7 @@ async function exploreNearby(): Promise<void> {
       :events="shelves.upcoming"
       :all="{ other: 'upcoming' }"
     />
+    <PeopleToFollow />
     <EventShelf
       :title="t('home.newest')"
       :events="shelves.newest"

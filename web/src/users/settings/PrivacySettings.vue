@@ -1,12 +1,19 @@
 <script setup lang="ts">
-/** Controls whether other users can see the user's likes and attendance. */
+/** Controls who sees the user's likes and attendance, and whether the user is suggested. */
 import { body, interactions } from "@/api/client";
 import { useSetting } from "@/api/settings";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { userId } from "@/users/session";
+import { isOrganization, userId } from "@/users/session";
 
-const SETTINGS = ["hidesLikes", "hidesAttendance", "showsFutureAttendance"] as const;
+const SETTINGS = [
+  "hidesLikes",
+  "hidesAttendance",
+  "showsFutureAttendance",
+  "hidesFromSuggestions",
+] as const;
+// Only members are suggested.
+const names = SETTINGS.filter((name) => name !== "hidesFromSuggestions" || !isOrganization.value);
 const params = { path: { user_id: userId.value } };
 const { query, update } = useSetting(
   () => ["users", userId.value, "privacy"],
@@ -22,10 +29,10 @@ function change(name: (typeof SETTINGS)[number], isOn: boolean): void {
 <template>
   <div class="stack">
     <QueryResult v-slot="{ data }" :query="query">
-      <label v-for="name in SETTINGS" :key="name" class="row small">
+      <label v-for="name in names" :key="name" class="row small">
         <input
           type="checkbox"
-          :checked="data[name]"
+          :checked="data[name] ?? false"
           :disabled="name === 'showsFutureAttendance' && data.hidesAttendance"
           @change="change(name, !data[name])"
         />
