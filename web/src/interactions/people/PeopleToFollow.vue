@@ -52,6 +52,16 @@ ul {
   gap: 0.75rem;
 }
 
+/* On a phone, the suggestions scroll sideways, like the rows of events. */
+@media (width < 48rem) {
+  ul {
+    grid-template-columns: none;
+    grid-auto-columns: 17rem;
+    grid-auto-flow: column;
+    overflow-x: auto;
+  }
+}
+
 .panel,
 a {
   display: flex;
