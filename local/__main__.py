@@ -28,7 +28,7 @@ AddParser = Callable[..., argparse.ArgumentParser]
 
 def serve_portal(args: argparse.Namespace) -> int:
     """Run the developer portal and the mail catcher."""
-    mailbox = Mailbox(Path(args.state) / "mail")
+    mailbox = Mailbox(Path(args.state) / "mail", args.reports_url)
     app = portal.build(mailbox, args.host, args.services.split(","))
     work = mail_server.serve(app, mailbox, bind=args.bind, port=args.port, smtp_port=args.smtp)
     asyncio.run(work)
@@ -144,6 +144,7 @@ def _add_portal(add: AddParser) -> None:
     for option, kind in (("state", str), ("port", int), ("smtp", int), ("host", str)):
         parser.add_argument(f"--{option}", type=kind, required=True)
     parser.add_argument("--services", required=True)
+    parser.add_argument("--reports-url", default="", help="endpoint for bounces and complaints")
     parser.add_argument("--bind", default="127.0.0.1", help="address to listen on")
     parser.set_defaults(handler=serve_portal)
 

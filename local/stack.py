@@ -208,6 +208,8 @@ def portal(config: StackConfig) -> ManagedProcess:
             str(ports["portal"]),
             "--smtp",
             str(ports["smtp"]),
+            "--reports-url",
+            f"http://{LOOPBACK}:{ports['notifications']}/mail-reports",
             "--host",
             config.paths.host,
             "--services",

@@ -4601,10 +4601,42 @@ spec:
                                 minimum: 1
                                 maximum: 64
                                 default: 4
+                              campaigns:
+                                description: Connections for organizers' campaigns.
+                                type: integer
+                                minimum: 1
+                                maximum: 64
+                                default: 2
                             default:
                               codes: 8
                               tickets: 8
                               bulk: 4
+                              campaigns: 2
+                          campaigns:
+                            description: Rate and addresses of organizers' campaigns.
+                            type: object
+                            properties:
+                              emailsPerMinute:
+                                description: Maximum rate of all organizers and pods together.
+                                type: integer
+                                minimum: 1
+                                maximum: 60000
+                                default: 600
+                              sender:
+                                description: Sender email address of campaigns. Defaults to the general
+                                  sender.
+                                type: string
+                                maxLength: 254
+                                pattern: ^[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9_]*[A-Za-z0-9])?)*$
+                              bounceAddress:
+                                description: Address that receives bounces. Each email's envelope sender
+                                  is this address with a tag, as in bounces+tag@example.org. By default,
+                                  the envelope sender is the sender of campaigns, without a tag.
+                                type: string
+                                maxLength: 320
+                                pattern: ^[A-Za-z0-9._-]{1,30}@[A-Za-z0-9.-]+$
+                            default:
+                              emailsPerMinute: 600
                         required:
                         - host
                         - sender

@@ -14,7 +14,7 @@ from simulators.payments.rate_limit import LIVE_RATE, TEST_RATE
 
 async def serve_mail(args: argparse.Namespace) -> None:
     """Run the mail catcher."""
-    mailbox = Mailbox(args.state / "mail")
+    mailbox = Mailbox(args.state / "mail", args.reports_url)
     app = mail_server.build(mailbox)
     await mail_server.serve(app, mailbox, bind=args.bind, port=args.port, smtp_port=args.smtp)
 
@@ -46,6 +46,7 @@ def _parser() -> argparse.ArgumentParser:
 
     mail = commands.add_parser("mail", parents=[common], help="run the mail catcher")
     mail.add_argument("--smtp", type=int, required=True, help="SMTP port")
+    mail.add_argument("--reports-url", default="", help="endpoint for bounces and complaints")
     mail.set_defaults(handler=serve_mail)
 
     payments = commands.add_parser("payments", parents=[common], help="run the payment simulator")

@@ -95,7 +95,12 @@ mail:
   sender: hello@eventonight.example
   # The most connections of each notifications pod, by kind of email. The SMTP server must allow
   # their sum from every pod. See docs/scale.md#email.
-  connections: {codes: 8, tickets: 8, bulk: 4}
+  connections: {codes: 8, tickets: 8, bulk: 4, campaigns: 2}
+  # Organizers' emails to their subscribers. See docs/campaigns.md#set-up-sending.
+  campaigns:
+    emailsPerMinute: 600 # all organizers and pods together
+    sender: "" # defaults to mail.sender; a separate subdomain protects the reputation of tickets
+    bounceAddress: "" # must accept name+anything@domain; defaults to the sender, without a tag
   # Expose the mail catcher at mail.<host>. Any visitor can then reset any account's password.
   showCaught: false
 

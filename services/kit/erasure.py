@@ -71,6 +71,26 @@ class PersonalData(Protocol):
         ...
 
 
+@dataclass(frozen=True)
+class CombinedData:
+    """The personal data of several features of one service."""
+
+    features: Sequence[PersonalData]
+
+    async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
+        """Yield the records of each feature in turn."""
+        for feature in self.features:
+            async for line in feature.export(user_id):
+                yield line
+
+    async def erase(self, user_id: str) -> Erased:
+        """Erase the data of each feature, and return the sum of their counts."""
+        erased = Erased({})
+        for feature in self.features:
+            erased = erased.plus(await feature.erase(user_id))
+        return erased
+
+
 class Tombstones(Protocol):
     """Records deleted users, so that late messages and requests cannot recreate their data."""
 

@@ -10,16 +10,25 @@ import msgspec
 
 from services.kit.chunked_job import ChunkedJob
 from services.kit.database_context import DatabaseContext
-from services.kit.erasure import Erasure
-from services.kit.restore_hooks import RestoreHooks
+from services.kit.delegations import Delegations
+from services.kit.erasure import CombinedData, Erasure
+from services.kit.identity.memberships import Memberships
+from services.kit.restore_hooks import Hook, RestoreHooks, in_order
 from services.kit.runtime import http_client
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.settings import CaFile, RedisUrl, Url
 from services.kit.service import Job, Service
+from services.kit.storage.mongo import Mongo
+from services.kit.storage.ports import Outbox
 from services.kit.storage.replica import USERS_COLLECTION, MongoReplica
 from services.kit.storage.shared_key import SharedKey
 from services.notifications import messaging
 from services.notifications.application.announcements import AnnouncementUseCases
+from services.notifications.application.campaigns.editing import CampaignData, CampaignUseCases
+from services.notifications.application.campaigns.lifecycle import EventCards, Lifecycle
+from services.notifications.application.campaigns.ports import Audiences
+from services.notifications.application.campaigns.reputation import Reputation
+from services.notifications.application.campaigns.sending import CampaignSender
 from services.notifications.application.contacts import CachedContacts
 from services.notifications.application.deliveries import DeliveryWorker, PendingNotifications
 from services.notifications.application.email_backlog import report_backlog
@@ -36,6 +45,9 @@ from services.notifications.application.transactional_emails import Transactiona
 from services.notifications.application.user_data import UserData
 from services.notifications.application.web_push import WebPushUseCases
 from services.notifications.domain import LANES, Lane, ProfileVersion
+from services.notifications.gateways import mail_reports
+from services.notifications.gateways.audiences import HttpAudiences
+from services.notifications.gateways.campaign_mailer import SmtpCampaignMailer
 from services.notifications.gateways.contacts import HttpContacts
 from services.notifications.gateways.smtp import MailSettings, SmtpMailer
 from services.notifications.gateways.ticketing import HttpTicketDocuments
@@ -44,6 +56,12 @@ from services.notifications.http.api import API, RouteDependencies
 from services.notifications.http.unsubscribe import SignedUnsubscribeLinks
 from services.notifications.realtime.broadcasts import open_redis
 from services.notifications.realtime.sockets import Sockets
+from services.notifications.storage.campaigns import (
+    MongoCampaigns,
+    MongoDeliveries,
+    MongoPace,
+    MongoStandings,
+)
 from services.notifications.storage.delivery_schedule import MongoRecipients
 from services.notifications.storage.notifications import MongoNotifications
 from services.notifications.storage.recovery import SequenceRecovery
@@ -261,6 +279,108 @@ def build_emails(
     return Emails(digests=digests, jobs=jobs, close=close)
 
 
+@dataclass(frozen=True, kw_only=True)
+class CampaignFeature:
+    """What campaigns add to the service. `jobs` is empty without an SMTP server."""
+
+    use_cases: CampaignUseCases
+    reputation: Reputation
+    sender: CampaignSender
+    data: CampaignData
+    after_restore: Hook | None
+    prepare: Job
+    jobs: Mapping[str, Job]
+    close: Job
+
+
+def build_campaigns(
+    settings: Settings,
+    database: Mongo,
+    *,
+    stores: Stores,
+    notifier: Notifier,
+    audiences: Audiences,
+    memberships: Memberships,
+    outbox: Outbox,
+    clock: Clock = utc_now,
+) -> CampaignFeature:
+    """Build campaigns with their own queue, workers and SMTP connections."""
+    app_url = f"{settings.public_scheme}://{settings.host}/"
+    campaigns = MongoCampaigns(database)
+    deliveries = MongoDeliveries(database)
+    standings = MongoStandings(database)
+    pace = MongoPace(database)
+    mailer = SmtpCampaignMailer(settings)
+    cards = EventCards(events=stores.events, restrictions=stores.restrictions, clock=clock)
+    lifecycle = Lifecycle(
+        campaigns=campaigns,
+        deliveries=deliveries,
+        notifier=notifier,
+        transaction=stores.transaction,
+        clock=clock,
+    )
+    reputation = Reputation(
+        campaigns=campaigns,
+        deliveries=deliveries,
+        standings=standings,
+        audiences=audiences,
+        classify=mail_reports.classify,
+        lifecycle=lifecycle,
+        notifier=notifier,
+        memberships=memberships,
+        outbox=outbox,
+        transaction=stores.transaction,
+        clock=clock,
+    )
+    sender = CampaignSender(
+        campaigns=campaigns,
+        deliveries=deliveries,
+        standings=standings,
+        pace=pace,
+        audiences=audiences,
+        mailer=mailer,
+        cards=cards,
+        lifecycle=lifecycle,
+        reputation=reputation,
+        delegations=Delegations(memberships=memberships, restrictions=stores.restrictions),
+        restrictions=stores.restrictions,
+        transaction=stores.transaction,
+        emails_per_minute=settings.campaign_emails_per_minute,
+        app_url=app_url,
+        clock=clock,
+    )
+    use_cases = CampaignUseCases(
+        campaigns=campaigns,
+        deliveries=deliveries,
+        standings=standings,
+        events=stores.events,
+        audiences=audiences,
+        mailer=mailer if settings.smtp_host else None,
+        cards=cards,
+        lifecycle=lifecycle,
+        outbox=outbox,
+        transaction=stores.transaction,
+        app_url=app_url,
+        clock=clock,
+    )
+
+    async def close() -> None:
+        await campaigns.poller.drain()
+        await mailer.close()
+
+    send = partial(sender.run, settings.smtp_campaign_connections)
+    return CampaignFeature(
+        use_cases=use_cases,
+        reputation=reputation,
+        sender=sender,
+        data=CampaignData(campaigns=campaigns, deliveries=deliveries, standings=standings),
+        after_restore=in_order([lifecycle.after_restore, reputation.after_restore]),
+        prepare=pace.prepare,
+        jobs={"campaigns": send} if settings.smtp_host else {},
+        close=close,
+    )
+
+
 def build(settings: Settings) -> Service:
     """Build the notifications service without opening any connection."""
     context = DatabaseContext("notifications", settings)
@@ -289,6 +409,18 @@ def build(settings: Settings) -> Service:
         key=key,
     )
 
+    memberships = context.memberships(settings.users_url)
+    campaigns = build_campaigns(
+        settings,
+        database,
+        stores=stores,
+        notifier=use_cases.notifier,
+        audiences=HttpAudiences(settings.ticketing_url, context.tokens, context.client),
+        memberships=memberships,
+        outbox=context.outbox,
+    )
+    personal_data = CombinedData([use_cases.user_data, campaigns.data])
+
     push_client = http_client.new_client(context.name)
     web_push = WebPushUseCases(
         pending=use_cases.pending,
@@ -302,31 +434,37 @@ def build(settings: Settings) -> Service:
     handler_dependencies = build_handler_dependencies(
         stores=stores,
         use_cases=use_cases,
-        erasure=context.erasure(use_cases.user_data),
+        erasure=context.erasure(personal_data),
         event_erasure=context.event_erasure(use_cases.announcements.event_deleted),
     )
     sequences = SequenceRecovery(database)
     return context.service(
         API,
         context.consumers(messaging.subscriptions, handler_dependencies),
-        export=use_cases.user_data.export,
+        export=personal_data.export,
         dependencies=RouteDependencies(
             notifications=use_cases.notifications,
             mails=emails.digests,
             web_push=web_push,
             order_emails=OrderEmails(queue=stores.email_queue),
+            campaigns=campaigns.use_cases,
+            reputation=campaigns.reputation,
         ),
-        prepare=[key.prepare],
+        prepare=[key.prepare, campaigns.prepare],
         jobs={
             "announcements": use_cases.announcements.run,
             "reminders": use_cases.announcements.remind,
             "removals": stores.notifications.run_pending_deletions,
             **emails.jobs,
+            **campaigns.jobs,
             "web push": partial(push_worker.run, PUSH_WORKERS),
         },
-        close=[emails.close, push_recipients.poller.drain, push_client.aclose],
+        close=[emails.close, campaigns.close, push_recipients.poller.drain, push_client.aclose],
         # Cursors are invalidated first, because the recovery itself creates notifications.
-        restore_hooks=RestoreHooks(before_messages=sequences.skip_lost_numbers),
+        restore_hooks=RestoreHooks(
+            before_messages=sequences.skip_lost_numbers, reapply_revocations=campaigns.after_restore
+        ),
+        memberships=memberships,
         sockets=sockets,
         indexes=INDEXES,
     )

@@ -1,5 +1,6 @@
 """Storage of the mail catcher. Received emails are saved as files and never forwarded."""
 
+import asyncio
 import base64
 import email
 import email.policy
@@ -13,6 +14,8 @@ from pathlib import Path
 
 import msgspec
 from aiosmtpd.smtp import SMTP, Envelope, Session
+
+from simulators.mail import reports
 
 MAX_MAILS = 500
 MAX_MAIL_BYTES = 5_000_000
@@ -37,10 +40,13 @@ class Mailbox:
 
     Args:
         folder: Holds one `.eml` file per email. File names sort by arrival time.
+        reports_url: Receives each bounce and complaint in a POST request, unless it is empty.
     """
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, reports_url: str = "") -> None:
         self._folder = folder
+        self._reports_url = reports_url
+        self._forwarding: set[asyncio.Task[None]] = set()
         folder.mkdir(parents=True, exist_ok=True)
 
     def add(self, content: bytes) -> None:
@@ -52,6 +58,14 @@ class Mailbox:
         partial.rename(self._folder / name)
         for old in sorted(self._folder.glob("*.eml"), key=lambda path: path.name)[:-MAX_MAILS]:
             old.unlink(missing_ok=True)
+
+    def add_report(self, report: bytes) -> None:
+        """Store a bounce or a complaint, and forward it in the background."""
+        self.add(report)
+        if self._reports_url:
+            task = asyncio.create_task(reports.forward(self._reports_url, report))
+            self._forwarding.add(task)
+            task.add_done_callback(self._forwarding.discard)
 
     def newest(self, *, to: str = "", limit: int = 50) -> list[Mail]:
         """Return the newest emails first, optionally filtered by a substring of the recipient."""
@@ -93,9 +107,22 @@ class _Catcher:
     def __init__(self, mailbox: Mailbox) -> None:
         self._mailbox = mailbox
 
+    async def handle_RCPT(  # noqa: N802 - aiosmtpd's name
+        self, _server: SMTP, _session: Session, envelope: Envelope, address: str, _: list[str]
+    ) -> str:
+        if reports.domain_of(address) == reports.REJECTED_DOMAIN:
+            return "550 5.1.1 Recipient address rejected: User unknown"
+        envelope.rcpt_tos.append(address)
+        return "250 OK"
+
     async def handle_DATA(self, _server: SMTP, _session: Session, envelope: Envelope) -> str:  # noqa: N802 - aiosmtpd's name
         content = envelope.content or b""
-        self._mailbox.add(content if isinstance(content, bytes) else content.encode())
+        content = content if isinstance(content, bytes) else content.encode()
+        if any(reports.domain_of(address) not in reports.BOUNCES for address in envelope.rcpt_tos):
+            self._mailbox.add(content)
+        for address in envelope.rcpt_tos:
+            if report := reports.report_for(envelope.mail_from or "", address, content):
+                self._mailbox.add_report(report)
         return "250 OK"
 
 

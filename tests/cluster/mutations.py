@@ -318,7 +318,12 @@ _DISRUPTIVE: dict[str, Mapping[str, Any]] = {
             "secretRef": {"name": "redis"},
             "sender": "night@example.org",
             "senderName": "Night",
-            "connections": {"codes": 1, "tickets": 2, "bulk": 3},
+            "connections": {"codes": 1, "tickets": 2, "bulk": 3, "campaigns": 4},
+            "campaigns": {
+                "emailsPerMinute": 60,
+                "sender": "news@news.example.org",
+                "bounceAddress": "bounces@news.example.org",
+            },
         }
     },
     "strict-sign-in": {f"{REALM}/verifyEmail": True, f"{REALM}/otpRequired": True},

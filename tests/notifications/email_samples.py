@@ -6,11 +6,14 @@ from typing import Any, cast
 from msgspec.structs import replace
 from PIL import Image
 
+from services.contracts.audience import Segment, Sender
 from services.contracts.guest_buyers import CodeEmail, GuestBuyerContact
 from services.contracts.moderation import NoticeEmail
 from services.contracts.orders import EmailedTicket, EmailedTickets, GuestRecipient
 from services.contracts.teams import InvitationEmail
+from services.kit.runtime.clock import utc_now
 from services.notifications.application import templates
+from services.notifications.application.campaigns import emails as campaign_emails
 from services.notifications.application.templates import Item
 from services.notifications.application.translations import TEXTS
 from services.notifications.domain import (
@@ -21,6 +24,7 @@ from services.notifications.domain import (
     Event,
     Kind,
 )
+from services.notifications.domain.campaigns import Campaign, Content
 from services.ticketing.order_management.application.ticket_emails import MAX_QR_CODES
 from services.ticketing.tickets.gateways import qr_codes
 from services.users.application.security import notices
@@ -117,6 +121,31 @@ def sample_items(title: str = TITLE) -> dict[str, Item]:
     return items
 
 
+def sample_campaign(language: str, title: str) -> EmailContent:
+    text = "We're back on Friday.\nDoors open at 23:00.\n\nSee you on the dance floor!"
+    campaign = Campaign(
+        id="c",
+        organization_id="club",
+        status="sending",
+        content=Content(subject=title, text=text),
+        segment=Segment(),
+        version=1,
+        created_at=utc_now(),
+    )
+    sender = Sender(
+        is_verified=True, name=title, legal_name="Gatto Srl", postal_address="Via Po 1, Torino"
+    )
+    event = Event(name=title, date="2030-06-14T21:00:00", location_name="Circolo Gatto Lento")
+    return campaign_emails.campaign_email(
+        campaign,
+        sender,
+        {"e": event},
+        language=language,
+        app_url=APP_URL,
+        unsubscribe_url=f"{APP_URL}unsubscribe",
+    )
+
+
 def sample_emails(language: str, title: str = TITLE) -> dict[str, EmailContent]:
     """Return the emails by name. `title` also stands in for an organizer's name."""
     items = sample_items(title)
@@ -158,4 +187,8 @@ def sample_emails(language: str, title: str = TITLE) -> dict[str, EmailContent]:
         "team-invitation": templates.team_invitation_email(invitation, APP_URL),
         "notice": templates.notice_email(notice, APP_URL),
         "guest-code": templates.guest_code_email(code),
+        "campaign": sample_campaign(language, title),
+        "campaign-notice": campaign_emails.notice_email(
+            {"campaignId": "c", "subject": title, "reason": "event-changed"}, language, APP_URL
+        ),
     }

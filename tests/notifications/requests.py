@@ -1,5 +1,7 @@
 """Builds a valid request for each notifications route, for the tests that cover all routes."""
 
+from functools import partial
+
 from client import eventually
 from scene import Call, RouteCase, Scene, json_request, request
 from services.kit.storage.mongo import Mongo
@@ -71,3 +73,33 @@ async def _unsubscribe(scene: Scene, _: RouteCase) -> Call:
 
 for method in ("GET", "POST"):
     request(f"notifications {method} /unsubscribe/{{token}}")(_unsubscribe)
+
+
+CAMPAIGN = {"subject": "This Friday", "text": "Doors open at 23:00."}
+json_request("notifications POST /campaigns", **CAMPAIGN)
+
+
+async def _draft(scene: Scene, route_case: RouteCase, **options: object) -> Call:
+    """Build a request about a draft of the owner, who is not verified."""
+    if "campaign" not in scene.cached_ids:
+        response = await scene.client.notifications(
+            "POST", "/campaigns", json=CAMPAIGN, headers=scene.owner.auth
+        )
+        scene.cached_ids["campaign"] = response.json()["id"]
+    return Call(route_case.path.format(campaign_id=scene.cached_ids["campaign"]), options)
+
+
+@request("notifications DELETE /campaigns/{campaign_id}")
+async def _delete_draft(scene: Scene, route_case: RouteCase) -> Call:
+    call = await _draft(scene, route_case)
+    if route_case.allowed:
+        del scene.cached_ids["campaign"]
+    return call
+
+
+request("notifications PUT /campaigns/{campaign_id}")(partial(_draft, json=CAMPAIGN))
+request("notifications POST /campaigns/{campaign_id}/send")(partial(_draft, json={}))
+request("notifications GET /campaigns/{campaign_id}")(_draft)
+request("notifications GET /campaigns/{campaign_id}/preview")(_draft)
+for action in ("test", "pause", "stop"):
+    request(f"notifications POST /campaigns/{{campaign_id}}/{action}")(_draft)

@@ -49,7 +49,8 @@ def as_received(content: EmailContent) -> Any:
 def test_subjects_are_short_and_keep_the_start_of_a_long_title(language: str) -> None:
     for name, content in sample_emails(language, "An unusually long night " * 8).items():
         assert len(content.subject) <= MAX_SUBJECT, name
-        assert "An unusually long" in content.subject or name in {"digest", "notice", "guest-code"}
+        has_no_title = name in {"digest", "notice", "guest-code", "campaign-notice"}
+        assert "An unusually long" in content.subject or has_no_title
         assert ">EvenToNight</h1>" not in content.html, f"{name} has no heading"
 
 

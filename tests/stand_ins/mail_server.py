@@ -76,6 +76,8 @@ class StrictRelay:
         limit: the emails per connection, the command that enforces the limit, and its reply.
         is_accepting: while this is not set, emails wait for their confirmation.
         names: the local part of each accepted email's recipient.
+        replies: the reply to RCPT for some local parts.
+        return_paths: the envelope sender of each accepted email.
     """
 
     def __init__(self) -> None:
@@ -85,6 +87,8 @@ class StrictRelay:
         self.is_accepting.set()
         self.names: list[str] = []
         self.messages: list[bytes] = []
+        self.replies: dict[str, str] = {}
+        self.return_paths: list[str] = []
         self.quit_count = 0
         self._waiting = 0
         self._accepted = Counter[SMTP]()
@@ -124,7 +128,8 @@ class StrictRelay:
         self, server: SMTP, _: Session, envelope: Envelope, address: str, __: list[str]
     ) -> str:
         envelope.rcpt_tos.append(address)
-        return self._rejection(server, "RCPT") or "250 OK"
+        reply = self.replies.get(address.partition("@")[0], "250 OK")
+        return self._rejection(server, "RCPT") or reply
 
     async def handle_DATA(self, server: SMTP, _: Session, envelope: Envelope) -> str:  # noqa: N802 - aiosmtpd's name
         if rejection := self._rejection(server, "DATA"):
@@ -135,6 +140,7 @@ class StrictRelay:
         self._accepted[server] += 1
         self.names += [address.partition("@")[0] for address in envelope.rcpt_tos]
         self.messages.append(envelope.original_content or b"")
+        self.return_paths.append(envelope.mail_from or "")
         return "250 OK"
 
     async def handle_QUIT(self, *_: object) -> str:  # noqa: N802 - aiosmtpd's name

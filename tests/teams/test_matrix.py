@@ -267,7 +267,8 @@ async def test_routes_without_a_declaration_reject_even_an_owner(
 def test_personal_routes_are_closed_to_teams() -> None:
     assert {route.name for route in routes.all_routes()} >= ACCOUNT_ONLY
     assert ACCOUNT_ONLY.isdisjoint(DECLARED)
-    assert not [name for name in DECLARED if name.startswith(("chat", "notifications", "media"))]
+    personal = re.compile(r"chat|media|notifications \w+ /(?!campaigns)")
+    assert not list(filter(personal.match, DECLARED))
 
 
 @pytest.mark.parametrize("route", sorted(CAUSE_REFUNDS))

@@ -136,6 +136,9 @@ flows:
 - {from: {{ .name }}, to: outside, port: {{ $v.mail.port }}}
 {{- else }}
 - {from: {{ .name }}, to: portal, port: 1025}
+{{- if eq .name "notifications" }}
+- {from: portal, to: notifications, port: {{ .port }}}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -37,6 +37,11 @@ spec:
         - --bind=0.0.0.0
         - --port=8079
         - --smtp=1025
+        {{- range (include "etn.product" . | fromYaml).services }}
+        {{- if eq .name "notifications" }}
+        - --reports-url=http://notifications:{{ .port }}/mail-reports
+        {{- end }}
+        {{- end }}
         - --state=/tmp/portal
         {{- include "etn.env" $component | nindent 8 }}
         ports:

@@ -89,6 +89,9 @@ spec:
       {{- $port := ternary $v.mail.port 1025 (not (empty $v.mail.host)) | int }}
       {{- $mail := dict "host" ($v.mail.host | default "portal") "port" $port "sender" $v.mail.sender }}
       {{- with $v.mail.connections }}{{ $_ := set $mail "connections" . }}{{ end }}
+      {{- $campaigns := dict }}
+      {{- range $key, $value := $v.mail.campaigns }}{{ if $value }}{{ $_ := set $campaigns $key $value }}{{ end }}{{ end }}
+      {{- with $campaigns }}{{ $_ := set $mail "campaigns" . }}{{ end }}
       {{- if $v.mail.host }}{{ $_ := set $mail "encryption" $v.mail.encryption }}{{ end }}
       {{- if and $v.mail.host $v.secrets.mail }}
       {{- $_ := set $mail "secretRef" (dict "name" $v.secrets.mail) }}

@@ -263,6 +263,10 @@ def _mail(spec: Spec) -> list[Variable]:
     mail = spec.identity.realm.mail
     if mail is None:
         return []
+    addresses = {
+        "CAMPAIGN_SENDER": mail.campaigns.sender,
+        "CAMPAIGN_BOUNCE_ADDRESS": mail.campaigns.bounce_address,
+    }
     return [
         Variable("SMTP_HOST", mail.host),
         Variable("SMTP_PORT", str(mail.port)),
@@ -271,8 +275,11 @@ def _mail(spec: Spec) -> list[Variable]:
         Variable("SMTP_CODE_CONNECTIONS", str(mail.connections.codes)),
         Variable("SMTP_TICKET_CONNECTIONS", str(mail.connections.tickets)),
         Variable("SMTP_BULK_CONNECTIONS", str(mail.connections.bulk)),
+        Variable("SMTP_CAMPAIGN_CONNECTIONS", str(mail.connections.campaigns)),
         Variable("MAIL_SENDER", mail.sender),
         Variable("MAIL_SENDER_NAME", mail.sender_name),
+        Variable("CAMPAIGN_EMAILS_PER_MINUTE", str(mail.campaigns.emails_per_minute)),
+        *(Variable(name, address) for name, address in addresses.items() if address),
     ]
 
 

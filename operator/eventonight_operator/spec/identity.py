@@ -136,6 +136,38 @@ class MailConnections(Camel, frozen=True, kw_only=True, rename="camel"):
             description="Connections for digests, refunds and emails to all buyers of an event.",
         ),
     ] = 4
+    campaigns: Annotated[
+        int, Meta(ge=1, le=64, description="Connections for organizers' campaigns.")
+    ] = 2
+
+
+class MailCampaigns(Camel, frozen=True, kw_only=True, rename="camel"):
+    """How organizers' campaigns are sent."""
+
+    emails_per_minute: Annotated[
+        int,
+        Meta(ge=1, le=60_000, description="Maximum rate of all organizers and pods together."),
+    ] = 600
+    sender: (
+        Annotated[
+            EmailAddress,
+            Meta(description="Sender email address of campaigns. Defaults to the general sender."),
+        ]
+        | None
+    ) = None
+    bounce_address: (
+        Annotated[
+            str,
+            Meta(
+                pattern="^[A-Za-z0-9._-]{1,30}@[A-Za-z0-9.-]+$",
+                max_length=320,
+                description="Address that receives bounces. Each email's envelope sender is this "
+                "address with a tag, as in bounces+tag@example.org. By default, the envelope "
+                "sender is the sender of campaigns, without a tag.",
+            ),
+        ]
+        | None
+    ) = None
 
 
 class Mail(Camel, frozen=True, kw_only=True, rename="camel"):
@@ -164,6 +196,9 @@ class Mail(Camel, frozen=True, kw_only=True, rename="camel"):
         MailConnections,
         Meta(description="Maximum SMTP connections of each notifications pod, by kind of email."),
     ] = MailConnections()
+    campaigns: Annotated[
+        MailCampaigns, Meta(description="Rate and addresses of organizers' campaigns.")
+    ] = MailCampaigns()
 
 
 class Realm(Camel, frozen=True, kw_only=True, rename="camel"):

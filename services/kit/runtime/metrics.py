@@ -24,6 +24,7 @@ LABELS = {
     "outcome": "listed in the metric's description: at most 5",
     "python": "Python version: 1",
     "queue": "queue name: 1 to 4 per service, or one per partition",
+    "reason": "listed in the metric's description: at most 5",
     "route": "route template, or unmatched: at most 200 per service",
     "routing_key": "message type: at most 100",
     "service": "service name: 8",

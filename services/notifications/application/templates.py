@@ -98,12 +98,12 @@ def render_line(item: Item, language: str) -> str:
     fields = item.metadata.items()
     values = {key: " ".join(value.split()) for key, value in fields if isinstance(value, str)}
     values.setdefault("eventName", event.name or "EvenToNight")
-    values["when"] = _format_time(event.date, event.time_zone, language)
+    values["when"] = format_time(event.date, event.time_zone, language)
     if item.kind == "event-changed" or item.metadata.get("outcome") == "moved":
         values["when"] += _start_in_original_zone(event, language)
     if item.kind == "event-changed" and event.end_date:  # Perhaps only the end changed.
-        values["when"] += f" - {_format_time(event.end_date, event.time_zone, language)}"
-    values["expires"] = _format_time(item.metadata.get("expiresAt"), event.time_zone, language)
+        values["when"] += f" - {format_time(event.end_date, event.time_zone, language)}"
+    values["expires"] = format_time(item.metadata.get("expiresAt"), event.time_zone, language)
     place = event.location_name, event.location_address
     values["where"] = "".join(f", {part}" for part in place if part)
     values["entry"] = "".join(f", {rule}" for rule in _entry_rules(event, language))
@@ -115,7 +115,7 @@ def _email_line(item: Item, language: str) -> str:
     return without_links(render_line(item, language))
 
 
-def _organizer_name(name: str, language: str) -> str:
+def organizer_name(name: str, language: str) -> str:
     """Return a sender's name. An account can be older than the rule against imitating the site."""
     return translate(language, "email.unnamed") if imitates_site(name) else without_links(name)
 
@@ -127,7 +127,7 @@ def _start_in_original_zone(event: Event, language: str) -> str:
     start = datetime.fromisoformat(event.date)
     if nights.local(start, event.original_time_zone) == nights.local(start, event.time_zone):
         return ""
-    return f" ({_format_time(event.date, event.original_time_zone, language)})"
+    return f" ({format_time(event.date, event.original_time_zone, language)})"
 
 
 def _entry_rules(event: Event, language: str) -> list[str]:
@@ -171,13 +171,13 @@ def _money_paragraph(item: Item, language: str) -> str:
     is_about_move = item.kind == "event-changed" or metadata.get("hasEventMoved")
     if deadline := metadata.get("withdrawableUntil"):
         keys.append("money.withdrawal-restarted")
-        values["deadline"] = _format_time(deadline, event.time_zone if event else None, language)
+        values["deadline"] = format_time(deadline, event.time_zone if event else None, language)
     elif is_about_move and item.withdrawal_deadline and event and event.moved_at:
         # The text names the time of the move, because an email about a later change also reaches
         # newer buyers.
         keys = ["money.event-moved", *([] if item.kind == "event-changed" else keys)]
         for name, moment in (("movedAt", event.moved_at), ("deadline", item.withdrawal_deadline)):
-            values[name] = _format_time(local_text(moment), event.time_zone, language)
+            values[name] = format_time(local_text(moment), event.time_zone, language)
     return " ".join(translate(language, key, **values) for key in keys)
 
 
@@ -263,7 +263,7 @@ def _lost_order_email(item: Item, language: str, app_url: str) -> EmailContent:
         label = "lost-order.button"
     else:
         zone = item.event.time_zone if item.event else None
-        time = _format_time(metadata.get("restoredTo"), zone, language)
+        time = format_time(metadata.get("restoredTo"), zone, language)
         texts = [
             translate(language, "lost-order.organizer", time=time),
             translate(language, "lost-order.receipts"),
@@ -301,7 +301,7 @@ def _reply_email(
     metadata: Mapping[str, Any], url: str, language: str, footer: Sequence[Paragraph]
 ) -> EmailContent:
     """Return an organizer's chat message to a guest buyer, who has asked for it."""
-    name = _organizer_name(metadata["senderName"], language)
+    name = organizer_name(metadata["senderName"], language)
     email = Email(
         language=language,
         heading=translate(language, "guest-buyer.reply-heading", name=name),
@@ -351,7 +351,7 @@ def _transactional_blocks(item: Item, language: str) -> list[Block]:
         blocks.append(Paragraph(translate(language, "email.order-number", number=number)))
     if item.kind == "organizer-message":
         # Name the author, so that the text is not mistaken for a message from the platform.
-        name = _organizer_name(metadata["creatorName"], language)
+        name = organizer_name(metadata["creatorName"], language)
         intro = translate(language, "organizer-message.introduction", name=name)
         lines = [line for line in metadata["text"].splitlines() if line.strip()]
         blocks += [Paragraph(intro), Quote(lines)]
@@ -369,7 +369,7 @@ def _opening(item: Item, language: str, details: Sequence[str]) -> list[Block]:
 def team_invitation_email(invitation: InvitationEmail, app_url: str) -> EmailContent:
     """Return the email that invites its recipient to a team. `app_url` ends in a slash."""
     locale = supported_language(invitation.language)
-    name = _organizer_name(invitation.organization_name, locale)
+    name = organizer_name(invitation.organization_name, locale)
     role_key = f"team.roles.{invitation.role}"
     role = translate(locale, role_key) if TEXTS.has(role_key) else invitation.role
     # Browsers do not send a URL's fragment, so the token reaches no access log.
@@ -402,7 +402,7 @@ def notice_email(notice: NoticeEmail, app_url: str) -> EmailContent:
 def complimentary_email(item: Item, recipient: GuestRecipient, app_url: str) -> EmailContent:
     """Return an email about complimentary tickets. `app_url` ends in a slash."""
     locale = supported_language(recipient.language)
-    name = _organizer_name(recipient.organizer_name, locale)
+    name = organizer_name(recipient.organizer_name, locale)
     details = translate(locale, f"complimentary.details.{item.metadata['outcome']}")
     url = f"{app_url}{locale}/events/{item.metadata['eventId']}"
     blocks = [*_opening(item, locale, [details]), Button(translate(locale, "email.open"), url)]
@@ -473,7 +473,7 @@ def _page_path(item: Item) -> str:
     return f"events/{item.metadata['eventId']}"
 
 
-def _format_time(date: str | None, zone: str | None, language: str) -> str:
+def format_time(date: str | None, zone: str | None, language: str) -> str:
     """Format a UTC date in a time zone, for example ``2 May 2026, 22:00 CEST``."""
     if date is None:
         return ""

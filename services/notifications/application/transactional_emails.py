@@ -20,6 +20,7 @@ from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Restrictions
 from services.notifications.application import templates
 from services.notifications.application.calendar_file import calendar_file
+from services.notifications.application.campaigns import emails as campaign_emails
 from services.notifications.application.deliveries import DELIVERIES
 from services.notifications.application.moderation import is_hidden
 from services.notifications.application.ports import (
@@ -33,6 +34,7 @@ from services.notifications.application.ports import (
 )
 from services.notifications.application.translations import supported_language
 from services.notifications.domain import (
+    CAMPAIGN_NOTICE,
     COMPLIMENTARY,
     GUEST_CODE,
     HIDDEN,
@@ -157,6 +159,10 @@ class TransactionalEmails:
             code = await self.tickets.guest_code(metadata["confirmationId"])
             content = templates.guest_code_email(code)
             return await mailer.send(code.email, content, unsubscribe_url=None)
+        if notification.type == CAMPAIGN_NOTICE:
+            contact = await self.contacts.get(notification.user_id)
+            content = campaign_emails.notice_email(metadata, contact.language, self.app_url)
+            return await mailer.send(contact.email, content, unsubscribe_url=None)
         return await self._send_to_user(mailer, notification, event)
 
     async def _send_to_user(

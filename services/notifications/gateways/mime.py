@@ -1,6 +1,7 @@
 """Encodes emails as MIME messages, with one-click unsubscribe headers (RFC 8058)."""
 
 import uuid
+from collections.abc import Sequence
 from email import policy
 from email.header import Header
 from email.message import EmailMessage
@@ -22,11 +23,13 @@ def encode(
     sender_name: str,
     recipient: str,
     unsubscribe_url: str | None,
+    headers: Sequence[tuple[str, str]] = (),
 ) -> bytes:
     """Return an email as a MIME message. It is ASCII unless the recipient's address is not."""
     domain = sender.rpartition("@")[2]
     message = EmailMessage(POLICY.clone(utf8=not recipient.isascii()))
-    message["From"] = formataddr((sender_name, sender))
+    # Set the header raw, because folding drops the quotes of a long name, which can add an address.
+    message.set_raw("From", _mailbox(sender_name, sender))
     message["To"] = recipient
     if reply_to := _reply_address(content.reply_to):
         message["Reply-To"] = reply_to
@@ -41,6 +44,8 @@ def encode(
         message.set_raw("List-Unsubscribe", f"<{unsubscribe_url}>")
         message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
     message["Auto-Submitted"] = "auto-generated"
+    for header, value in headers:
+        message[header] = value
     _set_body(message, content, domain)
     return message.as_bytes()
 
@@ -52,6 +57,13 @@ def with_ascii_domain(address: str) -> str:
         return f"{name}@{idna.encode(domain, uts46=True).decode()}"
     except idna.IDNAError:
         return address
+
+
+def _mailbox(name: str, address: str) -> str:
+    name = " ".join(name.replace("=?", "= ?").split())
+    if name.isascii():
+        return formataddr((name, address))
+    return f"{Header(name, 'utf-8', header_name='From').encode()}\n <{address}>"
 
 
 def _reply_address(address: str) -> str:

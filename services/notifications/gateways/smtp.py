@@ -45,8 +45,12 @@ class MailSettings(DatabaseSettings, frozen=True, kw_only=True):
     smtp_code_connections: Connections = 8
     smtp_ticket_connections: Connections = 8
     smtp_bulk_connections: Connections = 4
+    smtp_campaign_connections: Connections = 2
     mail_sender: str = "nobody@localhost"
     mail_sender_name: str = "EvenToNight"
+    campaign_emails_per_minute: Annotated[int, msgspec.Meta(ge=1, le=60_000)] = 600
+    campaign_sender: str = ""
+    campaign_bounce_address: str = ""
 
 
 class SmtpMailer:
@@ -83,7 +87,7 @@ class SmtpMailer:
             return False
         message = self.message(address, content, unsubscribe_url)
         try:
-            await self._submit(mime.with_ascii_domain(address), message)
+            await self.submit(self._settings.mail_sender, address, message)
         except smtplib.SMTPRecipientsRefused as error:
             codes = [code for code, _ in error.recipients.values()]
             if min(codes) < PERMANENT_FAILURE:
@@ -110,12 +114,16 @@ class SmtpMailer:
         """Close the idle connections."""
         await asyncio.gather(*map(self._close_idle, list(self._idle)))
 
-    async def _submit(self, recipient: str, message: bytes) -> None:
+    async def submit(self, return_path: str, address: str, message: bytes) -> None:
+        """Send a MIME message, and raise `OSError` unless the server confirms it."""
+        recipient = mime.with_ascii_domain(address)
         loop = asyncio.get_running_loop()
         async with self._slots:
             connection = self._take_idle() or _Connection(self._settings, self._tls_context)
             # A connection that fails closes itself, and does not return to the pool.
-            await loop.run_in_executor(self._threads, connection.send, recipient, message)
+            await loop.run_in_executor(
+                self._threads, connection.send, return_path, recipient, message
+            )
             self._idle[connection] = loop.call_later(IDLE_SECONDS, self._close_idle, connection)
 
     def _take_idle(self) -> "_Connection | None":
@@ -143,7 +151,7 @@ class _Connection:
         self._tls_context = tls_context
         self._server: smtplib.SMTP | None = None
 
-    def send(self, recipient: str, message: bytes) -> None:
+    def send(self, return_path: str, recipient: str, message: bytes) -> None:
         """Send an email, and raise `OSError` unless the server confirms it.
 
         Servers close idle connections and limit the emails per connection, with no standard reply.
@@ -152,11 +160,11 @@ class _Connection:
         """
         was_used = self._server is not None
         try:
-            self._attempt(recipient, message)
+            self._attempt(return_path, recipient, message)
         except OSError as error:
             if not was_used or isinstance(error, _UnconfirmedError):
                 raise
-            self._attempt(recipient, message)
+            self._attempt(return_path, recipient, message)
 
     def close(self) -> None:
         """End the session. An error is ignored, because no email depends on it."""
@@ -166,10 +174,10 @@ class _Connection:
             self._server.close()
             self._server = None
 
-    def _attempt(self, recipient: str, message: bytes) -> None:
+    def _attempt(self, return_path: str, recipient: str, message: bytes) -> None:
         try:
             server = self._server or self._open()
-            _send_envelope(server, self._settings.mail_sender, recipient, len(message))
+            _send_envelope(server, return_path, recipient, len(message))
             _send_data(server, message)
         except BaseException:
             self.close()

@@ -6,12 +6,15 @@ from services.kit.http.api_docs.json_schema import Variants
 from services.kit.http.api_docs.openapi import Parameters, described, integer_parameter
 from services.kit.http.app import Api
 from services.kit.http.error_responses import error_object
+from services.notifications.application.campaigns.editing import CampaignUseCases
+from services.notifications.application.campaigns.reputation import Reputation
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.order_emails import OrderEmails
 from services.notifications.application.payloads import variants
 from services.notifications.application.web_push import WebPushUseCases
 from services.notifications.domain import ListedKind, V1Kind
+from services.notifications.http import campaigns
 from services.notifications.http.admin import OrderEmailController
 from services.notifications.http.controllers import (
     DEFAULT_LIMIT,
@@ -26,6 +29,7 @@ from services.notifications.http.web_push import WebPushController
 
 EXAMPLE_ID = "0b9f6d1e-7a34-4f4c-8c5d-2f6e1a7b9d10"
 PARAMETERS: Parameters = {
+    **campaigns.PARAMETERS,
     "user_id": described("The user's ID.", EXAMPLE_ID, format="id"),
     "notification_id": described("The notification's ID.", EXAMPLE_ID, format="id"),
     "order_id": described("The order's ID.", EXAMPLE_ID, format="id"),
@@ -56,6 +60,7 @@ API = Api(
         MailController,
         WebPushController,
         OrderEmailController,
+        *campaigns.ROUTES,
         backchannel_logout,
     ],
     legacy_error_format=error_object,
@@ -78,3 +83,5 @@ class RouteDependencies(TypedDict):
     mails: MailUseCases
     web_push: WebPushUseCases
     order_emails: OrderEmails
+    campaigns: CampaignUseCases
+    reputation: Reputation

@@ -13,6 +13,7 @@ from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, to_document
 from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.notifications.domain import (
+    CAMPAIGN_NOTICE,
     LANES,
     TRANSACTIONAL_FOR_BUYERS,
     EmailRecord,
@@ -31,12 +32,15 @@ MAX_PER_ORDER = 500
 # Counting stops here, which is more than any autoscaler needs to know.
 MAX_COUNTED = 50_000
 # The field `isBulk` holds an email's lane and its priority within the lane. Release 0.2.0 claims
-# only these five values (ADR 61), and only that release stores "guest-buyer". MongoDB sorts dates
-# after booleans.
+# all values but `NEWER_KIND` (ADR 61), and only that release stores "guest-buyer". MongoDB sorts
+# dates after booleans.
+NEWER_KIND = "newer-kind"
+# Release 0.2.0 cannot read these kinds, so it must not claim them. They use the tickets lane.
+NEWER_KINDS = frozenset({CAMPAIGN_NOTICE})
 LOW_PRIORITY = datetime(1970, 1, 1, tzinfo=UTC)
 PRIORITIES: Mapping[Lane, Sequence[object]] = {
     "codes": [None],
-    "tickets": [False, "guest-buyer"],
+    "tickets": [False, "guest-buyer", NEWER_KIND],
     "bulk": [True, LOW_PRIORITY],
 }
 EVENT_ID = "metadata.eventId"
@@ -169,5 +173,7 @@ def _in_lanes(*lanes: Lane) -> Document:
 
 def _insert_if_missing(email: Notification) -> UpdateOne:
     priority = LOW_PRIORITY if is_low_priority(email) else PRIORITIES[lane_of(email)][0]
+    if email.type in NEWER_KINDS:
+        priority = NEWER_KIND
     document = {**to_document(email), "dueAt": email.created_at, "isBulk": priority}
     return UpdateOne({"_id": email.id}, {"$setOnInsert": document}, upsert=True)

@@ -10,6 +10,7 @@ from services.notifications.application import ports
 from services.notifications.domain import Privacy, Profile
 from services.notifications.storage import (
     audience,
+    campaigns,
     delivery_schedule,
     email_queue,
     notifications,
@@ -24,6 +25,7 @@ from services.notifications.storage.subscriptions import MongoSubscriptions
 INDEXES: Indexes = {
     **notifications.INDEXES,
     **audience.INDEXES,
+    **campaigns.INDEXES,
     **delivery_schedule.INDEXES,
     **email_queue.INDEXES,
     **subscriptions.INDEXES,

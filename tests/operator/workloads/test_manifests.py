@@ -219,6 +219,7 @@ def test_only_notifications_receives_smtp_settings() -> None:
         ("notifications", "SMTP_CODE_CONNECTIONS", "2"),
         ("notifications", "SMTP_TICKET_CONNECTIONS", "8"),
         ("notifications", "SMTP_BULK_CONNECTIONS", "4"),
+        ("notifications", "SMTP_CAMPAIGN_CONNECTIONS", "2"),
     }
 
 

@@ -17,6 +17,7 @@ const TEAM_PATHS = [
   /^ticketing\/tickets\/[^/]+\/(admission|reissue|verify)$/,
   /^interactions\/events\/.+\/reply$/,
   /^interactions\/organizations\/[^/]+\/(insights|reviews|views\/\w+)$/,
+  /^notifications\/campaigns\b/,
   /^users\/organizations\//,
 ];
 

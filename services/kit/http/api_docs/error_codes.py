@@ -61,6 +61,14 @@ MEANINGS: Final = {
     "message-rate": "The sender sent or edited too many messages within 10 seconds.",
     "not-a-contact": "The organization may not start a conversation with this member.",
     "unanswered": "The sender reached the daily limit of messages without a reply.",
+    # Notifications
+    "campaign-edited": "The campaign was edited after the caller had read it.",
+    "campaign-limit": "The organization has the maximum number of unfinished campaigns.",
+    "campaign-status": "The state of the campaign does not allow this.",
+    "email-disabled": "The site has no mail server.",
+    "event-unavailable": "An event is not the organization's own, is not public, or is over.",
+    "sender-not-verified": "Only a verified organization can send campaigns.",
+    "sender-paused": "The organization's emails caused too many bounces or complaints.",
     # Ticketing
     "already-resold": "The next buyer has paid for the listed ticket.",
     "already-waiting": "The user is on this waiting list with another quantity.",

@@ -23,6 +23,12 @@ class Paragraph(msgspec.Struct, frozen=True):
     text: str
 
 
+class Lines(msgspec.Struct, frozen=True):
+    """A paragraph with line breaks."""
+
+    lines: Sequence[str]
+
+
 class Quote(msgspec.Struct, frozen=True):
     """The lines of a text that a user wrote."""
 
@@ -76,19 +82,21 @@ class TicketCard(msgspec.Struct, frozen=True, kw_only=True):
     qr_code: Image | None
 
 
-Block = Paragraph | Quote | Bullets | ConfirmationCode | Link | EventSummary | TicketCard
+Block = Paragraph | Lines | Quote | Bullets | ConfirmationCode | Link | EventSummary | TicketCard
 
 
 class Email(msgspec.Struct, frozen=True, kw_only=True):
     """The content of an email. All texts are plain, and the HTML template escapes them.
 
     Args:
+        brand: the name above the email.
         subject: the subject, if it differs from the heading.
         preview: the text that inboxes show next to the subject.
         footer: the small print.
     """
 
     language: str
+    brand: str = "EvenToNight"
     heading: str
     subject: str = ""
     preview: str = ""

@@ -45,7 +45,12 @@ ListedKind = Literal[
     "transfer-expired",
 ]
 EmailOnlyKind = Literal[
-    "guest-code", "payout-updated", "complimentary-tickets", "team-invitation", "moderation-notice"
+    "guest-code",
+    "payout-updated",
+    "complimentary-tickets",
+    "team-invitation",
+    "moderation-notice",
+    "campaign-notice",
 ]
 Kind = ListedKind | EmailOnlyKind | Literal["message", "message-updated", "message-deleted"]
 # These kinds are only emailed. They are never listed or sent to a socket.
@@ -54,6 +59,7 @@ COMPLIMENTARY: Final = "complimentary-tickets"
 TEAM_INVITATION: Final = "team-invitation"
 MODERATION_NOTICE: Final = "moderation-notice"
 GUEST_CODE: Final = "guest-code"
+CAMPAIGN_NOTICE: Final = "campaign-notice"
 # The kinds about waiting lists and resales.
 OFFER: Final = "waiting-list-offer"
 WAITING_LIST: Final = "waiting-list-updated"
@@ -502,6 +508,14 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     def is_upcoming(self, now: datetime) -> bool:
         """Return whether the event starts in the future."""
         return bool(self.date and now < datetime.fromisoformat(self.date).replace(tzinfo=UTC))
+
+    def has_ended(self, now: datetime) -> bool:
+        """Return whether the event's end has passed. An event without a date has not ended."""
+        if not self.date:
+            return False
+        end = datetime.fromisoformat(self.end_date) if self.end_date else None
+        end = nights.end_of(datetime.fromisoformat(self.date), end, self.time_zone)
+        return end.replace(tzinfo=UTC) <= now
 
     @property
     def is_public(self) -> bool:

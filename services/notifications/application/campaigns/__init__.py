@@ -1,0 +1,1 @@
+"""Organizers' emails to their subscribers (ADR 127, ADR 128)."""
