@@ -62,6 +62,7 @@ nav:
           - guides/waiting-list.md
           - guides/promoters.md
           - guides/promo-codes.md
+          - guides/send-a-campaign.md
           - guides/sales-by-source.md
           - guides/run-the-door.md
           - guides/get-paid.md
@@ -84,6 +85,7 @@ nav:
           - upgrade.md
           - guides/automatic-updates.md
           - scale.md
+          - campaigns.md
           - small-site.md
           - high-availability.md
           - guides/external-autoscaler.md
@@ -119,6 +121,7 @@ nav:
   - Reference:
       - Lifecycle matrix:
           - lifecycle/README.md
+          - lifecycle/campaigns.md
           - lifecycle/catalog.md
           - lifecycle/checkout.md
           - lifecycle/community.md
