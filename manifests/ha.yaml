@@ -534,6 +534,9 @@ spec:
       routingKey: event.published
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: event.artist.announced
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: event.cancelled
     - exchange: eventonight
       queue: notifications_queue

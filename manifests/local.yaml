@@ -529,6 +529,9 @@ spec:
       routingKey: event.published
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: event.artist.announced
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: event.cancelled
     - exchange: eventonight
       queue: notifications_queue

@@ -219,6 +219,23 @@ class CollaboratorInvited(EventRef, frozen=True, kw_only=True, rename="camel"):
     invitee_id: str
 
 
+class ArtistAnnounced(EventRef, frozen=True, kw_only=True, rename="camel"):
+    """A verified organization lists an artist in a public event.
+
+    ``followerIds`` is one batch of the artist's followers, without those who mute the event.
+    """
+
+    routing_key: ClassVar[str] = "event.artist.announced"
+    subject_fields: ClassVar[tuple[str, ...]] = ("event_id", "creator_id")
+
+    event_name: str
+    creator_id: str
+    creator_name: str
+    artist_id: str
+    artist_name: str
+    follower_ids: list[str]
+
+
 class TicketOffer(Message, frozen=True, kw_only=True, rename="camel"):
     """The current price of a ticket type, in major units, and whether it can be bought now.
 
@@ -1100,6 +1117,7 @@ MESSAGES: tuple[type[Message], ...] = (
     PayoutUpdated,
     OrganizerMessageCreated,
     CollaboratorInvited,
+    ArtistAnnounced,
     AttendanceCreated,
     BlockCreated,
     BlockDeleted,

@@ -17,6 +17,9 @@ NOTICE_EMAIL_PATH: Final = "/internal/moderation/notices/{notice_id}/email"
 REPORTING_PERIOD: Final = timedelta(days=14)
 MAX_FACTS: Final = 2_000
 MAX_REFERENCE: Final = 300
+# An artist's page is moderated as an event whose ID has this prefix. It has no target type of its
+# own, because release 0.2.0 cannot read a case with an unknown type (ADR 123).
+ARTIST_ID_PREFIX: Final = "artist_"
 
 
 class TargetType(StrEnum):
@@ -47,6 +50,11 @@ class AdverseAction(StrEnum):
     ASSIGN_DEBT = "assign-debt"
 
 
+def is_artist_id(target_id: str) -> bool:
+    """Return whether the ID of an event target belongs to an artist's page."""
+    return target_id.startswith(ARTIST_ID_PREFIX)
+
+
 def review_target_id(event_id: str, author_id: str) -> str:
     """Return a review's target ID, which stays the same if the author posts the review again."""
     return f"{event_id}:{author_id}"
@@ -66,7 +74,7 @@ class ActiveRestrictions(msgspec.Struct, frozen=True, kw_only=True):
     Args:
         suspended_users: Accounts that may not change anything.
         hidden_users: Suspended accounts and hidden profiles. Their content is hidden too.
-        hidden_events: Events that were hidden individually. Use `hides_event` to test an event.
+        hidden_events: Individually hidden events and artists. Use `hides_event` to test an event.
         hidden_reviews: See `review_target_id`.
         hidden_messages: Chat messages.
         stopped_sales: Events and organizations. Use `stops_sales` to test an event.

@@ -1,12 +1,20 @@
 """Builds the events service from its storage, gateways and use cases."""
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 
 import httpx
 
 from services.events import messaging
 from services.events.application.administration import Administration
+from services.events.application.artist_administration import ArtistAdministration, ArtistMover
+from services.events.application.artist_announcements import ArtistAnnouncer
+from services.events.application.artists import (
+    ArtistData,
+    ArtistFollowing,
+    ArtistLinks,
+    ArtistUseCases,
+)
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.calendars import CalendarUseCases
 from services.events.application.cancellation import EventCanceller
@@ -22,10 +30,17 @@ from services.events.application.user_data import UserData
 from services.events.application.venues import PlaceSearch, VenueUseCases
 from services.events.gateways.geocoder import GeocoderApi, HttpGeocoder
 from services.events.gateways.media import HttpPosterAccess
-from services.events.gateways.ticketing import HttpOrders
+from services.events.gateways.ticketing import HttpOrders, HttpVerifications
 from services.events.http.api import API, RouteDependencies
 from services.events.http.cache_policy import EVENT_INVALIDATION
 from services.events.http.controllers import MediaUrl
+from services.events.storage.artists import (
+    ARTIST_INDEXES,
+    MongoArtistEvents,
+    MongoArtistFollows,
+    MongoArtists,
+    MongoLineupAnnouncements,
+)
 from services.events.storage.calendar_secrets import CALENDAR_INDEXES, MongoCalendarSecrets
 from services.events.storage.cities import SqliteCities
 from services.events.storage.events import (
@@ -95,6 +110,76 @@ def build_place_search(
     )
 
 
+@dataclass(frozen=True, kw_only=True)
+class ArtistFeature:
+    """The use cases for artists."""
+
+    pages: ArtistUseCases
+    following: ArtistFollowing
+    links: ArtistLinks
+    administration: ArtistAdministration
+    announcer: ArtistAnnouncer
+    data: ArtistData
+
+
+def build_artists(
+    settings: Settings,
+    context: PictureContext,
+    *,
+    events: MongoEvents,
+    feeds: MongoFeeds,
+    profiles: MongoReplica[Profile],
+) -> ArtistFeature:
+    """Build the use cases for artists."""
+    database = context.database
+    artists = MongoArtists(database)
+    follows = MongoArtistFollows(database)
+    artist_events = MongoArtistEvents(database)
+    mover = ArtistMover(artists=artists, artist_events=artist_events, follows=follows)
+    moving = context.chunked_job("artist merge", mover.move)
+    return ArtistFeature(
+        pages=ArtistUseCases(
+            artists=artists,
+            artist_events=artist_events,
+            follows=follows,
+            feeds=feeds,
+            profiles=profiles,
+            restrictions=context.restrictions,
+            outbox=context.outbox,
+            transaction=database.transaction,
+        ),
+        following=ArtistFollowing(
+            artists=artists,
+            follows=follows,
+            feeds=feeds,
+            profiles=profiles,
+            restrictions=context.restrictions,
+            transaction=database.transaction,
+        ),
+        links=ArtistLinks(artists=artists, restrictions=context.restrictions),
+        administration=ArtistAdministration(
+            artists=artists,
+            artist_events=artist_events,
+            moving=moving,
+            restrictions=context.restrictions,
+            outbox=context.outbox,
+            transaction=database.transaction,
+        ),
+        announcer=ArtistAnnouncer(
+            events=events,
+            artists=artists,
+            follows=follows,
+            announcements=MongoLineupAnnouncements(database),
+            verifications=HttpVerifications(settings.ticketing_url, context.client),
+            moving=moving,
+            restrictions=context.restrictions,
+            outbox=context.outbox,
+            transaction=database.transaction,
+        ),
+        data=ArtistData(artists=artists, follows=follows),
+    )
+
+
 def build(settings: Settings) -> Service:
     """Build the events service without opening any connections."""
     context = PictureContext("events", settings)
@@ -107,6 +192,7 @@ def build(settings: Settings) -> Service:
     feeds = MongoFeeds(database)
     calendar_secrets = MongoCalendarSecrets(database)
     venues = MongoSavedVenues(database)
+    artists = build_artists(settings, context, events=events, feeds=feeds, profiles=profiles)
     # The context's client may trust only Keycloak's private CA.
     geocoder_client = http_client.new_client("events")
     cursor_key = SharedKey(database, CURSOR_KEY)
@@ -143,6 +229,7 @@ def build(settings: Settings) -> Service:
         canceller=canceller,
         co_hosts=co_hosts,
         orders=orders,
+        artist_links=artists.links,
         posters=context.pictures,
         poster_access=HttpPosterAccess(settings.media_url, context.tokens, context.client),
         outbox=context.outbox,
@@ -218,8 +305,10 @@ def build(settings: Settings) -> Service:
         privacy=privacy,
         calendar_secrets=calendar_secrets,
         venues=venues,
+        artists=artists.data,
     )
     message_use_cases = messaging.UseCases(
+        artist_announcer=artists.announcer,
         co_host_review=co_host_review,
         cancellations=cancellations,
         background=background,
@@ -250,6 +339,9 @@ def build(settings: Settings) -> Service:
             venues=VenueUseCases(
                 venues=venues, outbox=context.outbox, transaction=database.transaction
             ),
+            artists=artists.pages,
+            artist_following=artists.following,
+            artist_administration=artists.administration,
             places=build_place_search(settings, database, geocoder_client),
             media=MediaUrl(settings.public_url("media")),
             trusted_proxies=TrustedProxies(settings.trusted_hops),
@@ -260,6 +352,7 @@ def build(settings: Settings) -> Service:
             partial(database.drop_indexes, COLLECTION, OBSOLETE_INDEXES),
         ],
         jobs={
+            "artist announcements": artists.announcer.run,
             "completion": background.run_completion,
             "delayed cancellations": cancellations.run,
             **events.jobs,
@@ -267,6 +360,7 @@ def build(settings: Settings) -> Service:
         indexes={
             **INDEXES,
             **FEED_INDEXES,
+            **ARTIST_INDEXES,
             **RELATION_INDEXES,
             **CALENDAR_INDEXES,
             **GEOCODING_INDEXES,

@@ -34,6 +34,7 @@ from services.contracts.messages import (
 )
 from services.contracts.roles import ORGANIZATION
 from services.contracts.security import NoticeKind
+from services.events.application.artist_announcements import ArtistAnnouncer
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.co_hosts import CoHostReview
 from services.events.application.delayed_cancellations import DelayedCancellations
@@ -53,6 +54,7 @@ from services.kit.storage.ports import Replica
 class UseCases(NamedTuple):
     """The dependencies of the message handlers."""
 
+    artist_announcer: ArtistAnnouncer
     background: BackgroundChanges
     cancellations: DelayedCancellations
     co_host_review: CoHostReview
@@ -205,17 +207,20 @@ async def _published(use_cases: UseCases, message: EventPublished, _: Delivery) 
         await use_cases.renaming.run_pass(message.creator_id)
     await use_cases.feed.invalidate(message.creator_id)
     await use_cases.enforcement.hide_pictures_of(message.creator_id)
+    await use_cases.artist_announcer.event_changed(message.event_id)
 
 
 @subscriptions.on(EventUpdated)
 async def _updated(use_cases: UseCases, message: EventUpdated, _: Delivery) -> None:
     if message.status != "DRAFT":  # A draft has no attendees.
         await use_cases.rescheduling.run_pass(message.event_id)
+        await use_cases.artist_announcer.event_changed(message.event_id)
 
 
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
     await use_cases.event_erasure.run_pass(message.event_id)
+    await use_cases.artist_announcer.event_deleted(message.event_id)
 
 
 @subscriptions.on(RestrictionUpdated)

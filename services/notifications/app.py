@@ -35,6 +35,7 @@ from services.notifications.application.email_backlog import report_backlog
 from services.notifications.application.likes import LikeUseCases
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.moderation import ModerationUseCases
+from services.notifications.application.new_events import NewEventNotifier
 from services.notifications.application.notifications import NotificationUseCases
 from services.notifications.application.notifier import Notifier
 from services.notifications.application.order_emails import OrderEmails
@@ -117,7 +118,17 @@ def build_use_cases(stores: Stores, realtime: Realtime, clock: Clock = utc_now) 
         restrictions=stores.restrictions,
         transaction=stores.transaction,
     )
+    new_events = NewEventNotifier(
+        notifications=stores.notifications,
+        interests=stores.interests,
+        events=stores.events,
+        blocks=stores.blocks,
+        restrictions=stores.restrictions,
+        notifier=notifier,
+        clock=clock,
+    )
     announcements = AnnouncementUseCases(
+        new_events=new_events,
         announcements=stores.announcements,
         notifications=stores.notifications,
         interests=stores.interests,

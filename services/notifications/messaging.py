@@ -6,6 +6,7 @@ from typing import NamedTuple
 from services.contracts.guest_buyers import is_guest_buyer
 from services.contracts.messages import (
     DELETED_USER_ID,
+    ArtistAnnounced,
     AttendanceCreated,
     Block,
     BlockCreated,
@@ -561,6 +562,13 @@ async def _published(use_cases: UseCases, message: EventPublished, delivery: Del
     }
     about = message.creator_id, message.event_id
     await use_cases.announcements.announce("new_event", message.creator_id, metadata, *about)
+
+
+@subscriptions.on(ArtistAnnounced)
+async def _artist_announced(
+    use_cases: UseCases, message: ArtistAnnounced, delivery: Delivery
+) -> None:
+    await use_cases.announcements.announce_artist(message, delivery.id)
 
 
 @subscriptions.on(EventCancelled)

@@ -436,6 +436,10 @@ class Feeds:
         del signals
         return (await self._events.search(Criteria(), Window(100, 0), now)).items, frozenset()
 
+    async def followed_artist_ids(self, user_id: str) -> Sequence[str]:
+        del user_id
+        return ()
+
     async def store(
         self,
         user_id: str,

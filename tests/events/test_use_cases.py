@@ -6,7 +6,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
-from unittest.mock import AsyncMock
+from unittest.mock import AsyncMock, MagicMock
 
 import msgspec
 import pytest
@@ -65,6 +65,9 @@ from services.contracts.messages import (
 from services.contracts.personal_data import File, Item
 from services.contracts.roles import MEMBER, ORGANIZATION, SERVICE
 from services.events import messaging
+from services.events.application.artist_announcements import ArtistAnnouncer
+from services.events.application.artist_ports import Artists
+from services.events.application.artists import ArtistData, ArtistLinks
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.cancellation import EventCanceller
 from services.events.application.co_hosts import CoHostReview, CoHosts
@@ -138,6 +141,7 @@ class Context:
             transaction=self.database.transaction,
             clock=self.clock,
             profiles=self.profiles,
+            artist_links=ArtistLinks(artists=AsyncMock(Artists), restrictions=self.restrictions),
             posters=self.posters,
             intents=self.intents,
             group_commit=SingleMemberGroups(self.database.transaction),
@@ -179,6 +183,8 @@ class Context:
             feeds=feeds,
             outbox=self.outbox,
         )
+        artist_data = MagicMock(ArtistData)  # Artists are tested on a real database.
+        artist_data.erase.return_value = {}
         self.user_data = UserData(
             events=self.events,
             user_events=self.events,
@@ -191,6 +197,7 @@ class Context:
             privacy=self.privacy,
             calendar_secrets=CalendarSecrets(self.database),
             venues=SavedVenues(self.database),
+            artists=artist_data,
             clock=self.clock,
         )
         self.erasure = Erasure(
@@ -241,6 +248,7 @@ class Context:
             "rescheduling", self.feed.update_attendance_end, self.intents, self.database.transaction
         )
         use_cases = messaging.UseCases(
+            artist_announcer=AsyncMock(ArtistAnnouncer),
             co_host_review=AsyncMock(CoHostReview),
             cancellations=self.cancellations,
             background=self.background,

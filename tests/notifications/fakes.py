@@ -125,6 +125,20 @@ class Notifications:
             row for row in self.rows.values() if row.type == "message" and message_id in row.about
         ]
 
+    async def find_new_events(
+        self, user_ids: Collection[str], creator_id: str, event_id: str, *, since: datetime
+    ) -> Sequence[Notification]:
+        return [
+            row
+            for row in self.rows.values()
+            if row.type == "new_event" and row.user_id in user_ids and creator_id in row.about
+            if row.created_at > since or event_id in {*row.about, *row.more_event_ids}
+        ]
+
+    async def save_contents(self, notifications: Sequence[Notification]) -> None:
+        for item in notifications:
+            self.rows[item.id] = item
+
     async def update_metadata(self, about: str, metadata: Mapping[str, str]) -> None:
         for row in list(self.rows.values()):
             if about in row.about:

@@ -533,6 +533,9 @@ messaging:
     routingKey: event.published
   - exchange: eventonight
     queue: notifications_queue
+    routingKey: event.artist.announced
+  - exchange: eventonight
+    queue: notifications_queue
     routingKey: event.cancelled
   - exchange: eventonight
     queue: notifications_queue

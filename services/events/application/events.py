@@ -30,12 +30,14 @@ from services.contracts.messages import (
 from services.contracts.roles import ORGANIZATION
 from services.contracts.security import OBJECTION_GRACE, REFUND_OBJECTION_PERIOD, NoticeKind
 from services.events.application import outgoing_messages
+from services.events.application.artists import ArtistLinks
 from services.events.application.cancellation import EventCanceller
 from services.events.application.co_hosts import CoHosts
 from services.events.application.models import KeyedRequest, Profile
 from services.events.application.ports import EventRepository, Orders, PosterAccess, UserRelations
 from services.events.domain import rescheduling, slugs, times
 from services.events.domain.event import Event, EventValues, Status, first_popularity
+from services.events.domain.lineup import with_kept_links
 from services.events.domain.visibility import Visibility
 from services.kit import audit
 from services.kit.http.paging import Page
@@ -92,6 +94,7 @@ class EventUseCases:
     relations: UserRelations
     canceller: EventCanceller
     co_hosts: CoHosts
+    artist_links: ArtistLinks
     restrictions: Restrictions
     clock: Clock = utc_now
     # Listing all events needs no login and takes up to 60 MB per request.
@@ -137,6 +140,7 @@ class EventUseCases:
         request = None if key is None else _keyed_request(creator_id, key, values, poster)
         if existing := await self._find_by_request(request):
             return _created(existing, poster)
+        values = await self.artist_links.resolve(values)
         event = self._build_event(creator_id, await self._get_creator(creator_id), values)
         event = event.with_inviter(caller.acting_user(), event.invited_ids)
         poster_error = None
@@ -182,7 +186,7 @@ class EventUseCases:
             date=values.date,
             end_date=values.end_date,
             time_zone=values.time_zone or values.place_zone,
-            lineup=values.lineup or (),
+            lineup=with_kept_links(values.lineup or ()),
             minimum_age=values.minimum_age,
             last_entry=values.last_entry,
             dress_code=values.dress_code,
@@ -331,6 +335,7 @@ class EventUseCases:
         """
         current = await self._get_editable(caller, event_id)
         await self.co_hosts.check_not_paused(caller, current)
+        values = await self.artist_links.resolve(values, current.lineup)
         preview = self._edited(caller, current, values)
         is_restricted = rescheduling.find_violation(current, preview, self.clock()) is not None
         is_known_unsold = is_restricted and not await self._has_orders(current)

@@ -154,7 +154,7 @@ class FeedUseCases:
                     continue
                 if len(items) == limit:
                     return items, offset
-                items.append(Item(self._visibility.redact(event), entry.reasons))
+                items.append(Item(self._visibility.redact(event), entry.reasons_for(event)))
             start += len(entries)
             has_more = len(entries) > limit
             entries = await self.feeds.entries(feed_id, start, limit + 1) or () if has_more else ()
@@ -229,10 +229,11 @@ class FeedUseCases:
     async def _load_signals(
         self, user_id: str, origin: Position | None, city: str | None, muted: Muted
     ) -> FeedSignals:
-        profile, followed, liked = await asyncio.gather(
+        profile, followed, liked, artist_ids = await asyncio.gather(
             self.profiles.get(user_id),
             self.relations.followed(user_id),
             self.relations.liked_tags(user_id),
+            self.feeds.followed_artist_ids(user_id),
         )
         followed = self._visibility.visible_users(followed)
         interests = domain.tags(list(profile.interests)) if profile else ()
@@ -243,6 +244,7 @@ class FeedUseCases:
         )
         return FeedSignals(
             followed=frozenset(followed),
+            artists=frozenset(artist_ids) - self.restrictions.active.hidden_events,
             tags=tags,
             going={
                 event_id: [friend for friend in friends if friend not in hidden_ids]

@@ -188,6 +188,10 @@ class UserRelations(Protocol):
 class Feeds(Protocol):
     """Stores ranked feeds for one hour and loads candidate events for new feeds."""
 
+    async def followed_artist_ids(self, user_id: str) -> Sequence[str]:
+        """Return the IDs of the artists that a user follows."""
+        ...
+
     async def candidates(
         self, signals: FeedSignals, now: datetime
     ) -> tuple[Sequence[Event], frozenset[str]]:

@@ -10,6 +10,7 @@ from msgspec.structs import asdict, replace
 
 from services.contracts.messages import RetainedData
 from services.contracts.personal_data import ExportLine, File, Item, Section
+from services.events.application.artists import ArtistData
 from services.events.application.background_changes import BackgroundChanges
 from services.events.application.cancellation import EventCanceller
 from services.events.application.enforcement import Enforcement
@@ -51,6 +52,7 @@ class UserData:
     privacy: Replica[Privacy]
     calendar_secrets: CalendarSecrets
     venues: SavedVenues
+    artists: ArtistData
     clock: Clock = utc_now
 
     async def cancel_ended_since(self, user_id: str, deleted_at: datetime) -> None:
@@ -88,6 +90,7 @@ class UserData:
                 "profile copies": await self.profiles.delete(user_id),
                 "calendar addresses": await self.calendar_secrets.delete(user_id),
                 "saved venues": await self.venues.erase(user_id),
+                **await self.artists.erase(user_id),
             },
             retained=[RetainedData(kind="events", count=retained_count, reason=RETENTION_REASON)]
             if retained_count
@@ -123,6 +126,12 @@ class UserData:
             yield Item({"eventId": event.id, "title": event.title})
         async for event in self.user_events.iter_by_invitee(user_id):
             yield Item({"eventId": event.id, "title": event.title, "invitation": "pending"})
+        async for line in self.artists.export(user_id):
+            yield line
+        async for line in self._export_preferences(user_id):
+            yield line
+
+    async def _export_preferences(self, user_id: str) -> AsyncIterator[ExportLine]:
         about = "The follows, blocks, likes and hidden items that personalize your feed."
         yield Section(name="feed preferences", about=about)
         async for relation in self.relations.iter_by_user(user_id):

@@ -16,7 +16,7 @@ from services.contracts import nights, texts
 from services.contracts.errors import ForbiddenError, InvalidError
 from services.contracts.messages import DELETED_USER_ID, HIDDEN_EVENT_ID, Inviter
 from services.events.domain import times
-from services.events.domain.lineup import Act
+from services.events.domain.lineup import Act, with_kept_links
 from services.events.domain.offers import Offer
 
 TAGS: Final[dict[str, tuple[str, ...]]] = {
@@ -431,6 +431,8 @@ class EventValues:
     def _value_after(self, event: Event, name: str) -> object:
         if name in self.cleared:
             return KEPT_IF_OMITTED[name]
+        if name == "lineup" and self.lineup is not None:
+            return with_kept_links(self.lineup, event.lineup)
         value = getattr(self, name)
         return getattr(event, name) if value is None else value
 

@@ -9,6 +9,7 @@ from typing import Final
 import msgspec
 
 from services.contracts.distance import Position, metres
+from services.events.domain import lineup
 from services.events.domain.event import Event, Location, Status, naive
 from services.events.domain.visibility import UNRESTRICTED, Visibility
 
@@ -23,29 +24,43 @@ class ReasonCode(StrEnum):
     """The kinds of reason for recommending an event, from strongest to weakest."""
 
     FOLLOWED_ORGANIZATION = "FOLLOWED_ORGANIZATION"
+    FOLLOWED_ARTIST = "FOLLOWED_ARTIST"
     FRIENDS_GOING = "FRIENDS_GOING"
     LIKED_TAGS = "LIKED_TAGS"
     NEAR = "NEAR"
     POPULAR = "POPULAR"
 
 
-WEIGHTS: Final = dict(zip(ReasonCode, (5.0, 4.0, 3.0, 2.0, 1.0), strict=True))
+WEIGHTS: Final = dict(zip(ReasonCode, (5.0, 5.0, 4.0, 3.0, 2.0, 1.0), strict=True))
 
 
 class Reason(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """A reason for recommending an event, with the related users, tags or distance."""
+    """A reason for recommending an event, with the related users, artists, tags or distance."""
 
     code: ReasonCode
     user_ids: tuple[str, ...] = ()
+    artist_ids: tuple[str, ...] = ()
     tags: tuple[str, ...] = ()
     kilometres: int | None = None
 
 
 class Entry(msgspec.Struct, frozen=True, rename="camel"):
-    """An event ID in a stored feed, with the reasons for recommending the event."""
+    """An event ID in a stored feed, with the reasons for recommending the event.
+
+    The followed artists are not stored as a reason, because release 0.2.0 cannot read its code.
+    """
 
     event_id: str
     reasons: tuple[Reason, ...]
+    artist_ids: tuple[str, ...] = ()
+
+    def reasons_for(self, event: Event) -> list[Reason]:
+        """Return up to three reasons, including the followed artists that are still listed."""
+        linked_ids = lineup.artist_ids(event.lineup)
+        artist_ids = tuple(key for key in self.artist_ids if key in linked_ids)
+        artists = [Reason(code=ReasonCode.FOLLOWED_ARTIST, artist_ids=artist_ids)]
+        unordered = [*self.reasons, *(artists if artist_ids else ())]
+        return sorted(unordered, key=lambda reason: -WEIGHTS[reason.code])[:MAX_REASONS]
 
 
 class Muted(msgspec.Struct, frozen=True, rename="camel"):
@@ -67,6 +82,7 @@ class FeedSignals(msgspec.Struct, frozen=True, kw_only=True):
 
     Attributes:
         followed: the IDs of the organizations and members that the user follows.
+        artists: the IDs of the artists that the user follows.
         tags: a weight per tag, from the user's likes and interests.
         going: per event ID, the followed users who attend and share their attendance.
         popular: the IDs of events with many recent likes and orders.
@@ -77,6 +93,7 @@ class FeedSignals(msgspec.Struct, frozen=True, kw_only=True):
     """
 
     followed: frozenset[str] = frozenset()
+    artists: frozenset[str] = frozenset()
     tags: Mapping[str, int] = {}
     going: Mapping[str, Sequence[str]] = {}
     popular: frozenset[str] = frozenset()
@@ -94,9 +111,10 @@ def ranked(events: Iterable[Event], signals: FeedSignals, now: datetime) -> list
     scored = {}
     for event in events:
         if event.date is not None and is_published(event, now) and not signals.muted.hides(event):
-            event_reasons = reasons(event, signals)
-            sort_key = -_score(event_reasons, event.date - naive(now)), event.date, event.id
-            scored[event.id] = sort_key, Entry(event.id, event_reasons)
+            artist_ids = [key for key in lineup.artist_ids(event.lineup) if key in signals.artists]
+            entry = Entry(event.id, reasons(event, signals), tuple(artist_ids[:MAX_NAMED]))
+            score = _score(entry.reasons_for(event), event.date - naive(now))
+            scored[event.id] = (-score, event.date, event.id), entry
     return [entry for _, entry in sorted(scored.values(), key=itemgetter(0))]
 
 

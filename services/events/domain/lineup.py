@@ -9,6 +9,7 @@ from typing import Annotated, Final
 
 import msgspec
 from msgspec import Meta
+from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import InvalidError
@@ -16,6 +17,7 @@ from services.contracts.errors import InvalidError
 MAX_ACTS: Final = 50
 MAX_ACT_NAME: Final = 100
 MAX_STAGE: Final = 60
+MAX_ARTIST_ID: Final = 100
 MAX_DRESS_CODE: Final = 200
 MAX_ACCESSIBILITY: Final = 1_000
 MAX_MINIMUM_AGE: Final = 99
@@ -29,6 +31,14 @@ class Act(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaul
     start_time: Annotated[str | None, Meta(description="Start of the set as local `HH:MM`.")] = None
     end_time: Annotated[str | None, Meta(description="End of the set as local `HH:MM`.")] = None
     stage: Annotated[str | None, Meta(description="Name of the stage or room.")] = None
+    artist_id: Annotated[
+        str | None,
+        Meta(
+            description="ID of the artist's page. A newly linked act gets the artist's name. An "
+            "update that omits it keeps the link of the act with this name. Send an empty string "
+            "to remove the link."
+        ),
+    ] = None
 
 
 def acts(values: Sequence[Act] | None) -> tuple[Act, ...] | None:
@@ -51,7 +61,29 @@ def _act(field: str, act: Act) -> Act:
         start_time=clock_time(f"{field}.startTime", act.start_time),
         end_time=clock_time(f"{field}.endTime", act.end_time),
         stage=_optional_line(f"{field}.stage", act.stage, MAX_STAGE),
+        artist_id=act.artist_id and texts.plain(f"{field}.artistId", act.artist_id, MAX_ARTIST_ID),
     )
+
+
+def with_kept_links(requested: Sequence[Act], stored: Sequence[Act] = ()) -> tuple[Act, ...]:
+    """Return a requested line-up in which acts that omit their artist keep the stored link.
+
+    Older clients do not know the field. Acts of the same name are matched in order.
+    """
+    stored_ids: dict[str, list[str | None]] = {}
+    for act in stored:
+        stored_ids.setdefault(act.name, []).append(act.artist_id)
+    linked = []
+    for act in requested:
+        stored_id = ids.pop(0) if (ids := stored_ids.get(act.name)) else None
+        artist_id = stored_id if act.artist_id is None else act.artist_id
+        linked.append(replace(act, artist_id=artist_id or None))
+    return tuple(linked)
+
+
+def artist_ids(lineup: Sequence[Act]) -> list[str]:
+    """Return the distinct IDs of a line-up's linked artists, in order."""
+    return list(dict.fromkeys(act.artist_id for act in lineup if act.artist_id))
 
 
 def clock_time(field: str, value: str | None) -> str | None:

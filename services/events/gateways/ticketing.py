@@ -12,6 +12,34 @@ from services.kit.identity.service_tokens import ServiceTokens
 TIMEOUT_SECONDS = 5.0
 
 
+class _Verification(msgspec.Struct, frozen=True, rename="camel"):
+    is_verified: bool
+
+
+@dataclass(frozen=True)
+class HttpVerifications:
+    """Reads the public badge of organizations, so that a revoked one has effect immediately."""
+
+    base_url: str
+    client: httpx.AsyncClient
+
+    async def is_verified(self, organization_id: str) -> bool:
+        """Return whether an organization is verified.
+
+        Raises:
+            UnavailableError: the ticketing service is unavailable.
+        """
+        url = f"{self.base_url.rstrip('/')}/organizations/{organization_id}/verification"
+        try:
+            response = await self.client.get(url, timeout=TIMEOUT_SECONDS)
+            if response.status_code == httpx.codes.NOT_FOUND:
+                return False
+            content = response.raise_for_status().content
+            return msgspec.json.decode(content, type=_Verification).is_verified
+        except (httpx.HTTPError, msgspec.DecodeError) as error:
+            raise UnavailableError("the verification cannot be checked right now") from error
+
+
 @dataclass(frozen=True)
 class HttpOrders:
     """Queries ticketing directly, because the message about a new order may not have arrived."""

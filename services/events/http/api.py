@@ -3,6 +3,8 @@
 from typing import TypedDict
 
 from services.events.application.administration import Administration
+from services.events.application.artist_administration import ArtistAdministration
+from services.events.application.artists import ArtistFollowing, ArtistUseCases
 from services.events.application.calendars import CalendarUseCases
 from services.events.application.co_hosts import CoHostReview
 from services.events.application.collaborations import CollaborationUseCases
@@ -15,6 +17,7 @@ from services.events.domain.search.criteria import MAX_CITIES, MAX_TEXT, SORTS
 from services.events.domain.times import WHEN_VALUES
 from services.events.domain.venues import MAX_QUERY
 from services.events.http.admin import AdminEventController
+from services.events.http.artists import ARTIST_PARAMETERS, AdminArtistController, ArtistController
 from services.events.http.calendars import CalendarController
 from services.events.http.collaborations import CollaborationController
 from services.events.http.controllers import EventController, MediaUrl
@@ -214,13 +217,15 @@ API = Api(
         CollaborationController,
         LeftoverController,
         VenueController,
+        ArtistController,
+        AdminArtistController,
         AdminEventController,
         list_sitemap_events,
         get_event_details,
         get_snapshot,
     ],
     legacy_error_format=error_object,
-    parameters={**PARAMETERS, **LEFTOVER_PARAMETERS},
+    parameters={**PARAMETERS, **LEFTOVER_PARAMETERS, **ARTIST_PARAMETERS},
 )
 
 
@@ -235,6 +240,9 @@ class RouteDependencies(TypedDict):
     feed: FeedUseCases
     calendars: CalendarUseCases
     venues: VenueUseCases
+    artists: ArtistUseCases
+    artist_following: ArtistFollowing
+    artist_administration: ArtistAdministration
     places: PlaceSearch
     media: MediaUrl
     trusted_proxies: TrustedProxies

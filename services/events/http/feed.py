@@ -14,6 +14,7 @@ from services.events.http.schemas import (
     FeedView,
     MutedInput,
     MutedView,
+    NamedArtistView,
     NamedView,
     ReasonView,
 )
@@ -102,16 +103,19 @@ def _muted(muted: Muted) -> MutedView:
 def _event(item: Item, page: FeedPage, media: str) -> FeedEvent:
     event = schemas.view(item.event, media)
     fields = {name: getattr(event, name) for name in event.__struct_fields__}
-    return FeedEvent(**fields, reasons=[_reason(reason, page) for reason in item.reasons])
+    return FeedEvent(**fields, reasons=[_reason(reason, item, page) for reason in item.reasons])
 
 
-def _reason(reason: Reason, page: FeedPage) -> ReasonView:
+def _reason(reason: Reason, item: Item, page: FeedPage) -> ReasonView:
+    names = {act.artist_id: act.name for act in item.event.lineup}
+    artists = [NamedArtistView(artist_id=key, name=names[key]) for key in reason.artist_ids]
     users = [
         NamedView(user_id=user_id, name=page.profiles[user_id].name) for user_id in reason.user_ids
     ]
     return ReasonView(
         code=reason.code,
         users=users or None,
+        artists=artists or None,
         tags=list(reason.tags) or None,
         kilometres=reason.kilometres,
     )

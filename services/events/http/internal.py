@@ -8,8 +8,9 @@ from litestar.params import FromPath
 
 from services.contracts import event_lookup
 from services.contracts.messages import EventCreated
-from services.contracts.moderation import SNAPSHOT_PATH, Snapshot
+from services.contracts.moderation import SNAPSHOT_PATH, Snapshot, is_artist_id
 from services.events.application.administration import Administration
+from services.events.application.artist_administration import ArtistAdministration
 from services.events.application.events import EventUseCases
 from services.kit.http.app import BEARER, Caller
 from services.kit.http.personal_data import check_service
@@ -45,7 +46,10 @@ async def get_snapshot(
     target_id: FromPath[str],
     caller: Caller,
     administration: NamedDependency[Administration],
+    artist_administration: NamedDependency[ArtistAdministration],
 ) -> Snapshot:
-    """Return the content of a reported event. Only other services may call this route."""
+    """Return the content of a reported event or artist. Only other services may call this route."""
     check_service(request, caller)
+    if is_artist_id(target_id):
+        return await artist_administration.snapshot(target_id)
     return await administration.snapshot(target_id)

@@ -297,6 +297,13 @@ class SearchPage(EventPage, frozen=True, kw_only=True):
     ] = None
 
 
+class NamedArtistView(View, frozen=True, kw_only=True):
+    """An artist's ID and name in a line-up."""
+
+    artist_id: Annotated[str, about("ID of the artist.")]
+    name: Annotated[str, about("Name of the act.")]
+
+
 class ReasonView(View, frozen=True, kw_only=True):
     """A reason why an event is recommended in the feed."""
 
@@ -304,6 +311,9 @@ class ReasonView(View, frozen=True, kw_only=True):
     users: Annotated[
         list[NamedView] | None,
         about("The followed users, for FOLLOWED_ORGANIZATION and FRIENDS_GOING."),
+    ] = None
+    artists: Annotated[
+        list[NamedArtistView] | None, about("The followed artists, for FOLLOWED_ARTIST.")
     ] = None
     tags: Annotated[list[str] | None, about("The matching tags, for LIKED_TAGS.")] = None
     kilometres: Annotated[int | None, about("Distance to the venue, for NEAR.")] = None

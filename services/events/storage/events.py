@@ -71,6 +71,7 @@ INDEXES: Indexes = {
         IndexModel("prices.price"),
         IndexModel(["priceBins", "status", "date", "_id"]),
         IndexModel("prices.id"),
+        IndexModel("lineup.artistId", sparse=True),
         IndexModel(["placeId", "status", "date", "_id"]),
         IndexModel("pendingCancellation.dueAt", sparse=True),
         IndexModel("request.key", unique=True, sparse=True),

@@ -14,6 +14,7 @@ from services.contracts.distance import Position
 from services.events.domain.event import HALF_LIFE_SECONDS, Event
 from services.events.domain.feed import Entry, FeedSignals, Muted
 from services.events.storage import documents
+from services.events.storage.artists import MongoArtistFollows
 from services.events.storage.events import COLLECTION, PROFILES
 from services.events.storage.search import filters
 from services.kit.runtime import write_budget
@@ -40,6 +41,8 @@ RANKING_PROJECTION: Final[Document] = {
     "date": 1,
     "endDate": 1,
     "tags": 1,
+    "lineup.name": 1,
+    "lineup.artistId": 1,
     "location.lat": 1,
     "location.lon": 1,
     "prices": {"$literal": []},
@@ -60,19 +63,27 @@ class MongoFeeds:
         self._feeds = database[FEEDS]
         self._events = database[COLLECTION]
         self._profiles = database[PROFILES]
+        self._artist_follows = MongoArtistFollows(database)
+
+    async def followed_artist_ids(self, user_id: str) -> Sequence[str]:
+        """Return the IDs of the artists that a user follows."""
+        return [follow.artist_id for follow in await self._artist_follows.of_user(user_id)]
 
     async def candidates(
         self, signals: FeedSignals, now: datetime
     ) -> tuple[Sequence[Event], frozenset[str]]:
         """Return the candidate events for a feed, and the IDs of the popular ones.
 
-        There is one query each for popular events, followed organizations, liked tags, events that
-        friends attend, and the next events overall. The events have only the fields for ranking.
+        There is one query each for popular events, followed organizations, followed artists, liked
+        tags, events that friends attend, and the next events overall. The events have only the
+        fields for ranking.
         """
         votes = now.timestamp() / HALF_LIFE_SECONDS + POPULAR_VOTES_LOG2
         conditions: list[Document] = [{}]
         if tags := set(signals.tags).difference(signals.muted.tags):
             conditions.append({"tags": {"$in": sorted(tags)}})
+        if signals.artists:
+            conditions.append({"lineup.artistId": {"$in": sorted(signals.artists)}})
         if signals.going:
             conditions.append({"_id": {"$in": sorted(signals.going)}})
         popular, *others = await asyncio.gather(

@@ -10,11 +10,15 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any, Final
 
+from msgspec.structs import replace
+
+from services.contracts.messages import ArtistAnnounced
 from services.contracts.moves import changed_baseline, is_move, stricter_entry_field
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import Clock, local_text, parse_instant, utc_now
 from services.kit.storage.ports import Blocks, Transaction
 from services.notifications.application import payloads
+from services.notifications.application.new_events import NewEventNotifier
 from services.notifications.application.notifier import Notifier
 from services.notifications.application.ports import (
     Announcements,
@@ -54,6 +58,7 @@ class AnnouncementUseCases:
     blocks: Blocks
     email_queue: EmailQueue
     notifier: Notifier
+    new_events: NewEventNotifier
     transaction: Transaction
     clock: Clock = utc_now
 
@@ -76,6 +81,25 @@ class AnnouncementUseCases:
             return
         announcement = new_announcement(kind, subject_id, metadata, about, self.clock(), key)
         await self.announcements.insert(announcement)
+
+    async def announce_artist(self, message: ArtistAnnounced, key: str) -> None:
+        """Queue a notification for a batch of an artist's followers, once per `key`."""
+        about = message.creator_id, message.event_id
+        event = await self.events.get(message.event_id)
+        if (event and (event.is_over or event.is_unlisted)) or await self.interests.deleted(*about):
+            return
+        metadata: payloads.NewEventMetadata = {
+            "creatorId": message.creator_id,
+            "creatorName": message.creator_name,
+            "eventId": message.event_id,
+            "eventName": message.event_name,
+            "artistNames": [message.artist_name],
+        }
+        announcement = new_announcement(
+            "new_event", message.artist_id, metadata, about, self.clock(), key
+        )
+        user_ids = tuple(sorted(message.follower_ids))
+        await self.announcements.insert(replace(announcement, user_ids=user_ids))
 
     async def event_changed(
         self, event_id: str, event: Event, version: int, occurred_at: str = ""
@@ -205,7 +229,7 @@ class AnnouncementUseCases:
         announcement = await self.announcements.claim()
         if announcement is None:
             return False
-        user_ids = await self.interests.users(announcement.subject_id, announcement.position, BATCH)
+        user_ids = await self._next_users(announcement)
         now = self.clock()
         # A user with both a like and an order appears twice but is notified once.
         notifications = [
@@ -226,6 +250,8 @@ class AnnouncementUseCases:
             )
         if notifications and announcement.type == "friend-attending":
             await self._deliver_unless_blocked(notifications, announcement.subject_id)
+        elif announcement.type == "new_event":
+            await self.new_events.deliver(announcement, dict.fromkeys(user_ids))
         elif announcement.type == "organizer-message":
             await self._deliver_to_ticket_holders(notifications, announcement)
         elif announcement.metadata.get("outcome") not in {HIDDEN, RESTORED}:
@@ -242,6 +268,11 @@ class AnnouncementUseCases:
         position = user_ids[-1] if user_ids else announcement.position
         await self.announcements.advance(announcement, None if is_last else position)
         return True
+
+    async def _next_users(self, announcement: Announcement) -> Sequence[str]:
+        if announcement.user_ids:
+            return [key for key in announcement.user_ids if key > announcement.position][:BATCH]
+        return await self.interests.users(announcement.subject_id, announcement.position, BATCH)
 
     async def _deliver_to_ticket_holders(
         self, notifications: Sequence[Notification], announcement: Announcement

@@ -81,6 +81,17 @@ class EventMetadata(TypedDict):
     eventName: EventName
 
 
+class NewEventMetadata(EventMetadata, total=False):
+    """An organization published an event, and the recipient follows it or one of the artists."""
+
+    moreEvents: Annotated[
+        int, about("Number of further events that the organization published within 15 minutes.")
+    ]
+    artistNames: Annotated[
+        list[str], about("Up to three artists in these events that the recipient follows.")
+    ]
+
+
 class OrganizerMessageMetadata(EventMetadata):
     """An event's creator sent a message to the ticket holders."""
 
@@ -260,7 +271,7 @@ METADATA: Final[Mapping[Kind, type]] = {
     "follow": FollowMetadata,
     "follow-suggestion": FollowSuggestionMetadata,
     "review-replied": ReviewReplyMetadata,
-    "new_event": EventMetadata,
+    "new_event": NewEventMetadata,
     "collaboration-invited": EventMetadata,
     "organizer-message": OrganizerMessageMetadata,
     "reminder": ReminderMetadata,

@@ -121,6 +121,16 @@ class Notifications(Protocol):
         """Return the two participants' notifications that a chat message was sent."""
         ...
 
+    async def find_new_events(
+        self, user_ids: Collection[str], creator_id: str, event_id: str, *, since: datetime
+    ) -> Sequence[Notification]:
+        """Return an organizer's `new_event` notifications that are recent or cover the event."""
+        ...
+
+    async def save_contents(self, notifications: Sequence[Notification]) -> None:
+        """Save the metadata and further events of notifications, without delivering them again."""
+        ...
+
     async def update_metadata(self, about: str, metadata: Mapping[str, str]) -> None:
         """Update the metadata of all notifications that refer to the given ID."""
         ...

@@ -10,6 +10,7 @@ from zoneinfo import ZoneInfo
 
 import msgspec
 from babel.dates import format_date
+from babel.lists import format_list
 from babel.numbers import format_currency
 from msgspec.structs import replace
 
@@ -108,7 +109,20 @@ def render_line(item: Item, language: str) -> str:
     values["where"] = "".join(f", {part}" for part in place if part)
     values["entry"] = "".join(f", {rule}" for rule in _entry_rules(event, language))
     template = TEXTS[supported_language(language)].get(_line_key(item), MESSAGE)
-    return template.format_map(_TemplateValues(values))
+    return template.format_map(_TemplateValues(values)) + _new_event_details(item, language)
+
+
+def _new_event_details(item: Item, language: str) -> str:
+    """Return the number of further events and the followed artists, to append to a line."""
+    locale = supported_language(language)
+    details = []
+    if count := item.metadata.get("moreEvents"):
+        details.append(TEXTS.translate_plural(locale, "new-event.more", count))
+    if names := item.metadata.get("artistNames"):
+        details.append(
+            translate(locale, "new-event.artists", names=format_list(names, locale=locale))
+        )
+    return "".join(f". {text}" for text in details)
 
 
 def _email_line(item: Item, language: str) -> str:

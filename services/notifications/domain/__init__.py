@@ -134,6 +134,8 @@ class Notification(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             notification.
         lists: the API versions that list it.
         number: the sequence number, which increases per user.
+        more_event_ids: the further events that a `new_event` notification stands for. Clients get
+            only their number, because an event can become unlisted.
     """
 
     id: str
@@ -144,6 +146,7 @@ class Notification(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     lists: Collection[ListVersion]
     read: bool = False
     number: int = 0
+    more_event_ids: tuple[str, ...] = ()
     created_at: datetime
     updated_at: datetime
     expires_at: datetime
@@ -532,7 +535,8 @@ class Announcement(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """A notification being fanned out to all users interested in an account or event.
 
     Users are notified in ID order, and `position` is the ID of the last notified user. The
-    announcement's ID is deterministic, which prevents duplicates.
+    announcement's ID is deterministic, which prevents duplicates. If `user_ids` is not empty, it
+    replaces the interested users. It is sorted, and is removed when all users are notified.
     """
 
     id: str
@@ -542,6 +546,7 @@ class Announcement(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     about: Collection[str]
     created_at: datetime
     position: str = ""
+    user_ids: tuple[str, ...] = ()
 
 
 def new_announcement(

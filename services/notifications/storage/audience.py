@@ -183,7 +183,7 @@ class MongoAnnouncements:
     async def advance(self, announcement: Announcement, position: str | None) -> None:
         """Save the ID of the last notified user. Pass None to complete the announcement."""
         progress: Document = {"$set": {"position": position}}
-        change = {"$unset": {"pending": ""}} if position is None else progress
+        change = {"$unset": {"pending": "", "userIds": ""}} if position is None else progress
         await self._rows.update_one({"_id": announcement.id}, change, session=mongo.session())
 
     async def stop(self, kind: Kind, event_id: str, user_ids: Collection[str]) -> None:

@@ -5,7 +5,7 @@ numbers therefore commit in order, and a query never sees a number before the lo
 """
 
 from collections.abc import Collection, Mapping, Sequence
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import msgspec
 from msgspec.structs import asdict, replace
@@ -54,6 +54,8 @@ BOOKMARK_TTL = timedelta(seconds=30)
 MAX_TOKEN_LIFETIME = timedelta(hours=12)
 BATCH = 1_000
 MAX_ENDED = 100_000
+# Query limit. Each user in a batch of 500 normally has at most two matching notifications.
+MAX_NEW_EVENTS = 10_000
 # Skips notification kinds that a newer version stored during a rolling update or before a rollback.
 KNOWN_KINDS: Document = {"type": {"$in": sorted(PUSHED | CHAT)}}
 INDEXES: mongo.Indexes = {
@@ -66,6 +68,7 @@ INDEXES: mongo.Indexes = {
             name="userId_lists_number_unread",
         ),
         IndexModel("about"),
+        IndexModel(["metadata.creatorId", "userId"], partialFilterExpression={"type": "new_event"}),
         IndexModel("expiresAt", expireAfterSeconds=0),
     ],
     PARTNERS: [IndexModel("userIds")],
@@ -397,6 +400,35 @@ class MongoNotifications:
         """Return the two participants' notifications that a chat message was sent."""
         rows = self._rows.find({"about": message_id, "type": "message"}, session=mongo.session())
         return [from_document(row, Notification) async for row in rows.limit(2)]
+
+    async def find_new_events(
+        self, user_ids: Collection[str], creator_id: str, event_id: str, *, since: datetime
+    ) -> Sequence[Notification]:
+        """Return an organizer's `new_event` notifications that are recent or cover the event."""
+        query = {
+            "type": "new_event",
+            "metadata.creatorId": creator_id,
+            "userId": {"$in": list(user_ids)},
+            "$or": [
+                {"metadata.eventId": event_id},
+                {"moreEventIds": event_id},
+                {"createdAt": {"$gt": since}},
+            ],
+        }
+        rows = self._rows.find(query, session=mongo.session()).limit(MAX_NEW_EVENTS)
+        return [from_document(row, Notification) async for row in rows]
+
+    async def save_contents(self, notifications: Sequence[Notification]) -> None:
+        """Save the metadata and further events of notifications, without delivering them again."""
+        writes = [
+            UpdateOne(
+                {"_id": item.id},
+                {"$set": {"metadata": item.metadata, "moreEventIds": item.more_event_ids}},
+            )
+            for item in notifications
+        ]
+        if writes:
+            await self._rows.bulk_write(writes, session=mongo.session())
 
     async def update_metadata(self, about: str, metadata: Mapping[str, str]) -> None:
         """Update the metadata of all notifications that refer to the given ID."""

@@ -52,6 +52,7 @@ MEANINGS: Final = {
     "too-many-teams": "The user is in the maximum number of teams.",
     # Events
     "event-has-orders": "The dates or entry rules cannot change in this way once there are orders.",
+    "follow-limit": "The user follows the maximum number of artists.",
     "invitation-held": "The invitation was made without step-up, and its owners can still object.",
     "venue-limit": "The organization has saved the maximum number of venues.",
     # Interactions

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from services.contracts import pictures
 from services.contracts.errors import NotFoundError
-from services.contracts.moderation import Snapshot, TargetType
+from services.contracts.moderation import Snapshot, TargetType, is_artist_id
 from services.kit.pictures import Picture
 from services.kit.storage.ports import Restrictions, Transaction
 from services.users.application.moderation.case_writer import CaseWriter
@@ -65,7 +65,8 @@ class Snapshots:
         active = self.restrictions.active
         if target_type is TargetType.MESSAGE:
             return snapshot.target_id in active.hidden_messages
-        if snapshot.owner_id in active.hidden_users:
+        # Other organizers list an artist too, so its page stays public while its creator is hidden.
+        if snapshot.owner_id in active.hidden_users and not is_artist_id(snapshot.target_id):
             return True
         if target_type is TargetType.REVIEW:
             event_id = snapshot.target_id.partition(":")[0]

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from services.contracts.moderation import TargetType
+from services.contracts.moderation import TargetType, is_artist_id
 from services.contracts.phishing import without_links
 from services.users.application.moderation.models import Decision, TakenAction, Target
 from services.users.application.moderation.translations import TEXTS
@@ -43,10 +43,11 @@ class Statement:
 
     def introduction(self) -> str:
         """Return the paragraph that identifies the decision and the content."""
+        kind = "artist" if is_artist_id(self.target.id) else self.target.type
         return self._text(
             "statement.introduction",
             time=time_text(self.decision.decided_at),
-            kind=self._text(f"target.{self.target.type}"),
+            kind=self._text(f"target.{kind}"),
             title=without_links(self.decision.title or self.target.id),
         )
 
