@@ -12,7 +12,7 @@ from typing import Any
 
 import httpx
 
-from services.seed import artwork, door, interactions, sellers
+from services.seed import artists, artwork, door, interactions, sellers
 from services.seed.api import Api, SeedError, Session
 from services.seed.conversations import CONVERSATIONS
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, ORGANIZATIONS, PASSWORD, DemoAccount
@@ -62,6 +62,7 @@ class Seed:
         self._can_charge: dict[str, bool] = {}
         # The events in the API's format, by organizer and title.
         self._stored: dict[tuple[str, str], Any] = {}
+        self._artist_ids: dict[str, str] = {}
         self._new_events = 0
         self._new_orders = 0
 
@@ -77,6 +78,9 @@ class Seed:
             await self._load_events(account.username)
             await self._save_venues(account.username)
             await self._set_up_seller(account)
+        self._artist_ids = await artists.create_pages(self._api, self._events, self._sessions)
+        if new_accounts:  # A later run must not undo an unfollow.
+            await artists.follow(self._api, list(self._artist_ids.values()), self._sessions)
         # Past events come first, so that they have ended when the rest is loaded.
         await self._seed_events("past")
         for account in MEMBERS:
@@ -237,8 +241,9 @@ class Seed:
         if event.state in {"running", "past"}:
             # Read the clock again, because slow rendering could have used up the start delay.
             schedule = schedule_of(event, datetime.now(UTC))
+        acts = set_times(event, advertised if self._is_backdated else schedule)
         body = event_input(event, schedule) | {
-            "lineup": set_times(event, advertised if self._is_backdated else schedule),
+            "lineup": [act | {"artistId": self._artist_ids.get(act["name"] or "")} for act in acts],
             "creatorId": organizer.id,
             "collaboratorIds": [self._sessions[username].id for username in event.collaborators],
         }

@@ -107,6 +107,40 @@ async def _personal_calendar(scene: Scene, _: RouteCase) -> Call:
     return Call(urlsplit(response.json()["url"]).path)
 
 
+async def _artist_id(scene: Scene, name: str = "Mara Volt") -> str:
+    """Return the ID of one of the owner's artists. Repeating the request creates no other."""
+    response = await scene.client.events(
+        "POST", "/artists", json={"name": name}, headers=scene.owner.auth
+    )
+    return str(response.json()["artistId"])
+
+
+@request("events POST /artists")
+async def _create_artist(_: Scene, __: RouteCase) -> Call:
+    return Call("/artists", {"json": {"name": "Mara Volt", "description": uuid.uuid4().hex}})
+
+
+@request("events GET /artists/{artist_id}")
+@request("events GET /artists/{artist_id}/events")
+@request("events PUT /artists/{artist_id}/follow")
+@request("events DELETE /artists/{artist_id}/follow")
+async def _artist(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(artist_id=await _artist_id(scene)))
+
+
+@request("events PUT /artists/{artist_id}")
+@request("events PUT /admin/artists/{artist_id}")
+async def _update_artist(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.format(artist_id=await _artist_id(scene))
+    return Call(path, {"json": {"name": "Mara Volt"}})
+
+
+@request("events POST /admin/artists/{artist_id}/merge")
+async def _merge_artist(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.format(artist_id=await _artist_id(scene, "Mara Voltt"))
+    return Call(path, {"json": {"targetId": await _artist_id(scene)}})
+
+
 @request("events PUT /venues/{venue_id}")
 async def _save_venue(_: Scene, __: RouteCase) -> Call:
     venue = {"location": {"name": "Sala Ponente", "city": "Rimini"}}

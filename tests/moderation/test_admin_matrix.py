@@ -30,6 +30,7 @@ OPEN_TO_SUPPORT = {
 }
 OPEN_TO_SUSPENDED_ACCOUNTS = {
     "chat PATCH /users/{user_id}/conversations/{conversation_id}/read",
+    "events DELETE /artists/{artist_id}/follow",
     "events DELETE /calendar",
     "events DELETE /{event_id}",
     "events POST /calendar",

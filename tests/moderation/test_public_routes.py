@@ -9,6 +9,7 @@ import re
 import uuid
 from collections.abc import Iterator
 from dataclasses import dataclass
+from typing import Any
 from urllib.parse import urlsplit
 
 import httpx
@@ -68,9 +69,13 @@ async def post(product: Client, user: Person, path: str, **body: object) -> None
     await eventually(is_accepted)
 
 
-async def host_together(product: Client, creator: Person, cohost: Person, title: str) -> str:
+async def host_together(
+    product: Client, creator: Person, cohost: Person, title: str, **fields: Any
+) -> str:
     async def create() -> str:
-        response = await product.post_event(creator, title=title, collaboratorIds=[cohost.id])
+        response = await product.post_event(
+            creator, title=title, collaboratorIds=[cohost.id], **fields
+        )
         return response.json()["eventId"] if response.is_success else ""
 
     event_id: str = await eventually(create)
@@ -87,7 +92,12 @@ async def club(product: Client) -> Club:
         await product.follow(follower, followed)
     files = {"avatar": ("avatar.jpg", picture(), "image/jpeg")}
     await product.users("POST", f"/{account.id}/avatar", files=files, headers=account.auth)
-    event_id = await host_together(product, account, partner, word)
+    artist = await product.events(
+        "POST", "/artists", json={"name": "Mara Volt"}, headers=partner.auth
+    )
+    artist_id = artist.json()["artistId"]
+    lineup = [{"name": "Mara Volt", "artistId": artist_id}]
+    event_id = await host_together(product, account, partner, word, lineup=lineup)
     partner_event = await host_together(product, partner, account, "Notte")
     past_event = await seed_event(product, partner, [account, buyer])
     type_id = await product.sell(account, event_id, price=731)
@@ -109,6 +119,7 @@ async def club(product: Client) -> Club:
         "user_id": [account.id, buyer.id, stranger.id],
         "organization_id": [account.id, partner.id],
         "other_id": [account.id],
+        "artist_id": [artist_id],
         "type_id": [type_id],
         "order_id": ["unknown"],
         "ticket_id": ["unknown"],

@@ -57,6 +57,7 @@ from services.kit.messaging.consumer import Delivery
 from services.notifications import messaging
 from services.notifications.app import build_handler_dependencies, build_use_cases
 from services.notifications.application import announcements
+from services.notifications.application.new_events import BURST_PERIOD
 from services.notifications.domain import Event
 from services.notifications.storage.stores import Stores
 
@@ -278,11 +279,11 @@ async def test_published_event_notifies_each_follower_once(
     for user_id in user_ids:
         await context.consume(follow(user_id))
     await context.consume(FollowDeleted(followed_id="club", follower_id="u2"))
-    for event_id in ("e", "e", "another"):
-        await context.consume(published(event_id))
-    assert (
-        await context.announce() == 6
-    )  # Two announcements, each with two full batches and an empty one.
+    for event_ids in (["e", "e"], ["another"]):
+        context.clock.now += BURST_PERIOD
+        for event_id in event_ids:
+            await context.consume(published(event_id))
+        assert await context.announce() == 3  # Two full batches and an empty one.
     for user_id in user_ids:
         events = {push.data["metadata"]["eventId"] for push in context.sockets.of(user_id)}
         assert len(context.sockets.of(user_id)) == len(events)

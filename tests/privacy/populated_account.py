@@ -72,6 +72,10 @@ async def create_populated_account(product: Client) -> PopulatedAccount:
     venue = {"location": {"name": "Sala Ponente", "city": "Rimini"}}
     saved = await product.events("PUT", f"/venues/{uuid.uuid4()}", json=venue, headers=person.auth)
     assert saved.status_code == 200, saved.text
+    texts = {"name": "Mara Volt", "description": "Techno DJ"}
+    artist = await product.events("POST", "/artists", json=texts, headers=person.auth)
+    follow_path = f"/artists/{artist.json()['artistId']}/follow"
+    (await product.events("PUT", follow_path, headers=person.auth)).raise_for_status()
     collaboration, followed = await _add_collaboration(product, person)
     chat_text = await _add_chat(product, person)
     sale = await _add_sale(product, person, published)

@@ -33,6 +33,9 @@ NOT_ABOUT_ONE_EVENT = {
     "users GET /{user_id}",
     "events GET /search",
     "events GET /venues",
+    "events GET /artists",
+    "events POST /artists",
+    "events GET /artists/{artist_id}",
     "events GET /cities",
     "events GET /addresses",
     "interactions GET /organizations/{organization_id}/reviews",
@@ -73,7 +76,7 @@ LISTS_OF_PEOPLE = re.compile(
 )
 # The write routes of events and ticketing that are open to neither teams nor administrators.
 NOT_FOR_ORGANIZERS = re.compile(
-    r"events \w+ /(calendar|feed/muted)"
+    r"events \w+ /(calendar|artists/{artist_id}/follow|feed/muted)"
     r"|ticketing \w+ /(internal|webhooks|carts|checkout-sessions|guest-checkout)(/.*)?"
     r"|ticketing POST /events/{event_id}/guest-messages"
     r"|ticketing \w+ /(transfers/.*|transfer-preview|transfer-acceptance)"

@@ -99,6 +99,17 @@ export const pages: RouteRecordRaw[] = [
     component: () => import("@/ticketing/scanner/ScannerPage.vue"),
     meta: { full: true, bare: true, uninterrupted: true },
   },
+  {
+    path: "artists",
+    name: "followedArtists",
+    component: () => import("@/events/artists/FollowedArtistsPage.vue"),
+    meta: forAccount,
+  },
+  {
+    path: "artists/:id",
+    name: "artist",
+    component: () => import("@/events/artists/ArtistPage.vue"),
+  },
   { path: "users/:id", name: "user", component: () => import("@/users/profile/ProfilePage.vue") },
   {
     path: "orders",

@@ -59,6 +59,10 @@ class PageData(Protocol):
         """Return the metadata and content of a profile page, or raise `NotFoundError`."""
         ...
 
+    async def artist(self, artist_id: str) -> Head:
+        """Return the metadata of an artist's page, or raise `NotFoundError`."""
+        ...
+
     async def search(self, searches: Sequence[str]) -> Head:
         """Run event searches, and return their results as the content of a listing page."""
         ...
@@ -196,6 +200,7 @@ class Pages:
         if route.searches:
             return partial(self.page_data.search, route.searches)
         loaders = {"events/:id": self.page_data.event, "users/:id": self.page_data.user}
+        loaders["artists/:id"] = self.page_data.artist
         load = loaders.get(route.page)
         return load and partial(load, route.path.partition("/")[2])
 

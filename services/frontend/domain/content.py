@@ -35,10 +35,11 @@ class Organizer(msgspec.Struct, frozen=True, rename="camel"):
     name: str
 
 
-class Act(msgspec.Struct, frozen=True):
+class Act(msgspec.Struct, frozen=True, rename="camel"):
     """An artist in an event's line-up."""
 
     name: str
+    artist_id: str = ""
 
 
 class Price(msgspec.Struct, frozen=True):

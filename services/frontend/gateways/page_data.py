@@ -58,6 +58,16 @@ class EventPage(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     items: list[Event]
 
 
+class Artist(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """An artist. `latest_event` is missing if the artist has no public event."""
+
+    artist_id: str
+    slug: str
+    name: str
+    description: str = ""
+    latest_event: Mapping[str, Any] | None = None
+
+
 class SitemapEvent(msgspec.Struct, frozen=True, rename="camel"):
     """The identifiers of an event's page and of its organizer's page."""
 
@@ -143,6 +153,25 @@ class HttpPageData:
             is_unlisted=user.role != ORGANIZATION,
             slug=user.handle and f"@{user.handle}",
             responses=responses,
+        )
+
+    async def artist(self, artist_id: str) -> Head:
+        """Return the metadata of an artist's page. Link previews show the next event's poster."""
+        content = await self._read(f"/api/events/artists/{_segment(artist_id)}", SUBJECT_SECONDS)
+        artist = _decode(content, Artist)
+        path = f"/api/events/artists/{_segment(artist.artist_id)}/events?limit=1"
+        upcoming = _events((await self._read_available([path], SEARCH_SECONDS)).get(path))
+        poster_path = media_path(upcoming[0].poster) if upcoming else None
+        return Head(
+            title=artist.name,
+            summary=artist.description,
+            picture=f"{self._origin}{poster_path}?wide=true" if poster_path else "",
+            is_picture_wide=poster_path is not None,
+            kind="profile",
+            data={"@type": "PerformingGroup", "name": artist.name},
+            # Any organization can create a page, so search engines get only those with an event.
+            is_unlisted=artist.latest_event is None,
+            slug=artist.slug,
         )
 
     async def search(self, searches: Sequence[str]) -> Head:

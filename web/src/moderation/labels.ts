@@ -34,6 +34,11 @@ export function moderationLabel(group: Group, code: string): string {
   return tOr(`moderation.${group}.${code}`, code);
 }
 
+/** Returns a target's type. The API reports an artist's page as an event with a prefixed ID. */
+export function targetKind(target: { targetType: string; targetId: string }): string {
+  return target.targetId.startsWith("artist_") ? "artist" : target.targetType;
+}
+
 /** Formats a measure and its scope, such as `Stop sales (Entire account)`. */
 export function measureLabel({ type, scope }: { type: string; scope: string }): string {
   const name = moderationLabel("measure", type);

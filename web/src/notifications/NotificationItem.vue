@@ -3,7 +3,7 @@
 import { computed } from "vue";
 import { useEvent } from "@/events/queries";
 import AppIcon, { type Icon } from "@/kit/components/AppIcon.vue";
-import { t } from "@/kit/language";
+import { locale, t } from "@/kit/language";
 import { formatRelativeTime, formatDateTime } from "@/kit/time";
 import { messageValues, notificationContent } from "@/notifications/content";
 import type { Kind, Notification } from "@/notifications/queries";
@@ -43,6 +43,10 @@ const text = computed(() => {
   const title = event.data.value?.title ?? t("notifications.unknownEvent");
   return t(content.value.key, messageValues(content.value, notification.others ?? 0, name, title));
 });
+const reason = computed(() => {
+  const names = content.value.artistNames;
+  return names && t("reason.followed", { name: new Intl.ListFormat(locale.value).format(names) });
+});
 </script>
 
 <template>
@@ -56,6 +60,7 @@ const text = computed(() => {
     <span>
       <span v-if="!notification.read" class="unseen">{{ t("notifications.new") }}</span>
       <span :class="['words', { waiting: isLoading }]">{{ text }}</span>
+      <span v-if="reason" class="reason small">{{ reason }}</span>
       <span v-if="notification.type === 'organizer-message'" class="message" dir="auto">
         <strong>{{ notification.metadata.subject }}</strong>
         <span>{{ notification.metadata.text }}</span>
@@ -97,6 +102,7 @@ a:hover {
 }
 
 .words,
+.reason,
 time {
   display: block;
 }

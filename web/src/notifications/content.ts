@@ -12,6 +12,10 @@ export interface NotificationContent {
   avatar: string;
   /** The end of a waiting list offer, as a timestamp. */
   expiresAt?: string;
+  /** The number of events that were published together with the named one. */
+  moreEvents?: number;
+  /** The followed artists who play at the new events. */
+  artistNames?: string[];
   to: { name: string; params?: Record<string, string>; hash?: string };
 }
 
@@ -115,8 +119,12 @@ export function notificationContent({
   // When a waiting list closes, the remaining tickets go on general sale.
   const to = outcome === "list-closed" ? routes.event : routes[DESTINATIONS[type]];
   const isOwnSale = type === "payment-disputed" && metadata.isOrganizer === true;
+  const { moreEvents, artistNames } = metadata as { moreEvents?: number; artistNames?: string[] };
+  const key = moreEvents ? "notifications.new_events" : (`notifications.${type}` as const);
   return {
-    key: OUTCOME_KEYS[type]?.[outcome] ?? `notifications.${type}`,
+    key: OUTCOME_KEYS[type]?.[outcome] ?? key,
+    moreEvents,
+    artistNames,
     names: { person: prefix && text(`${prefix}Name`), event: text("eventName") },
     personId,
     eventId,
@@ -133,12 +141,13 @@ export function messageValues(
   person = "",
   event = "",
 ): Values {
-  const { names, expiresAt } = content;
+  const { names, expiresAt, moreEvents = 0 } = content;
   return {
     person: names.person || person,
     event: names.event || event,
     others,
     all: others + 1,
+    moreEvents,
     deadline: expiresAt ? formatDateTime(expiresAt) : "",
   };
 }

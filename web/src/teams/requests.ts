@@ -8,6 +8,7 @@ const HEADER = "X-Organization-Id";
 const TEAM_PATHS = [
   /^events\/(venues\/[^/]+)?$/,
   /^events\/(?!(calendar|feed|health|sitemap|tags)\b)[^/]+(\/(poster|collaboration|calendar))?$/,
+  /^events\/artists\/(?!followed$)[^/]+$/,
   /^events\/organizations\/[^/]+\/leftovers\b/,
   /^ticketing\/(admission$|receipts\/|ticket-types\/(?!values$)[^/]+$)/,
   /^ticketing\/events\/(?![^/]+\/guest-messages$)/,

@@ -77,6 +77,7 @@ onSignOut(() => {
         t("nav.profile")
       }}</RouterLink>
       <RouterLink :to="{ name: 'tickets' }">{{ t("nav.tickets") }}</RouterLink>
+      <RouterLink :to="{ name: 'followedArtists' }">{{ t("artists.followed") }}</RouterLink>
       <RouterLink v-if="isOrganization || selectedTeam" :to="{ name: 'dashboard' }">{{
         t("workspace.title")
       }}</RouterLink>

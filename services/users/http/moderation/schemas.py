@@ -5,7 +5,7 @@ from typing import Annotated, Self
 
 import msgspec
 
-from services.contracts.moderation import AdverseAction, MeasureType, TargetType
+from services.contracts.moderation import AdverseAction, MeasureType, TargetType, is_artist_id
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
 from services.users.application.moderation.models import (
@@ -102,6 +102,9 @@ class ReportStatusView(View, frozen=True, kw_only=True):
     created_at: Annotated[Timestamp, about("When the report was received.")]
     outcome: Annotated[ReportOutcome, about("Result of the review.")]
     decided_at: Annotated[Timestamp | None, about("When the report was decided.")] = None
+    is_artist: Annotated[
+        bool | None, about("True if the reported `event` is an artist's page, else absent.")
+    ] = None
     contact_email: ContactEmail = None
 
 
@@ -118,6 +121,7 @@ def report_status_view(status: ReportStatus, contact_email: str) -> ReportStatus
         id=report.id,
         token=status.token,
         target_type=report.target.type,
+        is_artist=is_artist_id(report.target.id) or None,
         ground=report.ground or "other",
         created_at=instant_text(report.created_at),
         outcome=status.outcome,

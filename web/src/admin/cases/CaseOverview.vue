@@ -7,7 +7,7 @@ import AccountLinks from "@/admin/components/AccountLinks.vue";
 import FactList from "@/admin/components/FactList.vue";
 import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
-import { measureLabel, moderationLabel } from "@/moderation/labels";
+import { measureLabel, moderationLabel, targetKind } from "@/moderation/labels";
 
 const { moderationCase } = defineProps<{ moderationCase: ModerationCase }>();
 
@@ -17,6 +17,7 @@ const publicPage = computed(() => {
   if (isHidden || targetType === "message") return undefined;
   // A review's target ID starts with the ID of its event.
   const [id] = targetId.split(":");
+  if (targetKind(moderationCase) === "artist") return { name: "artist", params: { id } };
   return { name: targetType === "profile" ? "user" : "event", params: { id } };
 });
 </script>
@@ -29,7 +30,7 @@ const publicPage = computed(() => {
     </p>
     <FactList
       :facts="[
-        ['admin.case.content', moderationLabel('target', moderationCase.targetType)],
+        ['admin.case.content', moderationLabel('target', targetKind(moderationCase))],
         ['admin.case.opened', formatDateTime(moderationCase.createdAt)],
         ['admin.case.inForce', moderationCase.measures.map(measureLabel).join(', ')],
         ['admin.case.owner', accountName(moderationCase.owner)],

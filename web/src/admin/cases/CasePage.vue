@@ -15,6 +15,7 @@ import EventResults from "@/admin/events/EventResults.vue";
 import { rejectionText, useAdminQuery } from "@/admin/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { targetKind } from "@/moderation/labels";
 
 const caseId = String(useRoute().params.id);
 const query = useAdminQuery(["case", caseId], () => fetchCase(caseId));
@@ -25,7 +26,7 @@ const rejection = computed(() => rejectionText(query.error.value));
 const eventFilters = computed(() => {
   if (!moderationCase.value) return undefined;
   const { targetType, targetId, owner } = moderationCase.value;
-  if (targetType === "event") return { q: targetId };
+  if (targetKind(moderationCase.value) === "event") return { q: targetId };
   return targetType === "profile" && owner.role !== "member"
     ? { organizerId: targetId }
     : undefined;

@@ -9,7 +9,7 @@ import PagedList from "@/admin/components/PagedList.vue";
 import { useChoice } from "@/admin/filters";
 import { t } from "@/kit/language";
 import { formatRelativeTime } from "@/kit/time";
-import { moderationLabel } from "@/moderation/labels";
+import { moderationLabel, targetKind } from "@/moderation/labels";
 import { useQueryParameter } from "@/workspace/eventFilter";
 
 const status = useChoice("status", CASE_FILTERS);
@@ -47,12 +47,12 @@ function filterLabel(filter: CaseFilter): string {
             :to="{ name: 'adminCase', params: { id: item.id } }"
             class="strong"
           >
-            {{ item.title || moderationLabel("target", item.targetType) }}
+            {{ item.title || moderationLabel("target", targetKind(item)) }}
           </RouterLink>
           <CaseStatus :status="item.status" />
         </p>
         <p class="quiet small">
-          {{ moderationLabel("target", item.targetType) }} · {{ accountName(item.owner) }} ·
+          {{ moderationLabel("target", targetKind(item)) }} · {{ accountName(item.owner) }} ·
           {{ t("admin.cases.reportCount", { count: item.reportCount }) }} ·
           {{ formatRelativeTime(item.waitingSince ?? item.updatedAt) }}
         </p>

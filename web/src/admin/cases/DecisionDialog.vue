@@ -12,7 +12,7 @@ import ActionDialog from "@/admin/components/ActionDialog.vue";
 import GroundField from "@/admin/components/GroundField.vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { moderationLabel } from "@/moderation/labels";
+import { moderationLabel, targetKind } from "@/moderation/labels";
 
 const { moderationCase } = defineProps<{ moderationCase: ModerationCase }>();
 
@@ -41,7 +41,7 @@ async function send(reviewedCase: ModerationCase): Promise<string> {
     <div class="measures">
       <fieldset
         v-for="{ scope, types } in availableMeasures(
-          moderationCase.targetType,
+          targetKind(moderationCase),
           moderationCase.owner,
         )"
         :key="scope"

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Searches the users, organizations, events and orders of the whole platform. */
 import AdminLayout from "@/admin/AdminLayout.vue";
+import ArtistResults from "@/admin/artists/ArtistResults.vue";
 import AccountFilter from "@/admin/components/AccountFilter.vue";
 import FilterChips from "@/admin/components/FilterChips.vue";
 import EventResults from "@/admin/events/EventResults.vue";
@@ -12,10 +13,10 @@ import { t } from "@/kit/language";
 import { isAdministrator } from "@/users/session";
 import { useQueryParameter, useSearchText } from "@/workspace/eventFilter";
 
-type Category = "users" | "organizations" | "events" | "orders";
+type Category = "users" | "organizations" | "events" | "artists" | "orders";
 
 const CATEGORIES: [Category, ...Category[]] = isAdministrator.value
-  ? ["users", "organizations", "events", "orders"]
+  ? ["users", "organizations", "events", "artists", "orders"]
   : ["users", "organizations", "orders"];
 
 const category = useChoice("of", CATEGORIES);
@@ -50,6 +51,7 @@ const { searchText, query } = useSearchText();
       <AccountFilter v-model="accountId" />
       <EventResults :filters="{ q: query || undefined, organizerId: accountId || undefined }" />
     </template>
+    <ArtistResults v-else-if="category === 'artists'" :text="query" />
     <AccountResults
       v-else-if="category !== 'orders'"
       :text="query"

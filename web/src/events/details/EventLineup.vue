@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** An event's line-up with set times, grouped by stage. */
 import { computed } from "vue";
+import { artistRoute } from "@/events/artists/routes";
 import { formatClock } from "@/events/details/clock";
 import type { Event } from "@/events/queries";
 import { t } from "@/kit/language";
@@ -29,7 +30,13 @@ function setTime({ startTime, endTime }: Act): string {
       <h3 v-if="name">{{ name }}</h3>
       <ul class="acts">
         <li v-for="(act, index) in acts" :key="index" class="row apart">
-          <span class="name">{{ act.name }}</span>
+          <RouterLink
+            v-if="act.artistId"
+            :to="artistRoute({ artistId: act.artistId })"
+            class="name"
+            >{{ act.name }}</RouterLink
+          >
+          <span v-else class="name">{{ act.name }}</span>
           <span class="quiet number">{{ setTime(act) }}</span>
         </li>
       </ul>

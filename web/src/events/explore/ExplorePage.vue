@@ -2,6 +2,7 @@
 /** The search page for events and users. All filters are stored in the URL. */
 import { computed, ref, useTemplateRef, watch } from "vue";
 import { useRouter } from "vue-router";
+import ArtistMatches from "@/events/artists/ArtistMatches.vue";
 import CardSkeletons from "@/events/CardSkeletons.vue";
 import EventGrid from "@/events/EventGrid.vue";
 import { filterLabel } from "@/events/explore/filterLabels";
@@ -120,6 +121,7 @@ watch(
       </nav>
       <FilterSheet v-if="!hasSidebar && !showsPeople" :options="options" :total="count" />
     </div>
+    <ArtistMatches v-if="query.query" :text="String(query.query)" :limit="showsPeople ? 20 : 3" />
     <UserSearchResults v-if="showsPeople" :name="searchText" />
     <div v-else class="results" :class="{ mapped: showsMap }">
       <FilterPanel v-if="hasSidebar" :options="options" />

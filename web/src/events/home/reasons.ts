@@ -6,6 +6,7 @@ import { t } from "@/kit/language";
 export function reasonLabel({
   code,
   users,
+  artists,
   tags,
   kilometres,
 }: components["schemas"]["ReasonView"]): string {
@@ -14,6 +15,8 @@ export function reasonLabel({
   switch (code) {
     case "FOLLOWED_ORGANIZATION":
       return t("reason.followed", { name });
+    case "FOLLOWED_ARTIST":
+      return t("reason.followed", { name: artists?.[0]?.name ?? "" });
     case "FRIENDS_GOING":
       return t("reason.friends", { name, others });
     case "LIKED_TAGS":

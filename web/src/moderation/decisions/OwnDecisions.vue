@@ -8,7 +8,7 @@ import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import DecisionStatus from "@/moderation/decisions/DecisionStatus.vue";
-import { decisionLabel, moderationLabel } from "@/moderation/labels";
+import { decisionLabel, moderationLabel, targetKind } from "@/moderation/labels";
 import { useModerationStatus } from "@/moderation/status";
 import { hasVerifiedEmail } from "@/users/session";
 import VerifyEmail from "@/users/VerifyEmail.vue";
@@ -46,7 +46,7 @@ const hasWithheldDecisions = computed(() => {
               :to="{ name: 'decision', params: { id: decision.id } }"
               class="strong"
             >
-              {{ moderationLabel("target", decision.targetType) }}
+              {{ moderationLabel("target", targetKind(decision)) }}
               <template v-if="decision.title">· {{ decision.title }}</template>
             </RouterLink>
             <p class="small">{{ decisionLabel(decision) }}</p>

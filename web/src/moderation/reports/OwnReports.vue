@@ -31,7 +31,7 @@ const reports = computed(() => uniqueItems(list.data.value, ({ id }) => id));
       <ul v-if="reports.length" class="stack">
         <li v-for="report in reports" :key="report.id" class="panel">
           <RouterLink :id="`report-${report.id}`" :to="reportRoute(report)" class="strong">
-            {{ moderationLabel("target", report.targetType) }} ·
+            {{ moderationLabel("target", report.isArtist ? "artist" : report.targetType) }} ·
             {{ moderationLabel("ground", report.ground) }}
           </RouterLink>
           <p class="quiet small">

@@ -37,7 +37,7 @@ const report = useQuery({
       </div>
       <dl class="panel">
         <dt>{{ t("reporting.content") }}</dt>
-        <dd>{{ moderationLabel("target", data.targetType) }}</dd>
+        <dd>{{ moderationLabel("target", data.isArtist ? "artist" : data.targetType) }}</dd>
         <dt>{{ t("reporting.ground") }}</dt>
         <dd>{{ moderationLabel("ground", data.ground) }}</dd>
         <dt>{{ t("reporting.received") }}</dt>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Edits an event's line-up: the artists, their set times and their stages. */
 import { nextTick, useTemplateRef } from "vue";
+import ActLink from "@/events/editor/lineup/ActLink.vue";
 import { toActFields, type ActFields } from "@/events/editor/lineup/lineup";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import FormField from "@/kit/components/FormField.vue";
@@ -47,7 +48,14 @@ function remove(index: number): void {
       :aria-label="act.name || undefined"
     >
       <FormField v-slot="{ bind }" :label="t('editor.artist')" class="artist">
-        <input v-bind="bind" v-model="act.name" maxlength="100" pattern=".*\S.*" required />
+        <input
+          v-bind="bind"
+          v-model="act.name"
+          maxlength="100"
+          pattern=".*\S.*"
+          required
+          @input="act.artistId = ''"
+        />
       </FormField>
       <FormField v-slot="{ bind }" :label="t('editor.setStart')">
         <input v-bind="bind" v-model="act.startTime" type="time" />
@@ -77,6 +85,7 @@ function remove(index: number): void {
           <AppIcon name="cross" />
         </button>
       </div>
+      <ActLink v-model:name="act.name" v-model:artist-id="act.artistId" class="link" />
     </div>
     <p v-if="acts.length < MAX_ACTS">
       <button type="button" class="button" @click="add">
@@ -95,7 +104,8 @@ function remove(index: number): void {
   padding: var(--gap);
 }
 
-.artist {
+.artist,
+.link {
   grid-column: 1 / -1;
 }
 
