@@ -69,6 +69,7 @@ nav:
           - guides/teams.md
       - Members:
           - guides/find-events.md
+          - guides/artists.md
           - guides/people-to-follow.md
           - guides/buy-tickets.md
           - guides/transfer-a-ticket.md
@@ -121,6 +122,7 @@ nav:
   - Reference:
       - Lifecycle matrix:
           - lifecycle/README.md
+          - lifecycle/artists.md
           - lifecycle/campaigns.md
           - lifecycle/catalog.md
           - lifecycle/checkout.md

@@ -3,6 +3,7 @@
 import asyncio
 import secrets
 from datetime import timedelta
+from itertools import chain, repeat
 from typing import Any
 from unittest.mock import AsyncMock
 
@@ -176,6 +177,9 @@ async def test_page_lists_only_public_events_by_their_current_date(site: Site) -
     moved = {"status": "PUBLISHED", "date": local_date(days=2)}
     body_of(await site.call(f"PUT /{upcoming}", site.club, **moved))
     assert await site.event_ids(artist_id) == [upcoming, sooner]
+    moved["date"] = local_date(days=20)
+    body_of(await site.call(f"PUT /{upcoming}", site.club, **moved))
+    assert await site.event_ids(artist_id) == [sooner, upcoming]
 
 
 async def test_only_creator_edits_until_another_organizer_lists_the_artist(site: Site) -> None:
@@ -285,7 +289,8 @@ async def test_mutes_and_blocks_suppress_announcement(site: Site) -> None:
 async def test_announcement_waits_for_ticketing(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    is_verified = AsyncMock(side_effect=[UnavailableError("down"), True])
+    await site.notified(site.club)
+    is_verified = AsyncMock(side_effect=chain([UnavailableError("down")], repeat(True)))
     monkeypatch.setattr(HttpVerifications, "is_verified", is_verified)
     monkeypatch.setattr(storage, "RETRY_DELAY", timedelta(0))
     artist_id = await site.artist()

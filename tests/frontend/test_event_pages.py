@@ -61,6 +61,7 @@ class Services:
         }
         self.ticket_type = {"type": "Balcony", "price": 30, "currency": "EUR"}
         self.terms: dict[str, Any] = {}
+        self.artist: dict[str, Any] = {"artistId": "a1", "slug": "mara-volt", "name": "Mara & Volt"}
         self.slow_host = ""
         self.requests: list[httpx.Request] = []
 
@@ -75,6 +76,9 @@ class Services:
             "/sitemap": {"items": [{**event, "organizerId": organizer_id}]},
             "/search": {"items": [event] if is_listed else []},
             "/events/e1": self.terms,
+            "/artists/old-name": self.artist,
+            "/artists/mara-volt": self.artist,
+            "/artists/a1/events": {"items": [event]},
             "/events/e1/ticket-types": [self.ticket_type],
         }
         subject = self.user if request.url.host == "users" else event
@@ -343,3 +347,17 @@ def test_templates_name_existing_components_and_texts() -> None:
             assert "<style scoped>" in (REPOSITORY / f"web/src/{name}.vue").read_text()
         keys = re.findall(r"""\b(?:t|text)\(["']([\w.]+\w)["']""", source)
         assert set(keys) <= TEXTS["en"].keys()
+
+
+async def test_artist_page_has_link_preview_and_is_indexed_only_with_an_event(
+    site: httpx.AsyncClient, services: Services, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.frontend.application.pages.CACHE_SECONDS", 0)
+    moved = await site.get("/en/artists/old-name?source=follow")
+    assert moved.headers["Location"].endswith("mara-volt?source=follow")
+    html = (await site.get("/en/artists/mara-volt")).text
+    assert '<meta property="og:title" content="Mara &amp; Volt">' in html
+    assert "/events/e1/poster.jpg?wide=true" in html
+    assert "noindex" in html
+    services.artist["latestEvent"] = {"title": "Full Moon"}
+    assert "noindex" not in (await site.get("/en/artists/mara-volt")).text

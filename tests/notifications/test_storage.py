@@ -67,7 +67,7 @@ def announcement(event_id: str) -> Announcement:
         id=f"new_event:{event_id}",
         type="new_event",
         subject_id="club",
-        metadata={},
+        metadata={"creatorId": "club", "eventId": event_id},
         about=["club", event_id],
         created_at=datetime.now(UTC),
     )

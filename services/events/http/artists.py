@@ -147,7 +147,7 @@ class ArtistController(Controller):
     @post(
         "/",
         security=BEARER,
-        responses=documented(400, 401, 403, 429, 503),
+        responses=documented(401, 403, 429, 503, codes={400: ["reserved-name"]}),
         summary="Create an artist",
         opt=team_permission(Permission.EDIT_EVENTS, checks_event=True),
         operation_id="createArtist",
@@ -199,7 +199,7 @@ class ArtistController(Controller):
         "/{artist_id:str}",
         security=BEARER,
         status_code=204,
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(401, 403, 404, 503, codes={400: ["reserved-name"]}),
         summary="Update an artist",
         opt=team_permission(Permission.EDIT_EVENTS),
         operation_id="updateArtist",
@@ -297,7 +297,7 @@ class AdminArtistController(AdminController):
     @put(
         "/artists/{artist_id:str}",
         status_code=204,
-        responses=documented(400, 401, 403, 404, 503),
+        responses=documented(401, 403, 404, 503, codes={400: ["reserved-name"]}),
         summary="Correct an artist",
         operation_id="updateArtistAsAdmin",
     )

@@ -93,6 +93,36 @@ def saving_a_venue(clients: LoadClients) -> SetUp:
     return set_up
 
 
+def following_a_new_artist(clients: LoadClients) -> SetUp:
+    async def set_up() -> Run:
+        organizer = await clients.organizer()
+        name = new_name()
+
+        async def send() -> object:
+            response = await clients.request(
+                "events", "POST", "/artists", json={"name": name}, headers=organizer.auth
+            )
+            if response.is_success:
+                path = f"/artists/{response.json()['artistId']}/follow"
+                response = await clients.request("events", "PUT", path, headers=organizer.auth)
+            return response.is_success or response
+
+        async def retry() -> None:
+            await clients.retry(send)
+
+        async def findings() -> list[str]:
+            database = clients.stack.database("events")
+            rows = await database["artists"].find({"name": name}).to_list()
+            follows = {"artistId": {"$in": [row["_id"] for row in rows]}}
+            stored = await database["artist_follows"].count_documents(follows)
+            counts = [row["followerCount"] for row in rows]
+            return [] if counts in ([], [stored]) else [f"{stored} follows, counted as {counts}"]
+
+        return Run(lambda: _ignore_errors(send()), retry, findings)
+
+    return set_up
+
+
 def reporting_a_profile(clients: LoadClients) -> SetUp:
     async def set_up() -> Run:
         user = await clients.register("member")

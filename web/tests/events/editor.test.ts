@@ -34,7 +34,7 @@ const ZONE = "Europe/Rome";
 const EVENT = {
   title: "Luna Piena",
   description: "Tre sale",
-  lineup: [{ name: "Mara Volt", startTime: "23:00", stage: "Garden" }],
+  lineup: [{ name: "Mara Volt", startTime: "23:00", stage: "Garden", artistId: "artist_1" }],
   minimumAge: 18,
   lastEntry: "02:00",
   dressCode: "All black",

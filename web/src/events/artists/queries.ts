@@ -13,10 +13,6 @@ type ArtistDetails = components["schemas"]["ArtistDetailsView"];
 
 const MAX_NAME = 100;
 const EVENTS_PER_PAGE = 8;
-const cursorPages = {
-  initialPageParam: "",
-  getNextPageParam: (page: { nextCursor?: string | null }) => page.nextCursor ?? null,
-};
 
 const pathOf = (id: string) => ({ path: { artist_id: id } });
 
@@ -39,7 +35,8 @@ export function useArtistEvents(artistId: string, period: "upcoming" | "past") {
       const params = { ...pathOf(artistId), query };
       return body(events.GET("/artists/{artist_id}/events", { params }));
     },
-    ...cursorPages,
+    initialPageParam: "",
+    getNextPageParam: (page) => page.nextCursor ?? null,
   });
 }
 
@@ -65,7 +62,8 @@ export function useFollowedArtists() {
       const query = { cursor: pageParam || undefined };
       return body(events.GET("/artists/followed", { params: { query } }));
     },
-    ...cursorPages,
+    initialPageParam: "",
+    getNextPageParam: (page) => page.nextCursor ?? null,
     staleTime: 0,
   });
 }
