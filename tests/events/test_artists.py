@@ -3,7 +3,6 @@
 import asyncio
 import secrets
 from datetime import timedelta
-from itertools import chain, repeat
 from typing import Any
 from unittest.mock import AsyncMock
 
@@ -290,7 +289,7 @@ async def test_announcement_waits_for_ticketing(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     await site.notified(site.club)
-    is_verified = AsyncMock(side_effect=chain([UnavailableError("down")], repeat(True)))
+    is_verified = AsyncMock(side_effect=[UnavailableError("down"), True])
     monkeypatch.setattr(HttpVerifications, "is_verified", is_verified)
     monkeypatch.setattr(storage, "RETRY_DELAY", timedelta(0))
     artist_id = await site.artist()

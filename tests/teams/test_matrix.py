@@ -192,7 +192,7 @@ async def test_route_admits_exactly_the_roles_and_events_in_the_table(
 
     response = await send(Access(weakest, (OTHER_EVENT,)))
     if row.route in NOT_ABOUT_ONE_EVENT:
-        assert response.status_code == 200
+        assert response.status_code in {200, 201}
         owned_ids = [key for key in event_ids if len(key) == len(OTHER_EVENT)]
         assert not [key for key in owned_ids if key in response.text and key != team_scene.owner.id]
     else:

@@ -22,7 +22,12 @@ it.each<[Kind, Record<string, unknown>, number, string]>([
     "Ada and 1 other started following you",
   ],
   ["review", { eventId: "event", userId: "ada", userName: "Ada" }, 0, "Ada reviewed (event)"],
-  ["new_event", { ...EVENT, creatorId: "club", creatorName: "Club", moreEvents: 7 }, 0, "Club announced Night and 7 more events"],
+  [
+    "new_event",
+    { ...EVENT, creatorId: "club", creatorName: "Club", moreEvents: 7 },
+    0,
+    "Club announced Night and 7 more events",
+  ],
   ["new_event", { ...EVENT, creatorId: "club", creatorName: "Club" }, 0, "Club announced Night"],
   ["reminder", EVENT, 0, "Night starts soon"],
   [
