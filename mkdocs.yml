@@ -62,6 +62,7 @@ nav:
           - guides/waiting-list.md
           - guides/promoters.md
           - guides/promo-codes.md
+          - guides/audience.md
           - guides/send-a-campaign.md
           - guides/sales-by-source.md
           - guides/run-the-door.md
@@ -123,6 +124,7 @@ nav:
       - Lifecycle matrix:
           - lifecycle/README.md
           - lifecycle/artists.md
+          - lifecycle/audience.md
           - lifecycle/campaigns.md
           - lifecycle/catalog.md
           - lifecycle/checkout.md
@@ -141,6 +143,7 @@ nav:
           - lifecycle/resale.md
           - lifecycle/sources.md
           - lifecycle/suggestions.md
+          - lifecycle/sale-alerts.md
           - lifecycle/tickets.md
           - lifecycle/transfers.md
           - lifecycle/waiting-list.md

@@ -6,9 +6,11 @@ import msgspec
 
 # No account ID has this prefix.
 ID_PREFIX: Final = "guest_"
-# Both routes respond with null if there is nothing to send.
+# These routes respond with null if there is nothing to send.
 CONTACT_PATH = "/internal/guest-orders/{order_id}/contact"
 CODE_EMAIL_PATH = "/internal/guest-confirmations/{confirmation_id}/email"
+# Responds with a `GuestBuyerContact` that has an address or an account, and no token.
+SALE_ALERT_RECIPIENT_PATH = "/internal/sale-alerts/{alert_id}/recipient"
 
 
 class GuestBuyerContact(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

@@ -562,6 +562,18 @@ class GuestCodeRequested(Message, frozen=True, kw_only=True, rename="camel"):
     confirmation_id: str
 
 
+class SaleAlertReleased(Message, frozen=True, kw_only=True, rename="camel"):
+    """A ticket sale has opened, and one person has asked for an email about it.
+
+    The notifications service requests the recipient when it sends the email.
+    """
+
+    routing_key: ClassVar[str] = "payments.sale-alert.released"
+
+    alert_id: str
+    event_id: str
+
+
 class LostOrderRefunded(Message, frozen=True, kw_only=True, rename="camel"):
     """The payment of an order that a restore lost is being refunded. ``amount`` is in major units.
 
@@ -1110,6 +1122,7 @@ MESSAGES: tuple[type[Message], ...] = (
     GuestOrderTicketReissued,
     OrderClaimed,
     GuestCodeRequested,
+    SaleAlertReleased,
     LostOrderRefunded,
     GuestMessageSent,
     GuestMessagesErased,

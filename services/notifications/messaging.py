@@ -59,6 +59,7 @@ from services.contracts.messages import (
     ReviewDeleted,
     ReviewReplied,
     ReviewReplyDeleted,
+    SaleAlertReleased,
     TeamMemberInvited,
     TicketHolderUpdated,
     TicketTransferExpired,
@@ -93,6 +94,7 @@ from services.notifications.domain import (
     GUEST_CODE,
     LOST,
     MODERATION_NOTICE,
+    SALE_ALERT,
     TEAM_INVITATION,
     Event,
     Interest,
@@ -385,6 +387,21 @@ async def _refund_released(
 ) -> None:
     metadata = {**buyer_metadata(message), "outcome": "released"}
     await use_cases.notifier.email("order-refunded", message.user_id, metadata, key=delivery.id)
+
+
+@subscriptions.on_batch(SaleAlertReleased)
+async def _sale_alerts_released(use_cases: UseCases, batch: Batch[SaleAlertReleased]) -> None:
+    emails = [
+        email
+        for message, delivery in batch
+        for email in use_cases.notifier.create(
+            SALE_ALERT,
+            [DELETED_USER_ID],  # Only ticketing knows the recipient.
+            {"alertId": message.alert_id, "eventId": message.event_id},
+            key=delivery.id,
+        )
+    ]
+    await use_cases.notifier.email_queue.add(emails)
 
 
 @subscriptions.on(LostOrderRefunded)

@@ -4,6 +4,7 @@ from services.kit.http.app import Api
 from services.kit.http.error_responses import status_object
 from services.ticketing.accounting import http as accounting
 from services.ticketing.admin import http as admin
+from services.ticketing.audience import http as audience
 from services.ticketing.catalog import http as catalog
 from services.ticketing.checkout import http as checkout
 from services.ticketing.core import http as core
@@ -20,6 +21,7 @@ from services.ticketing.promo_codes import http as promo_codes
 from services.ticketing.promoters import http as promoters
 from services.ticketing.refunds import http as refunds
 from services.ticketing.reports import http as reports
+from services.ticketing.sale_alerts import http as sale_alerts
 from services.ticketing.sale_setups import http as sale_setups
 from services.ticketing.tickets import http as tickets
 from services.ticketing.transfers import http as transfers
@@ -45,6 +47,8 @@ HTTP_LAYERS = (
     order_management,
     sale_setups,
     leftovers,
+    audience,
+    sale_alerts,
     admin,
     disputes,
 )

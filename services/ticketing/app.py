@@ -10,6 +10,7 @@ from services.ticketing import messaging
 from services.ticketing.accounting import wiring as accounting_wiring
 from services.ticketing.admin import wiring as admin_wiring
 from services.ticketing.api import API
+from services.ticketing.audience import wiring as audience_wiring
 from services.ticketing.catalog import wiring as catalog_wiring
 from services.ticketing.catalog.gateways.events_client import HttpEventsClient
 from services.ticketing.checkout import wiring as checkout_wiring
@@ -31,6 +32,7 @@ from services.ticketing.promo_codes import wiring as promo_codes_wiring
 from services.ticketing.promoters import wiring as promoters_wiring
 from services.ticketing.refunds import wiring as refunds_wiring
 from services.ticketing.reports import wiring as reports_wiring
+from services.ticketing.sale_alerts import wiring as sale_alerts_wiring
 from services.ticketing.sale_setups import wiring as sale_setups_wiring
 from services.ticketing.settings import TicketingSettings as Settings
 from services.ticketing.tickets import wiring as tickets_wiring
@@ -47,6 +49,7 @@ class Features:
     catalog: catalog_wiring.Catalog
     accounting: accounting_wiring.Accounting
     reports: reports_wiring.Reports
+    audience: audience_wiring.Audience
 
 
 def build(settings: Settings) -> Service:
@@ -80,6 +83,7 @@ def build(settings: Settings) -> Service:
         payout_guard=features.accounting.payout_guard,
         withdrawals=features.catalog.withdrawals,
         summaries=features.reports.summaries,
+        email_subscriptions=features.audience.subscriptions,
     )
     context.state[DOOR_READS] = settings.read_budget("door reads")
     context.sandbox = replace(context.sandbox, jobs=["payments", "bookkeeping"])
@@ -151,6 +155,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         ],
     )
     guest_key = guest_checkout_wiring.build_key(core)
+    audience = audience_wiring.build(core, secrets=guest_key.secrets, sellers=accounting.sellers)
     checkout = checkout_wiring.build(
         core,
         order_writer=order_writer,
@@ -165,6 +170,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         seller_approvals=accounting.verifications,
         entry_rules=door_wiring.build_entry_rules(core),
         secrets=guest_key.secrets,
+        opt_ins=audience.opt_ins,
     )
     door = door_wiring.build(core, order_writer=order_writer, keys=tickets.keys)
     reports = reports_wiring.build(core)
@@ -195,6 +201,7 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         revoked_codes=tickets.revoked_codes,
         payments=payments.use_cases,
         holdings=[transfers.holdings, waiting_list.holdings],
+        audience=audience.guests,
     )
     order_management = order_management_wiring.build(
         core,
@@ -249,6 +256,8 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         door.feature,
         guest_list.feature,
         guest_checkout.feature,
+        audience.feature,
+        sale_alerts_wiring.build(core, secrets=guest_key.secrets),
         promoters.feature,
         promo_codes.feature,
         sale_setups.feature,
@@ -264,4 +273,5 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         catalog=catalog,
         accounting=accounting,
         reports=reports,
+        audience=audience,
     )

@@ -29,6 +29,7 @@ from services.ticketing.accounting.application.measures import MeasureUseCases
 from services.ticketing.accounting.application.payout_guard import PayoutGuard
 from services.ticketing.accounting.application.verifications import VerificationUseCases
 from services.ticketing.accounting.domain.identities import mailbox_key
+from services.ticketing.audience.application.subscriptions import SubscriptionUseCases
 from services.ticketing.catalog.application.events import EventUseCases
 from services.ticketing.catalog.application.withdrawals import Withdrawals
 from services.ticketing.core.domain import events
@@ -56,6 +57,7 @@ class UseCases(NamedTuple):
     payout_guard: PayoutGuard
     withdrawals: Withdrawals
     summaries: MongoSummaries
+    email_subscriptions: SubscriptionUseCases
 
 
 subscriptions = Subscriptions[UseCases]("ticketing_queue", owner="ticketing")
@@ -71,6 +73,9 @@ async def _user_changed(use_cases: UseCases, message: UserProfile, delivery: Del
     )
     if stored := await use_cases.users.put(message.id, user, delivery.version):
         await use_cases.summaries.apply_profile(message.id, stored)
+        # A delayed message must not move the subscriptions back to an earlier address.
+        if isinstance(message, UserUpdated) and stored.mailbox_key == user.mailbox_key:
+            await use_cases.email_subscriptions.apply_address(message.id, message.email)
     if isinstance(message, UserUpdated) and message.role == ORGANIZATION:
         await use_cases.verifications.apply_profile_change(message.id)
 

@@ -122,6 +122,7 @@ async def club(product: Client) -> Club:
         "artist_id": [artist_id],
         "type_id": [type_id],
         "order_id": ["unknown"],
+        "unsubscribe_token": ["unknown"],
         "ticket_id": ["unknown"],
         "secret": [calendar.rpartition("/")[2]],
         **{name: ["unknown"] for name in ("receipt_id", "category", "session_id", "token")},

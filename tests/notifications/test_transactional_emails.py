@@ -61,6 +61,9 @@ class Mailroom(Context):
     async def recipient(self, order_id: str) -> GuestRecipient:
         return GuestRecipient(f"guest of {order_id}", "en", "Club")
 
+    async def sale_alert_recipient(self, alert_id: str) -> GuestBuyerContact:
+        return await self.guest_buyer(alert_id)
+
     async def lost_order_buyer(self, order_id: str) -> LostOrderBuyer:
         return LostOrderBuyer(f"payer of {order_id}", "it")
 

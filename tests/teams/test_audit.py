@@ -88,7 +88,7 @@ async def test_view_is_recorded_once_per_interval_and_export_always() -> None:
 def test_every_action_has_a_label() -> None:
     targets = (
         "event|order|ticket|ticket-type|promo-code|promoter|guest|door-device|co-host|leftover"
-        "|seller|verification|member|invitation|venue|review|organization|notice|payout|team"
+        "|seller|verification|member|invitation|venue|review|organization|notice|payout|team|contact"
     )
     actions = {
         action

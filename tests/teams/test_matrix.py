@@ -72,13 +72,14 @@ WITHOUT_EFFECT = {"users PUT /organizations/{organization_id}/second-factor-poli
 # Lists of other people's names. Like a write or a download, reading one is audited.
 LISTS_OF_PEOPLE = re.compile(
     r"ticketing GET .*/(attendees|orders|guests|complimentary-tickets|waiting-list"
-    r"|scans|conflicts|overrides)"
+    r"|scans|conflicts|overrides|contacts)"
 )
 # The write routes of events and ticketing that are open to neither teams nor administrators.
 NOT_FOR_ORGANIZERS = re.compile(
     r"events \w+ /(calendar|artists/{artist_id}/follow|feed/muted)"
     r"|ticketing \w+ /(internal|webhooks|carts|checkout-sessions|guest-checkout)(/.*)?"
     r"|ticketing POST /events/{event_id}/guest-messages"
+    r"|ticketing \w+ /(unsubscribe/.*|users/{user_id}/subscriptions/.*|events/.*/sale-alert)"
     r"|ticketing \w+ /(transfers/.*|transfer-preview|transfer-acceptance)"
     r"|ticketing \w+ /(tickets|orders)/{\w+}/(return|resale|transfer|google-pass)"
     r"|ticketing \w+ /ticket-types/{type_id}/waiting-list-(entry|offer)"

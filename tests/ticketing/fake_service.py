@@ -171,6 +171,7 @@ class Context(UseCases):
             payout_guard=AsyncMock(),
             withdrawals=self.selling.withdrawals,
             summaries=AsyncMock(),
+            email_subscriptions=AsyncMock(),
         )
         self._version = 0
 

@@ -14,7 +14,7 @@ from functools import partial
 from pathlib import Path
 from random import Random
 from typing import Any, Literal, TypeVar
-from unittest.mock import Mock, patch
+from unittest.mock import AsyncMock, Mock, patch
 
 import pytest
 from msgspec.structs import replace
@@ -215,6 +215,7 @@ class Pod(UseCases):
             revoke_code=self.revoked_codes.add,
             revoked_links=revoked_links,
             revoked_addresses=revocations.Revocations(database, "guest buyer address"),
+            audience=AsyncMock(),
             secrets=guest_secrets,
             transaction=core.transaction,
             clock=clock,
@@ -227,6 +228,7 @@ class Pod(UseCases):
             guest_buyer_orders=MongoGuestBuyerOrders(database),
             order_writer=self.order_writer,
             revoked_links=revoked_links,
+            audience=AsyncMock(),
             secrets=guest_secrets,
             transaction=core.transaction,
             clock=clock,

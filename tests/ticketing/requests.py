@@ -5,11 +5,15 @@ import hmac
 import json
 import time
 import uuid
+from datetime import timedelta
 from typing import Any
+from urllib.parse import urlsplit
 
 from client import seller_details
 from scene import Call, RouteCase, Scene, json_request, request
+from services.kit.runtime.clock import instant_text, utc_now
 from teams.steps import verify_email
+from ticketing.audience.club import address, import_text
 from ticketing.guest_checkout.buyer import Buyer, bearer
 
 TERMS = {"price": 15, "quantity": 100, "buyerLimit": 100}
@@ -703,3 +707,82 @@ async def _guest_data_request(scene: Scene, route_case: RouteCase) -> Call:
     _event_id, type_id = await _guest_type(scene)
     link = await Buyer(scene.client).buy(type_id)
     return Call(route_case.path, headers=bearer(link.token))
+
+
+async def _new_contact(scene: Scene) -> str:
+    """Return the ID of an unused contact of the owner. Imports have an hourly limit."""
+    if not scene.cached_ids.get("contacts"):
+        emails = [address() for _ in range(100)]
+        (await import_text(scene.client, scene.owner, "\n".join(emails))).raise_for_status()
+        path = f"/organizations/{scene.owner.id}/audience/contacts?limit=100"
+        page = await scene.client.ticketing("GET", path, headers=scene.owner.auth)
+        scene.cached_ids["contacts"] = " ".join(item["id"] for item in page.json()["items"])
+    contact_id, _, scene.cached_ids["contacts"] = scene.cached_ids["contacts"].partition(" ")
+    return contact_id
+
+
+@request("ticketing GET /organizations/{organization_id}/audience")
+@request("ticketing GET /organizations/{organization_id}/audience/size")
+@request("ticketing GET /organizations/{organization_id}/audience/contacts")
+@request("ticketing GET /organizations/{organization_id}/audience/csv")
+@request("ticketing GET /internal/organizations/{organization_id}/sender")
+@request("ticketing GET /users/{user_id}/subscriptions")
+@request("ticketing GET /events/{event_id}/consent-requests")
+@request("ticketing GET /events/{event_id}/sale-alert")
+@request("ticketing DELETE /events/{event_id}/sale-alert")
+@request("ticketing GET /internal/sale-alerts/{alert_id}/recipient")
+async def _audience_request(scene: Scene, route_case: RouteCase) -> Call:
+    event_id, _ = await _type(scene)
+    ids = {"organization_id": scene.owner.id, "user_id": scene.owner.id, "alert_id": "unknown"}
+    return Call(route_case.path.format(event_id=event_id, **ids))
+
+
+@request("ticketing POST /organizations/{organization_id}/audience/imports")
+async def _import_contacts(scene: Scene, route_case: RouteCase) -> Call:
+    body = {"text": address(), "hasConsent": True, "origin": "Door list", "language": "en"}
+    return Call(route_case.path.format(organization_id=scene.owner.id), {"json": body})
+
+
+@request(
+    "ticketing POST /organizations/{organization_id}/audience/contacts/{contact_id}/unsubscribe"
+)
+@request("ticketing DELETE /organizations/{organization_id}/audience/contacts/{contact_id}")
+@request("ticketing DELETE /users/{user_id}/subscriptions/{contact_id}")
+async def _contact_request(scene: Scene, route_case: RouteCase) -> Call:
+    ids = {"organization_id": scene.owner.id, "user_id": scene.owner.id}
+    return Call(route_case.path.format(contact_id=await _new_contact(scene), **ids))
+
+
+@request("ticketing POST /internal/organizations/{organization_id}/audience/size")
+@request("ticketing POST /internal/organizations/{organization_id}/audience/contact-ids")
+@request("ticketing POST /internal/organizations/{organization_id}/audience/recipients")
+@request("ticketing POST /internal/organizations/{organization_id}/audience/suppressions")
+async def _internal_audience_request(scene: Scene, route_case: RouteCase) -> Call:
+    contact_id = await _new_contact(scene)
+    bodies: dict[str, Any] = {
+        "recipients": {"contactIds": [contact_id]},
+        "suppressions": {"contactId": contact_id, "reason": "bounce"},
+    }
+    body = bodies.get(route_case.path.rpartition("/")[2], {})
+    return Call(route_case.path.format(organization_id=scene.owner.id), {"json": body})
+
+
+@request("ticketing GET /unsubscribe/{unsubscribe_token}")
+@request("ticketing POST /unsubscribe/{unsubscribe_token}")
+async def _unsubscribe_link(scene: Scene, _: RouteCase) -> Call:
+    path = f"/internal/organizations/{scene.owner.id}/audience/recipients"
+    body = {"contactIds": [await _new_contact(scene)]}
+    response = await scene.client.ticketing("POST", path, json=body, headers=scene.auths["service"])
+    return Call(urlsplit(response.json()[0]["unsubscribeUrl"]).path)
+
+
+@request("ticketing PUT /events/{event_id}/sale-alert")
+async def _request_sale_alert(scene: Scene, route_case: RouteCase) -> Call:
+    if "upcoming sale" not in scene.cached_ids:
+        event_id = await scene.event("", fresh=True)
+        start = instant_text(utc_now() + timedelta(days=2))
+        await scene.client.sell(scene.owner, event_id, saleStart=start)
+        scene.cached_ids["upcoming sale"] = event_id
+    path = route_case.path.format(event_id=scene.cached_ids["upcoming sale"])
+    headers = await Buyer(scene.client).auth() if route_case.case == "with guest token" else {}
+    return Call(path, {"json": {"language": "en"}}, headers=headers)

@@ -160,6 +160,7 @@ class UseCases:
             seller_approvals=self.seller_approvals,
             entry_rules=door_wiring.build_entry_rules(self.core),
             secrets=GuestSecrets(lambda: "guest key"),
+            opt_ins=Mock(verify=Mock(return_value=()), record=AsyncMock()),
         )
         self.checkouts = checkout.use_cases
         self.quotes = cast("QuoteUseCases", checkout.feature.dependencies["quotes"])

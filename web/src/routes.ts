@@ -148,6 +148,12 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "organizer/audience",
+    name: "organizerAudience",
+    component: () => import("@/workspace/audience/AudiencePage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "organizer/disputes",
     name: "organizerDisputes",
     component: () => import("@/workspace/disputes/DisputesPage.vue"),

@@ -497,6 +497,9 @@ messaging:
     routingKey: payments.guest-order.refund-released
   - exchange: eventonight
     queue: notifications_queue
+    routingKey: payments.sale-alert.released
+  - exchange: eventonight
+    queue: notifications_queue
     routingKey: payments.lost-order.refunded
   - exchange: eventonight
     queue: notifications_queue

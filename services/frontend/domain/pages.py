@@ -34,7 +34,7 @@ PAGES: Final = frozenset(
         *("door", "notifications", "settings", "settings/:id"),
         *("welcome", "sign-in", "sign-up", "forgotten-password"),
         *("organizer/orders", "organizer/orders/:id", "organizer/attendees", "organizer/messages"),
-        *("organizer/payouts", "organizer/payouts/:id", "organizer/door"),
+        *("organizer/payouts", "organizer/payouts/:id", "organizer/door", "organizer/audience"),
         *("organizer/selling", "promoter", "organizer/disputes", "organizer/disputes/:id"),
         *("organizer/team", "organizer/audit-log", "teams", "invitations/accept"),
         *("moderation", "moderation/decisions/:id", "reports/:id", "imprint"),

@@ -14,6 +14,8 @@ from services.kit.runtime import sandboxing
 LABELS = {
     "bulkhead": "the limited work, such as expensive reads or calendars: at most 5 per service",
     "certificate": "wallet",
+    "consent_source": "checkout, import, address-change",
+    "suppression_reason": "link, settings, organizer, bounce, complaint, erasure",
     "channel": "mail, push",
     "dependency": "dependency name: at most 6",
     "job_name": "background job or consumer: at most 50 per service",

@@ -464,6 +464,10 @@ class TicketDocuments(Protocol):
         """
         ...
 
+    async def sale_alert_recipient(self, alert_id: str) -> GuestBuyerContact:
+        """Return the recipient of a sale alert, or raise `NotFoundError` if none is due."""
+        ...
+
     async def lost_order_buyer(self, order_id: str) -> LostOrderBuyer:
         """Return the buyer of an order that a restore lost. See `recipient` for the errors."""
         ...

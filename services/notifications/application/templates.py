@@ -331,6 +331,27 @@ def _reply_email(
     return render(email)
 
 
+def sale_alert_email(item: Item, language: str, app_url: str) -> EmailContent:
+    """Return the one email that says that an event's tickets are on sale."""
+    locale = supported_language(language)
+    event = item.event or Event()
+    heading = translate(locale, "sale-alert.heading")
+    name = without_links(event.name or "")
+    start = format_time(event.date, event.time_zone, locale)
+    url = f"{app_url}{locale}/events/{item.metadata['eventId']}"
+    email = Email(
+        language=locale,
+        heading=heading,
+        subject=translate(locale, "email.subject", heading=heading, name=name) if name else heading,
+        blocks=[
+            *(Paragraph(text) for text in (name, start) if text),
+            Button(translate(locale, "sale-alert.button"), url),
+        ],
+        footer=[Paragraph(translate(locale, "sale-alert.footer"))],
+    )
+    return render(email)
+
+
 def guest_code_email(request: CodeEmail) -> EmailContent:
     """Return the email with a confirmation code. It has no text that the requester can choose."""
     locale = supported_language(request.language)

@@ -41,6 +41,7 @@ from services.notifications.domain import (
     MODERATION_NOTICE,
     PAYOUT,
     RESTORED,
+    SALE_ALERT,
     TEAM_INVITATION,
     EmailContent,
     EmailFile,
@@ -165,9 +166,22 @@ class TransactionalEmails:
             return await mailer.send(contact.email, content, unsubscribe_url=None)
         return await self._send_to_user(mailer, notification, event)
 
+    async def _send_sale_alert(
+        self, mailer: Mailer, notification: Notification, event: Event | None
+    ) -> bool:
+        recipient = await self.tickets.sale_alert_recipient(notification.metadata["alertId"])
+        email = recipient.email
+        if recipient.account_id is not None:
+            email = (await self.contacts.get(recipient.account_id)).email
+        item = self._item(notification, event, None)
+        content = templates.sale_alert_email(item, recipient.language, self.app_url)
+        return await mailer.send(email, content, unsubscribe_url=None)
+
     async def _send_to_user(
         self, mailer: Mailer, notification: Notification, event: Event | None
     ) -> bool:
+        if notification.type == SALE_ALERT:
+            return await self._send_sale_alert(mailer, notification, event)
         if order_id := notification.metadata.get("lostOrderId"):
             buyer = await self.tickets.lost_order_buyer(order_id)
             item = self._item(notification, event, None)

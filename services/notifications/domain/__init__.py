@@ -51,6 +51,7 @@ EmailOnlyKind = Literal[
     "team-invitation",
     "moderation-notice",
     "campaign-notice",
+    "sale-alert",
 ]
 Kind = ListedKind | EmailOnlyKind | Literal["message", "message-updated", "message-deleted"]
 # These kinds are only emailed. They are never listed or sent to a socket.
@@ -59,6 +60,7 @@ COMPLIMENTARY: Final = "complimentary-tickets"
 TEAM_INVITATION: Final = "team-invitation"
 MODERATION_NOTICE: Final = "moderation-notice"
 GUEST_CODE: Final = "guest-code"
+SALE_ALERT: Final = "sale-alert"
 CAMPAIGN_NOTICE: Final = "campaign-notice"
 # The kinds about waiting lists and resales.
 OFFER: Final = "waiting-list-offer"
@@ -195,7 +197,7 @@ def lane_of(email: Notification) -> Lane:
         return "codes"
     if email.type == COMPLIMENTARY:
         return "tickets" if email.metadata.get("outcome") == "issued" else "bulk"
-    is_about_event = email.type in {*TRANSACTIONAL_FOR_BUYERS, "order-refunded"}
+    is_about_event = email.type in {*TRANSACTIONAL_FOR_BUYERS, "order-refunded", SALE_ALERT}
     return "bulk" if is_about_event or is_low_priority(email) else "tickets"
 
 

@@ -11,6 +11,7 @@ from services.contracts.errors import NotFoundError, UnavailableError
 from services.contracts.guest_buyers import (
     CODE_EMAIL_PATH,
     CONTACT_PATH,
+    SALE_ALERT_RECIPIENT_PATH,
     CodeEmail,
     GuestBuyerContact,
 )
@@ -76,6 +77,11 @@ class HttpTicketDocuments:
     async def guest_buyer(self, order_id: str) -> GuestBuyerContact:
         """Return the recipient of the emails about a guest buyer's order. See `recipient`."""
         path = CONTACT_PATH.format(order_id=quote(order_id, safe=""))
+        return await self._get_json(path, GuestBuyerContact)
+
+    async def sale_alert_recipient(self, alert_id: str) -> GuestBuyerContact:
+        """Return the recipient of a sale alert. See `recipient` for the errors."""
+        path = SALE_ALERT_RECIPIENT_PATH.format(alert_id=quote(alert_id, safe=""))
         return await self._get_json(path, GuestBuyerContact)
 
     async def lost_order_buyer(self, order_id: str) -> LostOrderBuyer:

@@ -1,7 +1,6 @@
 """Unsubscribe links in notification emails, and the pages they open."""
 
 from collections.abc import Callable
-from html import escape
 
 from litestar import Controller, MediaType, Response, get, post
 from litestar.di import NamedDependency
@@ -10,20 +9,11 @@ from litestar.params import FromPath
 from services.contracts.errors import InvalidError, NotFoundError
 from services.kit.http.api_docs.openapi import documented
 from services.kit.http.cursors import Cursors
+from services.kit.http.plain_pages import plain_page
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.translations import translate
 
 SCOPE = b"mails"
-# The unsubscribe page loads no external resources and may post only to this server.
-HEADERS = {
-    "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'",
-    "Referrer-Policy": "no-referrer",
-}
-STYLE = (
-    ":root{color-scheme:light dark;font:1.1rem/1.5 system-ui}"
-    "body{max-width:30rem;margin:20vh auto;padding:0 1rem;text-align:center}"
-    "button{font:inherit;padding:.7rem 1.4rem}"
-)
 
 
 class SignedUnsubscribeLinks:
@@ -75,8 +65,7 @@ class MailController(Controller):
     ) -> Response[str]:
         """Return a confirmation form. GET does not unsubscribe, as email scanners open links."""
         _, language = mails.unsubscribe_links.open(token)
-        label = escape(translate(language, "unsubscribe.label"))
-        return _page(language, f'<form method="post"><button>{label}</button></form>')
+        return plain_page(language, button=translate(language, "unsubscribe.label"))
 
     @post(
         "/{token:str}",
@@ -91,13 +80,4 @@ class MailController(Controller):
     ) -> Response[str]:
         """Turn off optional emails for the token's user. Other channels are not affected."""
         language = await mails.unsubscribe(token)
-        return _page(language, f"<p>{escape(translate(language, 'unsubscribe.done'))}</p>")
-
-
-def _page(language: str, content: str) -> Response[str]:
-    page = (
-        f'<!doctype html><html lang="{escape(language)}"><meta charset="utf-8">'
-        '<meta name="viewport" content="width=device-width"><title>EvenToNight</title>'
-        f"<style>{STYLE}</style><body><h1>EvenToNight</h1>{content}</body></html>"
-    )
-    return Response(page, headers=HEADERS, media_type=MediaType.HTML)
+        return plain_page(language, text=translate(language, "unsubscribe.done"))

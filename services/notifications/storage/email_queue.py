@@ -15,6 +15,7 @@ from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.notifications.domain import (
     CAMPAIGN_NOTICE,
     LANES,
+    SALE_ALERT,
     TRANSACTIONAL_FOR_BUYERS,
     EmailRecord,
     Lane,
@@ -32,16 +33,17 @@ MAX_PER_ORDER = 500
 # Counting stops here, which is more than any autoscaler needs to know.
 MAX_COUNTED = 50_000
 # The field `isBulk` holds an email's lane and its priority within the lane. Release 0.2.0 claims
-# all values but `NEWER_KIND` (ADR 61), and only that release stores "guest-buyer". MongoDB sorts
-# dates after booleans.
+# all values but those of `NEWER_KINDS` (ADR 61), and only that release stores "guest-buyer".
+# MongoDB sorts strings before booleans, and dates after them.
 NEWER_KIND = "newer-kind"
-# Release 0.2.0 cannot read these kinds, so it must not claim them. They use the tickets lane.
-NEWER_KINDS = frozenset({CAMPAIGN_NOTICE})
+NEWER_BULK_KIND = "newer-bulk-kind"
+# Release 0.2.0 cannot read these kinds, so it must not claim them.
+NEWER_KINDS = frozenset({CAMPAIGN_NOTICE, SALE_ALERT})
 LOW_PRIORITY = datetime(1970, 1, 1, tzinfo=UTC)
 PRIORITIES: Mapping[Lane, Sequence[object]] = {
     "codes": [None],
     "tickets": [False, "guest-buyer", NEWER_KIND],
-    "bulk": [True, LOW_PRIORITY],
+    "bulk": [True, LOW_PRIORITY, NEWER_BULK_KIND],
 }
 EVENT_ID = "metadata.eventId"
 UNFINISHED: Document = {"dueAt": {"$exists": True}}
@@ -174,6 +176,6 @@ def _in_lanes(*lanes: Lane) -> Document:
 def _insert_if_missing(email: Notification) -> UpdateOne:
     priority = LOW_PRIORITY if is_low_priority(email) else PRIORITIES[lane_of(email)][0]
     if email.type in NEWER_KINDS:
-        priority = NEWER_KIND
+        priority = NEWER_BULK_KIND if lane_of(email) == "bulk" else NEWER_KIND
     document = {**to_document(email), "dueAt": email.created_at, "isBulk": priority}
     return UpdateOne({"_id": email.id}, {"$setOnInsert": document}, upsert=True)

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from services.ticketing.catalog.application.ticket_types import TicketTypeUseCases
 from services.ticketing.checkout.application.checkout import CheckoutUseCases
-from services.ticketing.checkout.application.ports import BuyerSecrets, PromoterRefs
+from services.ticketing.checkout.application.ports import BuyerSecrets, OptIns, PromoterRefs
 from services.ticketing.checkout.application.quotes import QuoteUseCases
 from services.ticketing.checkout.application.reservations import Reservations
 from services.ticketing.checkout.http import Dependencies
@@ -42,6 +42,7 @@ def build(  # noqa: PLR0913 - one named argument per dependency
     seller_approvals: SellerApprovals,
     entry_rules: EntryRulesSource,
     secrets: BuyerSecrets,
+    opt_ins: OptIns,
 ) -> Checkout:
     """Build the use cases that price tickets and place orders."""
     min_charge = provider.min_charge if provider else lambda _: 0
@@ -75,6 +76,7 @@ def build(  # noqa: PLR0913 - one named argument per dependency
         require_verified_email=core.settings.require_verified_email,
         allows_guests=core.settings.sends_email,
         secrets=secrets,
+        opt_ins=opt_ins,
         clock=core.clock,
     )
     quotes = QuoteUseCases(

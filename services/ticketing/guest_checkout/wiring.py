@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from services.kit.storage.revocations import Revocations
 from services.kit.storage.shared_key import SharedKey
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import GuestHoldings
+from services.ticketing.core.application.ports import GuestAudience, GuestHoldings
 from services.ticketing.core.storage.counters import MongoHourlyCounters
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.guest_checkout.application.addresses import GuestAddresses
@@ -59,6 +59,7 @@ def build(
     revoked_codes: RevokedTicketCodes,
     payments: PaymentUseCases,
     holdings: Sequence[GuestHoldings],
+    audience: GuestAudience,
 ) -> GuestCheckout:
     """Build the use cases that confirm addresses, and open, claim and erase guest orders."""
     guest_buyer_orders = MongoGuestBuyerOrders(core.database)
@@ -81,6 +82,7 @@ def build(
         revoke_code=revoked_codes.add,
         revoked_links=revoked_links,
         revoked_addresses=Revocations(core.database, "guest buyer address"),
+        audience=audience,
         secrets=guest_key.secrets,
         transaction=core.transaction,
         clock=core.clock,
@@ -94,6 +96,7 @@ def build(
         order_writer=order_writer,
         revoked_links=revoked_links,
         holdings=holdings,
+        audience=audience,
         secrets=guest_key.secrets,
         transaction=core.transaction,
         clock=core.clock,
@@ -105,6 +108,7 @@ def build(
         order_writer=order_writer,
         payments=payments,
         holdings=holdings,
+        audience=audience,
         erasures=Revocations(core.database, "guest buyer erasure"),
         transaction=core.transaction,
         clock=core.clock,
@@ -116,6 +120,7 @@ def build(
         users=core.users,
         orders=core.orders,
         order_writer=order_writer,
+        audience=audience,
         erasures=Revocations(core.database, "guest link erasure"),
         outbox=core.outbox,
         secrets=guest_key.secrets,

@@ -16,6 +16,7 @@ from services.ticketing.order_management.application.search import OrganizerOrde
 from services.ticketing.order_management.application.ticket_emails import TicketEmails
 from services.ticketing.order_management.http import Dependencies
 from services.ticketing.order_management.storage.messages import INDEXES, MongoOrganizerMessages
+from services.ticketing.order_management.storage.search import INDEXES as SEARCH_INDEXES
 from services.ticketing.order_management.storage.search import MongoOrganizerOrders
 from services.ticketing.reports.storage.summaries import MongoSummaries
 from services.ticketing.tickets.application import TicketUseCases
@@ -98,7 +99,7 @@ def build(  # noqa: PLR0913 - each dependency is a named argument
     return OrderManagement(
         feature=Feature(
             dependencies=dependencies,
-            indexes=[INDEXES],
+            indexes=[INDEXES, SEARCH_INDEXES],
             personal_data=[MessageData(sent_messages=messages)],
         )
     )

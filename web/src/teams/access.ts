@@ -28,6 +28,7 @@ export const PAGE_ACCESS: Record<string, [Permission, ("all" | "event")?]> = {
   organizerDoor: ["manage-door"],
   organizerMessages: ["contact-attendees"],
   organizerReviews: ["contact-attendees"],
+  organizerAudience: ["manage-audience", "all"],
   organizerTeam: ["manage-team"],
   organizerAuditLog: ["manage-team"],
   organizerSettings: ["edit-events", "all"],

@@ -17,6 +17,7 @@ export type Permission =
   | "read-finances"
   | "manage-payouts"
   | "edit-profile"
+  | "manage-audience"
   | "manage-team";
 
 /** The membership in use. The router sets it on organizer pages and clears it on all others. */

@@ -98,6 +98,11 @@ export function unavailableReason(type: TicketType, now = clock.value()): string
   );
 }
 
+/** Returns whether a ticket type's sale has not started yet. */
+export function isUpcoming({ saleStart }: TicketType): boolean {
+  return !!saleStart && clock.value() < parseUtc(saleStart).getTime();
+}
+
 /** Omits the paid ticket types while the organizer's paid sales are stopped. */
 export function permittedTypes(
   types: TicketType[],

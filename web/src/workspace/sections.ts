@@ -39,6 +39,7 @@ export const SECTIONS: Section[] = [
     group: "after",
     needsPayments: true,
   },
+  { routes: ["organizerAudience"], icon: "heart", label: "audience.title", group: "after" },
   { routes: ["organizerReviews"], icon: "star", label: "interactions.reviewTitle", group: "after" },
   {
     routes: ["organizerTeam", "organizerAuditLog"],

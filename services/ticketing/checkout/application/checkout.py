@@ -20,7 +20,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.runtime.bulkhead import Bulkhead
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
-from services.ticketing.checkout.application.ports import BuyerSecrets
+from services.ticketing.checkout.application.ports import BuyerSecrets, OptIns
 from services.ticketing.checkout.application.reservations import Reservations
 from services.ticketing.checkout.domain import Item, Purchase, is_open_cart
 from services.ticketing.core.application.ports import LoginCheck, Orders, TicketTypes
@@ -59,6 +59,7 @@ class CheckoutUseCases:
     require_verified_email: bool
     allows_guests: bool
     secrets: BuyerSecrets
+    opt_ins: OptIns
     clock: Clock = utc_now
     _bulkhead: Bulkhead = field(
         default_factory=lambda: Bulkhead("purchases", MAX_CONCURRENT_CHECKOUTS)
@@ -102,6 +103,7 @@ class CheckoutUseCases:
         key: str | None = None,
         *,
         check_login: LoginCheck,
+        opt_in_tokens: Sequence[str] = (),
     ) -> Order:
         """Reserve tickets and, unless they cost nothing, create a Checkout Session to pay for them.
 
@@ -115,6 +117,7 @@ class CheckoutUseCases:
                 needs no key, because it becomes exactly one order.
             check_login: called before tickets are reserved or an order is returned. The check can
                 call Keycloak, so sold-out responses skip it.
+            opt_in_tokens: the consent checkboxes that the buyer has ticked.
 
         Raises:
             UnauthenticatedError: the buyer has been signed out.
@@ -130,6 +133,9 @@ class CheckoutUseCases:
         """
         caller.check_self(purchase.user_id)
         is_guest = is_guest_buyer(purchase.user_id)
+        consent_requests = self.opt_ins.verify(opt_in_tokens)
+        if consent_requests and not (is_guest or caller.verified_email):
+            raise InvalidError("optIns: verify your email address first", field="optIns")
         if is_guest:
             purchase = self._for_guest(caller, purchase.validated())
             check_login = _has_no_login
@@ -148,6 +154,9 @@ class CheckoutUseCases:
             raise purchase_ended_error()
         if order.status == "CANCELLED":
             raise purchase_ended_error()
+        # The buyer of an unpaid order can return to the checkout and untick a box.
+        if (is_new and consent_requests) or (not is_new and order.status == "PENDING"):
+            await self.opt_ins.record(order, caller.verified_email or "", consent_requests)
         if order.status == "COMPLETED":
             return order
         if not is_new:

@@ -1,9 +1,12 @@
-"""What the checkout needs from `guest_checkout` and `promoters`, which are higher packages."""
+"""What the checkout needs from higher packages."""
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Protocol
 
+from services.ticketing.core.domain.consent import ConsentRequest
 from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.orders import Order
 
 
 class PromoterRefs(Protocol):
@@ -39,4 +42,16 @@ class BuyerSecrets(Protocol):
 
     def return_token(self, order_id: str, now: datetime) -> str:
         """Return the short-lived token for an order's success URL."""
+        ...
+
+
+class OptIns(Protocol):
+    """Stores the consent checkboxes that a buyer has ticked."""
+
+    def verify(self, tokens: Sequence[str]) -> Sequence[ConsentRequest]:
+        """Return the ticked checkboxes without reading the database, or raise `InvalidError`."""
+        ...
+
+    async def record(self, order: Order, email: str, requests: Sequence[ConsentRequest]) -> None:
+        """Replace the ticked checkboxes of an order. `email` is the address of an account."""
         ...

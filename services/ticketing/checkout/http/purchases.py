@@ -146,7 +146,9 @@ class CheckoutController(Controller):
         requested_at = time.monotonic()
         check_login = partial(check_session, request)
         purchase = data.purchase(caller, client_address)
-        order = await checkouts.place(caller, purchase, key, check_login=check_login)
+        order = await checkouts.place(
+            caller, purchase, key, check_login=check_login, opt_in_tokens=data.opt_ins
+        )
         if "respond-async" not in (prefer or "").lower():
             order = await payment_sessions.wait(order, requested_at=requested_at)
         # A repeated request must not turn a cart's revoked token into the current one.

@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from msgspec import Meta
+from msgspec import Meta, field
 
 from services.contracts.errors import InvalidError
 from services.contracts.guest_buyers import is_guest_buyer
@@ -17,6 +17,7 @@ from services.ticketing.core.http.schemas import EXAMPLE_TYPE
 from services.ticketing.payments.application.sessions import QueuePlace
 from services.ticketing.promo_codes.domain import MAX_INPUT
 
+MAX_OPT_INS = 100
 ReservedPrices = Annotated[
     QuoteView | None,
     about("What the order costs, while it is unpaid. A repeated request keeps the first prices."),
@@ -128,6 +129,15 @@ class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True
     email: Annotated[
         str | None, about("A guest buyer's address. Empty with an account or a guest token.", "")
     ] = None
+    opt_ins: Annotated[
+        list[str],
+        Meta(max_length=MAX_OPT_INS),
+        about(
+            "The `token` of each checkbox of `listConsentRequests` that the buyer ticked. The "
+            "buyer is subscribed once the order is confirmed.",
+            [],
+        ),
+    ] = field(default_factory=list)
 
     def purchase(self, caller: Identity, ip_address: str) -> Purchase:
         """Convert the request body to a `Purchase`, or raise `InvalidError`."""

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from services.contracts.errors import TooManyRequestsError
 from services.contracts.security import NoticeKind
 from services.kit import security_notices
 from services.kit.identity.verifier import Identity
@@ -11,6 +12,7 @@ from services.ticketing.core.application.ports import HourlyCounters
 
 REFUNDS_PER_HOUR = 10
 ROWS_PER_HOUR = 500
+ADDRESS_LOOKUPS_PER_HOUR = 100
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -30,6 +32,19 @@ class BulkGuard:
             await security_notices.request(
                 self.outbox, NoticeKind.MANY_REFUNDS, caller.as_user(), actor_id=caller.actor_id
             )
+
+    async def count_address_lookup(self, caller: Identity) -> None:
+        """Count a search by email address. Step-up does not lift this limit.
+
+        Organizers are not shown their buyers' addresses, and must not find them by guessing.
+
+        Raises:
+            TooManyRequestsError: the organization has reached the limit.
+        """
+        now = self.clock()
+        if await self.counters.add(f"lookups:{caller.user_id}", 1, now) > ADDRESS_LOOKUPS_PER_HOUR:
+            message = f"query: at most {ADDRESS_LOOKUPS_PER_HOUR} searches by address in an hour"
+            raise TooManyRequestsError(message, retry_after=(60 - now.minute) * 60)
 
     async def count_rows(self, caller: Identity, count: int) -> None:
         """Count the attendees, guests or orders on a page. A step-up starts the count again."""

@@ -443,3 +443,27 @@ class GuestHoldings(PersonalData, Protocol):
     async def claim(self, guest_id: str, user_id: str) -> None:
         """Move it to an account, in the caller's transaction."""
         ...
+
+
+class GuestAudience(Protocol):
+    """Lets the audiences of organizers follow the addresses of guest buyers (ADR 125)."""
+
+    async def correct(self, order_id: str, email: str) -> None:
+        """Move an order's consent to a corrected address, in the caller's transaction."""
+        ...
+
+    async def claim(self, email: str, user_id: str) -> None:
+        """Link the contacts of a verified address to its account."""
+        ...
+
+    async def retain_visit(self, guest_id: str, event_id: str, email: str) -> None:
+        """Remember a subscriber's visit, in the transaction that then erases the address."""
+        ...
+
+    async def erase(self, order_id: str) -> None:
+        """Erase an order's consent at the buyer's request, in the caller's transaction."""
+        ...
+
+    async def export(self, guest_id: str) -> Sequence[Mapping[str, object]]:
+        """Return the consent that was given with a guest buyer's order."""
+        ...

@@ -15,7 +15,7 @@ from services.kit.storage.ports import Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.buyer_orders import list_counted_orders
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import Events, Orders, TicketTypes
+from services.ticketing.core.application.ports import Events, GuestAudience, Orders, TicketTypes
 from services.ticketing.core.domain import buyer_limits, emails, holders
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order, type_ids_of
@@ -42,6 +42,7 @@ class GuestAddresses:
     revoke_code: Callable[[str, int], Awaitable[None]]
     revoked_links: Revocations
     revoked_addresses: Revocations
+    audience: GuestAudience
     secrets: GuestSecrets
     transaction: Transaction
     clock: Clock = utc_now
@@ -88,6 +89,7 @@ class GuestAddresses:
         messages = [resend] if holders.has_tickets(order, order.buyer_id) else []
         changed = domain.corrected(order, buyer, email, self.clock())
         await self.order_writer.write(order, changed, *messages)
+        await self.audience.correct(order.id, email)
         return True
 
     async def approve(self, order_id: str) -> None:

@@ -17,7 +17,7 @@ from services.kit.runtime.metrics import Counter
 from services.kit.storage.ports import Replica, Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.order_writer import OrderWriter
-from services.ticketing.core.application.ports import Events, GuestHoldings, Orders
+from services.ticketing.core.application.ports import Events, GuestAudience, GuestHoldings, Orders
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.orders import Order
@@ -46,6 +46,7 @@ class GuestBuyerUseCases:
     guest_buyer_orders: MongoGuestBuyerOrders
     order_writer: OrderWriter
     revoked_links: Revocations
+    audience: GuestAudience
     secrets: GuestSecrets
     transaction: Transaction
     holdings: Sequence[GuestHoldings] = ()
@@ -115,6 +116,7 @@ class GuestBuyerUseCases:
         email = caller.verified_email
         if email is None:
             return 0
+        await self.audience.claim(email, user_id)
         count = 0
         for order_id in await self.guest_buyer_orders.claimable_ids(email, MAX_CLAIMED):
             count += await self.transaction(partial(self._claim, order_id, user_id, email))

@@ -18,7 +18,7 @@ from services.kit.storage.ports import Outbox, Replica, Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
-from services.ticketing.core.application.ports import Events, GuestHoldings, Orders
+from services.ticketing.core.application.ports import Events, GuestAudience, GuestHoldings, Orders
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.guest_links import GuestLink
@@ -40,6 +40,7 @@ class GuestLinkUseCases:
     users: Replica[User]
     orders: Orders
     order_writer: OrderWriter
+    audience: GuestAudience
     erasures: Revocations
     secrets: GuestSecrets
     outbox: Outbox
@@ -87,13 +88,14 @@ class GuestLinkUseCases:
         return True
 
     async def export(self, guest_id: str) -> list[Mapping[str, Any]]:
-        """Return the transfers, received tickets and entries of a guest buyer's order or link."""
-        return [
+        """Return the transfers, received tickets, entries and consent of an order or a link."""
+        records = [
             line.value
             for holding in self.holdings
             async for line in holding.export(guest_id)
             if isinstance(line, Item)
         ]
+        return [*records, *await self.audience.export(guest_id)]
 
     async def erase(self, link_id: str) -> None:
         """Erase a link on request. A free ticket goes back on sale, and a paid one stays valid."""
@@ -149,4 +151,5 @@ class GuestLinkUseCases:
     async def _erase_if_due(self, link_id: str) -> None:
         # An invitation may have been accepted since it was listed.
         if (link := await self.links.get(link_id)) and link.erase_at:
+            await self.audience.retain_visit(link.user_id, link.event_id, link.email)
             await self._erase(link)

@@ -13,7 +13,7 @@ from services.kit.storage.ports import Transaction
 from services.kit.storage.revocations import Revocations
 from services.ticketing.core.application.order_writer import OrderWriter
 from services.ticketing.core.application.orders import ERASURE_INTERVAL_SECONDS
-from services.ticketing.core.application.ports import Events, GuestHoldings, Orders
+from services.ticketing.core.application.ports import Events, GuestAudience, GuestHoldings, Orders
 from services.ticketing.core.domain import holders
 from services.ticketing.core.domain.orders import Order, refunded
 from services.ticketing.guest_checkout import domain
@@ -31,6 +31,7 @@ class GuestBuyerData:
     order_writer: OrderWriter
     payments: PaymentUseCases
     holdings: Sequence[GuestHoldings]
+    audience: GuestAudience
     erasures: Revocations
     transaction: Transaction
     clock: Clock = utc_now
@@ -63,6 +64,7 @@ class GuestBuyerData:
         if free_ids and event is not None and event.is_on_sale:
             changed = refunded(order, free_ids, "CANCELLED")
         await self.erasures.add(order_id)
+        await self.audience.erase(order_id)
         await self._write_anonymized(order, changed)
 
     async def run(self) -> None:
@@ -91,6 +93,8 @@ class GuestBuyerData:
             return
         # An order that still needs its buyer is scheduled again by a later run.
         if not domain.needs_buyer(order, await self.events.get(order.event_id), self.clock()):
+            email = order.guest_buyer.email
+            await self.audience.retain_visit(order.buyer_id, order.event_id, email)
             await self._write_anonymized(order, order)
 
     async def _write_anonymized(self, order: Order, changed: Order) -> None:

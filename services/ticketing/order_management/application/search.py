@@ -46,6 +46,8 @@ class OrganizerOrderUseCases:
         """
         event_ids = await self._event_ids(caller, criteria)
         await self.read_audit.record_view(caller, *_audited("view-orders", criteria))
+        if criteria.email and caller.is_suspended:
+            return OrderResults([], None)
         # Partial matches would reveal the names that are hidden from a suspended organizer.
         items, position = await self.queries.search(
             event_ids, criteria, after, limit, needs_whole_name=caller.is_suspended

@@ -152,6 +152,8 @@ class OrganizerOrderController(Controller):
 
         A search by name examines 2,000 orders per request, so a page can be empty and still have a
         `nextCursor`. A search by a ticket's code, even a replaced one, does not check it in.
+
+        `query` can also be a buyer's complete email address, 100 times in an hour.
         """
         criteria = OrderCriteria(
             user_id, event_id, choice("orderState", order_state, ORDER_STATES), text
@@ -161,6 +163,8 @@ class OrganizerOrderController(Controller):
         if cursor:
             after = msgspec.json.decode(cursors.decode(scope, cursor), type=Position)
         size = page_size(limit)
+        if criteria.email:
+            await bulk_guard.count_address_lookup(caller)
         items, position = await organizer_orders.search(caller, criteria, after, size)
         await bulk_guard.count_rows(caller, len(items))
         return OrderSearchPage(
@@ -185,6 +189,7 @@ class OrganizerOrderController(Controller):
         user_id: FromPath[str],
         caller: Caller,
         organizer_orders: OrganizerOrders,
+        bulk_guard: NamedDependency[BulkGuard],
         event_id: EventId = None,
         order_state: State = None,
         text: SearchText = "",
@@ -193,6 +198,8 @@ class OrganizerOrderController(Controller):
         criteria = OrderCriteria(
             user_id, event_id, choice("orderState", order_state, ORDER_STATES), text
         )
+        if criteria.email:
+            await bulk_guard.count_address_lookup(caller)
         orders = await organizer_orders.export(caller, criteria)
         headers = {"Content-Disposition": 'attachment; filename="orders.csv"'}
         return Stream(_lines(orders), headers=headers, media_type=f"{CSV}; charset=utf-8")

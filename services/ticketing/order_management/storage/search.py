@@ -3,12 +3,13 @@
 from collections.abc import Collection, Mapping
 
 import msgspec
-from pymongo import DESCENDING
+from pymongo import DESCENDING, IndexModel
 
 from services.contracts.folding import is_same_name, matches_words, search_words
 from services.kit.storage.documents import from_document
-from services.kit.storage.mongo import Document, Mongo
+from services.kit.storage.mongo import Document, Indexes, Mongo
 from services.kit.storage.replica import USERS_COLLECTION
+from services.ticketing.accounting.domain.identities import mailbox_key
 from services.ticketing.core.domain import order_numbers, ticket_codes
 from services.ticketing.core.domain.events import Event, User
 from services.ticketing.core.domain.orders import Order, OrderDetails
@@ -18,6 +19,9 @@ from services.ticketing.reports.storage.search import with_name
 from services.ticketing.reports.storage.summaries import BY_TERM, MongoSummaries
 
 MAX_EVENTS = 1_000
+# The accounts whose addresses differ only in dots or a "+tag".
+MAX_ACCOUNTS = 100
+INDEXES: Indexes = {USERS_COLLECTION: [IndexModel("mailbox_key")]}
 # One request compares the names of at most this many orders. The next request continues there.
 MAX_SCANNED = 2_000
 WITH_BUYER: Document = {
@@ -49,6 +53,7 @@ class MongoOrganizerOrders:
         self._summaries = summaries
         self._orders = database[orders.COLLECTION]
         self._events = database[events.COLLECTION]
+        self._users = database[USERS_COLLECTION]
 
     async def events(self, organizer_id: str) -> Mapping[str, Event]:
         """Return the events that a user created or co-hosts by ID, latest first, without drafts."""
@@ -77,7 +82,9 @@ class MongoOrganizerOrders:
             conditions.append({"number": number})
         if ticket_id := ticket_codes.ticket_id_in(criteria.query):
             conditions.append({"tickets.id": ticket_id})
-        name = "" if number or ticket_id else criteria.query.strip()
+        if criteria.email:
+            conditions.append(await self._placed_by(criteria.email))
+        name = "" if number or ticket_id or criteria.email else criteria.query.strip()
         if name and (candidate_ids := await self._candidate_ids(event_ids, name)) is not None:
             conditions.append({"_id": {"$in": candidate_ids}})
         stages: list[Document] = [
@@ -99,6 +106,19 @@ class MongoOrganizerOrders:
                 after = (details.order.created_at, details.order.id)
                 scanned += 1
         return OrderResults(items, after if scanned == MAX_SCANNED else None)
+
+    async def _placed_by(self, email: str) -> Document:
+        """Return a filter for the orders of an address. Received tickets do not count."""
+        accounts = self._users.find({"mailbox_key": mailbox_key(email)}, ["_id"]).limit(
+            MAX_ACCOUNTS
+        )
+        return {
+            "$or": [
+                {"guestBuyer.email": email},
+                {"guest.email": email, **orders.GIVEN_AWAY},
+                {"userId": {"$in": [row["_id"] async for row in accounts]}},
+            ]
+        }
 
     async def _candidate_ids(self, event_ids: Collection[str], name: str) -> list[str] | None:
         """Return the IDs of all orders that can have a name, or None if there are too many.

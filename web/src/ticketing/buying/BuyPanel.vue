@@ -5,6 +5,7 @@ import type { Event } from "@/events/queries";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import MeasureNotice from "@/moderation/MeasureNotice.vue";
+import SaleAlert from "@/ticketing/audience/SaleAlert.vue";
 import BuyButton from "@/ticketing/buying/BuyButton.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
 import PromoCodeField from "@/ticketing/buying/PromoCodeField.vue";
@@ -14,7 +15,13 @@ import QuantityField from "@/ticketing/buying/QuantityField.vue";
 import { quantityOf, usePreselection, withQuantity } from "@/ticketing/buying/selection";
 import TicketOffer from "@/ticketing/buying/TicketOffer.vue";
 import { useBuyerTicketTypes } from "@/ticketing/buying/ticketTypes";
-import { maxQuantity, permittedTypes, typeName, unavailableReason } from "@/ticketing/offers";
+import {
+  isUpcoming,
+  maxQuantity,
+  permittedTypes,
+  typeName,
+  unavailableReason,
+} from "@/ticketing/offers";
 import CurrencyChoice from "@/ticketing/prices/CurrencyChoice.vue";
 import EventRefundPolicy from "@/ticketing/prices/EventRefundPolicy.vue";
 import { useSaleTerms } from "@/ticketing/queries";
@@ -33,6 +40,9 @@ const onSale = computed(() =>
   permittedTypes(types.value, terms.value).filter((type) => !unavailableReason(type)),
 );
 const items = usePreselection(event.eventId, () => onSale.value);
+const awaitsSale = computed(
+  () => !isOrganizer.value && !onSale.value.length && publicTypes.value.some(isUpcoming),
+);
 const paidType = computed(() => types.value.find(({ price }) => price > 0));
 // The event may be sold out only because this user holds the last tickets.
 const hasHold = computed(() => heldItems(event.eventId).length > 0);
@@ -88,6 +98,7 @@ const hasHold = computed(() => heldItems(event.eventId).length > 0);
           {{ t("ticketing.completePayment") }}
         </RouterLink>
       </p>
+      <SaleAlert v-if="awaitsSale" :event-id="event.eventId" />
       <OtherHolds v-if="!onSale.length" :event-id="event.eventId" :types="types" />
       <WaitingListPanel
         v-if="!isOrganizer"

@@ -6,6 +6,7 @@ import { ApiError } from "@/api/errors";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { formatTime } from "@/kit/time";
+import ConsentBoxes from "@/ticketing/audience/ConsentBoxes.vue";
 import AttendeeNames from "@/ticketing/buying/AttendeeNames.vue";
 import { currentCart } from "@/ticketing/buying/cart";
 import CheckoutAccount, { type Mode } from "@/ticketing/buying/CheckoutAccount.vue";
@@ -288,6 +289,7 @@ async function pay(): Promise<void> {
     v-model:address="guest.address"
     v-bind="accountProps"
   />
+  <ConsentBoxes v-if="hasTickets" :event-id="eventId" />
   <div class="stack small" :class="{ 'pay-bar': hasMainButton && hasTickets }">
     <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
     <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />

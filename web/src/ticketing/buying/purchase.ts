@@ -12,6 +12,7 @@ import { serverNow } from "@/kit/clock";
 import { language } from "@/kit/language";
 import { tabStorage } from "@/kit/storage";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
+import { optInTokens } from "@/ticketing/audience/optIns";
 import { fillCart, forgetCart, keepCartIfMatching, releaseCart } from "@/ticketing/buying/cart";
 import { checkoutUrl, type Promotion } from "@/ticketing/buying/promotion";
 import { bearer, cancelGuestOrder, guestApi } from "@/ticketing/guest-checkout/api";
@@ -279,6 +280,7 @@ function sendCheckout(
     ...promotion,
     language,
     cartToken,
+    optIns: optInTokens.value.length ? optInTokens.value : undefined,
     items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || buyerName() })),
     cancelUrl: checkoutUrl(site, eventId, promotion),
   };

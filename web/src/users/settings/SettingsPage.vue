@@ -6,6 +6,7 @@ import CityChoice from "@/events/CityChoice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import { t } from "@/kit/language";
 import NotificationPreferences from "@/notifications/NotificationPreferences.vue";
+import EmailSubscriptions from "@/ticketing/audience/EmailSubscriptions.vue";
 import PictureSettings from "@/users/profile/PictureSettings.vue";
 import ProfileForm from "@/users/profile/ProfileForm.vue";
 import SecondFactorSettings from "@/users/security/SecondFactorSettings.vue";
@@ -24,7 +25,7 @@ import PrivacySettings from "@/users/settings/PrivacySettings.vue";
 const SECTIONS = {
   profile: [PictureSettings, ProfileForm],
   preferences: [AppearanceSettings, CityChoice, MutedSettings, CalendarFeed],
-  notifications: [NotificationPreferences],
+  notifications: [NotificationPreferences, EmailSubscriptions],
   privacy: [PrivacySettings, BlockedUsers],
   security: [SecondFactorSettings, PasswordForm, EmailForm, SessionList],
   data: [DataExport, AccountDeletion],

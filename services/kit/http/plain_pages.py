@@ -1,0 +1,28 @@
+"""Small HTML pages that links in emails open. They work without JavaScript and without the app."""
+
+from html import escape
+
+from litestar import MediaType, Response
+
+# A page loads no external resources and may post only to this server.
+HEADERS = {
+    "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'",
+    "Referrer-Policy": "no-referrer",
+}
+STYLE = (
+    ":root{color-scheme:light dark;font:1.1rem/1.5 system-ui}"
+    "body{max-width:30rem;margin:20vh auto;padding:0 1rem;text-align:center}"
+    "button{font:inherit;padding:.7rem 1.4rem}"
+)
+
+
+def plain_page(language: str, *, text: str = "", button: str = "") -> Response[str]:
+    """Return a page with a text, and with a button that posts to the page's own URL."""
+    paragraph = f"<p>{escape(text)}</p>" if text else ""
+    form = f'<form method="post"><button>{escape(button)}</button></form>' if button else ""
+    page = (
+        f'<!doctype html><html lang="{escape(language)}"><meta charset="utf-8">'
+        '<meta name="viewport" content="width=device-width"><title>EvenToNight</title>'
+        f"<style>{STYLE}</style><body><h1>EvenToNight</h1>{paragraph}{form}</body></html>"
+    )
+    return Response(page, headers=HEADERS, media_type=MediaType.HTML)

@@ -1,0 +1,1 @@
+"""Subscribers, their consent, segments and suppressions."""

@@ -1,0 +1,1 @@
+"""One email when the ticket sale of an event opens."""

@@ -1,0 +1,65 @@
+"""The rules of the audience that need no database."""
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from services.contracts.errors import InvalidError
+from services.contracts.teams import Grant, Permission
+from services.ticketing.audience.domain import address_lists, contacts
+from services.ticketing.audience.domain.contacts import ConsentRecord, Contact, Suppression
+
+NOW = datetime(2026, 5, 1, tzinfo=UTC)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Ada@Example.com\r\n\r\nbob@example.com\nada@example.com\n",
+        '\ufeffName;E-Mail;Referrer\n"L; Ada";ada@example.com;x@y.it\nBob;bob@example.com;',
+        "Ada\tada@example.com\nBob\tbob@example.com",
+        "Ada Lovelace <ada@example.com>\nbob@example.com,",
+    ],
+)
+def test_parse_reads_one_address_from_each_row(text: str) -> None:
+    assert address_lists.parse(text) == ["ada@example.com", "bob@example.com"]
+
+
+@pytest.mark.parametrize("row", ["bob", "bob@", "a@example.com,b@example.com", "b\0@example.com"])
+def test_parse_names_the_invalid_line(row: str) -> None:
+    with pytest.raises(InvalidError, match="text: line 2:"):
+        address_lists.parse(f"ada@example.com\n{row}")
+
+
+@pytest.mark.parametrize("text", ["", "email", "a@example.com\nb@example.com"])
+def test_parse_rejects_empty_and_long_lists(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(address_lists, "MAX_ADDRESSES", 1)
+    with pytest.raises(InvalidError, match="expected 1 to 1"):
+        address_lists.parse(text)
+
+
+def test_confirmed_consent_lifts_only_an_earlier_suppression() -> None:
+    consent = ConsentRecord(at=NOW, action="subscribed", source="checkout", is_confirmed=True)
+    for seconds, is_blocked in ((-1, False), (1, True)):
+        suppression = Suppression(id="id", reason="link", at=NOW + timedelta(seconds=seconds))
+        assert contacts.is_blocked("id", consent, [suppression]) == is_blocked
+
+
+def test_unsubscribed_contact_loses_its_visits_and_expires() -> None:
+    consent = ConsentRecord(at=NOW, action="subscribed", source="import")
+    contact = Contact(
+        id="id",
+        organization_id="club",
+        email="ada@example.com",
+        language="en",
+        created_at=NOW,
+        bought_event_ids=("event",),
+    ).with_record(consent)
+    ended = contact.with_record(ConsentRecord(at=NOW, action="unsubscribed", source="link"))
+    assert (ended.bought_event_ids, ended.erase_at) == ((), NOW + contacts.EVIDENCE_RETENTION)
+    assert ended.with_record(consent).erase_at is None
+
+
+def test_manager_who_is_limited_to_events_lacks_the_permission() -> None:
+    assert Permission.MANAGE_AUDIENCE in Grant("manager").permissions
+    assert Permission.MANAGE_AUDIENCE not in Grant("manager", frozenset({"event"})).permissions

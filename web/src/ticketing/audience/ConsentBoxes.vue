@@ -1,0 +1,58 @@
+<script setup lang="ts">
+/** One unticked checkbox for each host of an event. The server supplies and records the wording. */
+import { useQuery } from "@pinia/colada";
+import { computed, onUnmounted, ref, watch, watchEffect } from "vue";
+import { body, ticketing } from "@/api/client";
+import { language } from "@/kit/language";
+import { optInTokens } from "@/ticketing/audience/optIns";
+import { hasVerifiedEmail, userId } from "@/users/session";
+
+const { eventId } = defineProps<{ eventId: string }>();
+
+// The checkout works without the checkboxes, so a failed request shows no error.
+const { data } = useQuery({
+  key: () => ["consent requests", eventId, language.value],
+  query: () => {
+    const params = { path: { event_id: eventId }, query: { wordingLanguage: language.value } };
+    return body(ticketing.GET("/events/{event_id}/consent-requests", { params }));
+  },
+  staleTime: Infinity,
+});
+// An account's unverified address may be another person's.
+const requests = computed(() =>
+  userId.value && !hasVerifiedEmail.value ? [] : (data.value?.items ?? []),
+);
+const tickedIds = ref<string[]>([]);
+
+watchEffect(() => {
+  optInTokens.value = requests.value
+    .filter(({ organizationId }) => tickedIds.value.includes(organizationId))
+    .map(({ token }) => token);
+});
+// The device's next user must decide for themselves.
+watch(userId, (id) => id || (tickedIds.value = []));
+onUnmounted(() => (optInTokens.value = []));
+</script>
+
+<template>
+  <div v-if="requests.length" class="stack small">
+    <label v-for="request in requests" :key="request.organizationId" class="small">
+      <input v-model="tickedIds" type="checkbox" :value="request.organizationId" />
+      <span>{{ request.wording }}</span>
+    </label>
+  </div>
+</template>
+
+<style scoped>
+label {
+  display: flex;
+  gap: 0.75rem;
+  align-items: center;
+  min-block-size: 2.75rem;
+  overflow-wrap: anywhere;
+}
+
+input {
+  flex: none;
+}
+</style>
