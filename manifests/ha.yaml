@@ -549,6 +549,9 @@ spec:
       routingKey: event.deleted
     - exchange: eventonight
       queue: notifications_queue
+      routingKey: event.publication.failed
+    - exchange: eventonight
+      queue: notifications_queue
       routingKey: event.collaborator.invited
     - exchange: eventonight
       queue: notifications_queue

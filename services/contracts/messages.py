@@ -208,6 +208,23 @@ class EventDeleted(EventRef, frozen=True, kw_only=True, rename="camel"):
     deleted_field: ClassVar[str] = "event_id"
 
 
+class PublicationFailed(EventRef, frozen=True, kw_only=True, rename="camel"):
+    """A draft could not be published at its scheduled time, and stays a draft.
+
+    ``reason`` is ``incomplete``, ``date-passed``, ``restricted``, ``member-removed``,
+    ``tickets-rejected``, ``unavailable`` or ``restored``. ``date`` is the event's start in UTC.
+    """
+
+    routing_key: ClassVar[str] = "event.publication.failed"
+    subject_fields: ClassVar[tuple[str, ...]] = ("event_id", "creator_id")
+
+    creator_id: str
+    event_name: str | None = None
+    date: str | None = None
+    series_id: str | None = None
+    reason: str
+
+
 class CollaboratorInvited(EventRef, frozen=True, kw_only=True, rename="camel"):
     """An event's creator invited another organization to collaborate."""
 
@@ -1131,6 +1148,7 @@ MESSAGES: tuple[type[Message], ...] = (
     OrganizerMessageCreated,
     CollaboratorInvited,
     ArtistAnnounced,
+    PublicationFailed,
     AttendanceCreated,
     BlockCreated,
     BlockDeleted,

@@ -25,11 +25,17 @@ from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile
+from services.events.application.publication import ScheduledPublication
 from services.events.application.search import SearchEvents
+from services.events.application.series import SERIES_POSTER_INTENT, SeriesUseCases, series_poster
+from services.events.application.series_changes import SeriesChanges
+from services.events.application.series_data import SeriesData, SeriesRecovery
+from services.events.application.series_nights import SeriesNights
 from services.events.application.user_data import UserData
 from services.events.application.venues import PlaceSearch, VenueUseCases
 from services.events.gateways.geocoder import GeocoderApi, HttpGeocoder
 from services.events.gateways.media import HttpPosterAccess
+from services.events.gateways.sale_setups import HttpSaleSetups
 from services.events.gateways.ticketing import HttpOrders, HttpVerifications
 from services.events.http.api import API, RouteDependencies
 from services.events.http.cache_policy import EVENT_INVALIDATION
@@ -59,6 +65,7 @@ from services.events.storage.geocoding import (
     MongoGeocoderLimits,
 )
 from services.events.storage.moderation import MongoAdminSearch, MongoHiddenContent
+from services.events.storage.series import SERIES_INDEXES, MongoPublications, MongoSeries
 from services.events.storage.user_relations import RELATION_INDEXES, MongoUserRelations
 from services.events.storage.venues import MongoSavedVenues
 from services.kit.database_context import PictureContext, PictureSettings
@@ -180,6 +187,98 @@ def build_artists(
     )
 
 
+@dataclass(frozen=True, kw_only=True)
+class SeriesFeature:
+    """The use cases of series and of scheduled publication."""
+
+    use_cases: SeriesUseCases
+    changes: SeriesChanges
+    nights: SeriesNights
+    publication: ScheduledPublication
+    data: SeriesData
+    recovery: SeriesRecovery
+
+
+def build_series(
+    context: PictureContext, ticketing_url: str, events: EventUseCases, delegations: Delegations
+) -> SeriesFeature:
+    """Build the series feature on the repositories and gateways of the event use cases."""
+    database = context.database
+    series = MongoSeries(database)
+    publications = MongoPublications(database)
+    sale_setups = HttpSaleSetups(ticketing_url, context.tokens, context.client)
+    poster = series_poster(series, context.pictures, context.intents, database.transaction)
+    revoked_rules = Revocations(database, "series-rule")
+    nights = SeriesNights(
+        series=series,
+        events=events.events,
+        publications=publications,
+        profiles=events.profiles,
+        relations=events.relations,
+        sale_setups=sale_setups,
+        poster=events.poster,
+        poster_access=events.poster_access,
+        delegations=delegations,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
+        transaction=database.transaction,
+    )
+    publication = ScheduledPublication(
+        events=events.events,
+        series=series,
+        publications=publications,
+        nights=nights,
+        canceller=events.canceller,
+        poster_access=events.poster_access,
+        delegations=delegations,
+        restrictions=context.restrictions,
+        outbox=context.outbox,
+        transaction=database.transaction,
+    )
+    return SeriesFeature(
+        use_cases=SeriesUseCases(
+            series=series,
+            events=events.events,
+            publications=publications,
+            nights=nights,
+            sale_setups=sale_setups,
+            poster=poster,
+            poster_access=events.poster_access,
+            co_hosts=events.co_hosts,
+            delegations=delegations,
+            restrictions=context.restrictions,
+            outbox=context.outbox,
+            transaction=database.transaction,
+        ),
+        changes=SeriesChanges(
+            series=series,
+            events=events.events,
+            publications=publications,
+            event_use_cases=events,
+            nights=nights,
+            canceller=events.canceller,
+            sale_setups=sale_setups,
+            poster=poster,
+            poster_access=events.poster_access,
+            revocations=revoked_rules,
+            restrictions=context.restrictions,
+            outbox=context.outbox,
+            transaction=database.transaction,
+        ),
+        nights=nights,
+        publication=publication,
+        data=SeriesData(series=series, publications=publications, outbox=context.outbox),
+        recovery=SeriesRecovery(
+            series=series,
+            events=events.events,
+            publication=publication,
+            revoked_publications=events.canceller.revoked_publications,
+            revoked_rules=revoked_rules,
+            transaction=database.transaction,
+        ),
+    )
+
+
 def build(settings: Settings) -> Service:
     """Build the events service without opening any connections."""
     context = PictureContext("events", settings)
@@ -217,7 +316,11 @@ def build(settings: Settings) -> Service:
         outbox=context.outbox,
         transaction=database.transaction,
     )
-    canceller = EventCanceller(events=events, outbox=context.outbox)
+    canceller = EventCanceller(
+        events=events,
+        outbox=context.outbox,
+        revoked_publications=Revocations(database, "publication"),
+    )
     orders = HttpOrders(settings.ticketing_url, context.tokens, context.client)
     cancellations = DelayedCancellations(
         events=events, orders=orders, canceller=canceller, transaction=database.transaction
@@ -239,6 +342,7 @@ def build(settings: Settings) -> Service:
         restrictions=context.restrictions,
         expensive_reads=context.expensive_reads,
     )
+    series = build_series(context, settings.ticketing_url, event_use_cases, delegations)
     collaborations = CollaborationUseCases(
         events=events,
         co_hosts=co_hosts,
@@ -306,6 +410,7 @@ def build(settings: Settings) -> Service:
         calendar_secrets=calendar_secrets,
         venues=venues,
         artists=artists.data,
+        series=series.data,
     )
     message_use_cases = messaging.UseCases(
         artist_announcer=artists.announcer,
@@ -333,6 +438,9 @@ def build(settings: Settings) -> Service:
             administration=administration,
             collaborations=collaborations,
             co_host_review=co_host_review,
+            publication=series.publication,
+            series=series.use_cases,
+            series_changes=series.changes,
             search=search,
             feed=feed,
             calendars=calendars,
@@ -355,10 +463,13 @@ def build(settings: Settings) -> Service:
             "artist announcements": artists.announcer.run,
             "completion": background.run_completion,
             "delayed cancellations": cancellations.run,
+            "series": series.nights.run,
+            "scheduled publication": series.publication.run,
             **events.jobs,
         },
         indexes={
             **INDEXES,
+            **SERIES_INDEXES,
             **FEED_INDEXES,
             **ARTIST_INDEXES,
             **RELATION_INDEXES,
@@ -366,7 +477,10 @@ def build(settings: Settings) -> Service:
             **GEOCODING_INDEXES,
         },
         close=[geocoder_client.aclose],
-        recovery_handlers={POSTER_INTENT: event_use_cases.poster.recover},
+        recovery_handlers={
+            POSTER_INTENT: event_use_cases.poster.recover,
+            SERIES_POSTER_INTENT: series.use_cases.poster.recover,
+        },
         cached={COLLECTION: EVENT_INVALIDATION},
         restore_hooks=RestoreHooks(
             replaced_keys=[CURSOR_KEY],
@@ -374,6 +488,7 @@ def build(settings: Settings) -> Service:
                 [
                     calendar_secrets.reapply_revocations,
                     co_host_review.reapply_revocations,
+                    series.recovery.reapply_revocations,
                     cancellations.restart_delays,
                 ]
             ),

@@ -53,6 +53,7 @@ from services.contracts.messages import (
     PaymentWarningReceived,
     PayoutUpdated,
     PrivacyUpdated,
+    PublicationFailed,
     ResaleUpdated,
     RestrictionUpdated,
     ReviewCreated,
@@ -88,6 +89,7 @@ from services.notifications.application.orders import (
 )
 from services.notifications.application.payouts import PayoutChange, PayoutUseCases
 from services.notifications.application.ports import Announcements, Events, Interests, Notifications
+from services.notifications.application.publications import notify_failed_publication
 from services.notifications.application.translations import has_outcome_text
 from services.notifications.domain import (
     COMPLIMENTARY,
@@ -602,6 +604,13 @@ async def _completed(use_cases: UseCases, message: EventCompleted, delivery: Del
 @subscriptions.on(EventDeleted)
 async def _event_deleted(use_cases: UseCases, message: EventDeleted, _: Delivery) -> None:
     await use_cases.event_erasure.run_pass(message.event_id)
+
+
+@subscriptions.on(PublicationFailed)
+async def _publication_failed(
+    use_cases: UseCases, message: PublicationFailed, delivery: Delivery
+) -> None:
+    await notify_failed_publication(use_cases.notifier, message, delivery.version)
 
 
 @subscriptions.on(CollaboratorInvited)

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from fakes import Database, Replica, Table, replace_many
 from services.contracts.distance import Position
 from services.contracts.messages import DELETED_USER_ID
+from services.contracts.personal_data import ExportLine, Section
 from services.events.application.models import (
     KeyedRequest,
     Relation,
@@ -525,3 +526,13 @@ def _overlaps(event: Event, time_range: TimeRange) -> bool:
 
 def _city(event: Event) -> str:
     return ((event.location and event.location.city) or "").casefold()
+
+
+class NoSeries:
+    """The series of users who have none."""
+
+    async def erase(self, _user_id: str, /) -> int:
+        return 0
+
+    async def export(self, _user_id: str, /) -> AsyncIterator[ExportLine]:
+        yield Section(name="series", about="None.")

@@ -2,9 +2,10 @@
 
 import json
 import uuid
+from typing import Any
 from urllib.parse import urlsplit
 
-from client import eventually, picture
+from client import eventually, local_date, picture
 from scene import Call, RouteCase, Scene, json_request, request
 
 
@@ -161,3 +162,65 @@ async def _snapshot(scene: Scene, _: RouteCase) -> Call:
 async def _admin_cancellation(scene: Scene, route_case: RouteCase) -> Call:
     event_id = await scene.event("published", fresh=route_case.allowed)
     return Call(f"/admin/events/{event_id}/cancellation", {"json": {"reason": "fraud"}})
+
+
+@request("events PUT /{event_id}/publication")
+async def _schedule(scene: Scene, route_case: RouteCase) -> Call:
+    event_id = await scene.event("draft", fresh=route_case.allowed)
+    return Call(f"/{event_id}/publication", {"json": {"publishAt": f"{local_date(days=2)}Z"}})
+
+
+async def _new_series(scene: Scene) -> dict[str, Any]:
+    """Return the body that starts a series with a single night, so that no job adds events."""
+    event_id = await scene.client.create_event(scene.owner)
+    day = (await scene.client.events("GET", f"/{event_id}")).json()["nightOf"]
+    return {"eventId": event_id, "rule": {"frequency": "weekly", "startsOn": day, "until": day}}
+
+
+async def _series(scene: Scene, *, fresh: bool = False) -> tuple[str, dict[str, Any]]:
+    """Return the path of a series of the owner, and the body that started it."""
+    if fresh or "series" not in scene.cached_ids:
+        body = await _new_series(scene)
+        response = await scene.client.events("POST", "/series", json=body, headers=scene.owner.auth)
+        path = f"/series/{response.raise_for_status().json()['seriesId']}"
+        if fresh:
+            return path, body
+        scene.cached_ids["series"] = json.dumps([path, body])
+    path, body = json.loads(scene.cached_ids["series"])
+    return path, body
+
+
+@request("events POST /series")
+async def _start_series(scene: Scene, route_case: RouteCase) -> Call:
+    body = await _new_series(scene) if route_case.allowed else (await _series(scene))[1]
+    return Call("/series", {"json": body})
+
+
+@request("events GET /series/{series_id}")
+async def _public_series(scene: Scene, _: RouteCase) -> Call:
+    return Call((await _series(scene))[0])
+
+
+@request("events GET /series/{series_id}/schedule")
+async def _series_schedule(scene: Scene, _: RouteCase) -> Call:
+    return Call(f"{(await _series(scene))[0]}/schedule")
+
+
+@request("events PATCH /series/{series_id}")
+async def _change_series(scene: Scene, _: RouteCase) -> Call:
+    return Call((await _series(scene))[0], {"json": {"weeksAhead": 3}})
+
+
+@request("events POST /series/{series_id}/nights")
+async def _add_night(scene: Scene, route_case: RouteCase) -> Call:
+    path, _ = await _series(scene, fresh=route_case.allowed)
+    return Call(f"{path}/nights", {"json": {"date": local_date(days=200)[:10]}})
+
+
+@request("events POST /series/{series_id}/decisions")
+async def _decide_night(scene: Scene, route_case: RouteCase) -> Call:
+    path, body = await _series(scene, fresh=route_case.allowed)
+    if route_case.allowed:
+        ended = {"rule": {**body["rule"], "until": local_date(days=1)[:10]}}
+        await scene.client.events("PATCH", path, json=ended, headers=scene.owner.auth)
+    return Call(f"{path}/decisions", {"json": {"eventId": body["eventId"], "action": "keep"}})

@@ -16,6 +16,7 @@ from events.fakes import (
     Events,
     Feeds,
     HiddenContent,
+    NoSeries,
     Orders,
     PosterAccess,
     SavedVenues,
@@ -122,7 +123,9 @@ class Context:
         self.outbox = Outbox(self.database)
         self.intents = Intents(self.database)
         self.posters = Pictures(self.database)
-        canceller = EventCanceller(events=self.events, outbox=self.outbox)
+        canceller = EventCanceller(
+            events=self.events, outbox=self.outbox, revoked_publications=AsyncMock(RevocationLog)
+        )
         self.orders = Orders()
         self.restrictions = Restrictions()
         relations = UserRelations(self.database)
@@ -186,6 +189,7 @@ class Context:
         artist_data = MagicMock(ArtistData)  # Artists are tested on a real database.
         artist_data.erase.return_value = {}
         self.user_data = UserData(
+            series=NoSeries(),
             events=self.events,
             user_events=self.events,
             canceller=canceller,

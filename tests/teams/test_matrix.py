@@ -89,6 +89,12 @@ NOT_FOR_ORGANIZERS = re.compile(
 CAUSE_REFUNDS = {
     "events PUT /{event_id}",
     "events DELETE /{event_id}",
+    "events PUT /{event_id}/publication",
+    "events DELETE /{event_id}/publication",
+    "events POST /series",
+    "events PATCH /series/{series_id}",
+    "events POST /series/{series_id}/nights",
+    "events POST /series/{series_id}/decisions",
     "ticketing DELETE /ticket-types/{type_id}",
     "ticketing DELETE /events/{event_id}/ticket-types",
     "ticketing PUT /events/{event_id}/refund-policy",

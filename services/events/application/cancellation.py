@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from services.contracts.messages import EventCancelled, EventDeleted
 from services.contracts.security import OBJECTION_GRACE, REFUND_OBJECTION_PERIOD, NoticeKind
-from services.events.application.ports import EventRepository
+from services.events.application.ports import EventRepository, RevocationLog
 from services.events.domain.event import Event, PendingCancellation, Status
 from services.kit import security_notices
 from services.kit.storage.ports import Outbox
@@ -19,12 +19,19 @@ class EventCanceller:
 
     events: EventRepository
     outbox: Outbox
+    revoked_publications: RevocationLog
+
+    async def revoke_publication(self, event: Event) -> None:
+        """Record that a restore must not let this version of an event publish itself (ADR 120)."""
+        if event.publication is not None or event.occurrence is not None:
+            await self.revoked_publications.add(f"{event.id}:{event.version}")
 
     async def cancel_or_delete(self, event: Event) -> str:
         """Cancel a published event or delete any other. Return "cancelled" or "deleted"."""
         if event.status is Status.PUBLISHED:
             await self.cancel(event)
             return "cancelled"
+        await self.revoke_publication(event)
         await self.events.remove(event.id)
         message = EventDeleted(event_id=event.id)
         await self.outbox.append(message, key=event.id, version=event.version + 1)
@@ -32,6 +39,7 @@ class EventCanceller:
 
     async def cancel(self, event: Event) -> None:
         """Cancel an event, even if it has started, and publish `event.cancelled`."""
+        await self.revoke_publication(event)
         cancelled = event.next(status=Status.CANCELLED, pending_cancellation=None)
         await self.events.save(cancelled)
         message = EventCancelled(event_id=event.id)

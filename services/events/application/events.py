@@ -35,8 +35,9 @@ from services.events.application.cancellation import EventCanceller
 from services.events.application.co_hosts import CoHosts
 from services.events.application.models import KeyedRequest, Profile
 from services.events.application.ports import EventRepository, Orders, PosterAccess, UserRelations
-from services.events.domain import rescheduling, slugs, times
-from services.events.domain.event import Event, EventValues, Status, first_popularity
+from services.events.domain import rescheduling, series, slugs, times
+from services.events.domain.event import Event, EventValues, Status, first_popularity, with_slug
+from services.events.domain.publication import Field
 from services.events.domain.lineup import with_kept_links
 from services.events.domain.visibility import Visibility
 from services.kit import audit
@@ -144,7 +145,7 @@ class EventUseCases:
         event = self._build_event(creator_id, await self._get_creator(creator_id), values)
         event = event.with_inviter(caller.acting_user(), event.invited_ids)
         poster_error = None
-        await self._check_invitees(creator_id, event.invited_ids)
+        await self.check_invitees(creator_id, event.invited_ids)
         if poster:
             try:
                 await self._restrict_draft_poster(event)
@@ -196,13 +197,14 @@ class EventUseCases:
             preview_token=secrets.token_urlsafe(16) if values.status is Status.DRAFT else "",
         ).with_collaborators(values.collaborator_ids or ())
         times.check_end(event.date, event.end_date)
-        return _with_slug(event.with_status(values.status, now))
+        return with_slug(event.with_status(values.status, now))
 
     async def _restrict_draft_poster(self, event: Event) -> None:
         if event.status is Status.DRAFT and event.preview_token:
             await self.poster_access.restrict(event.id, event.preview_token)
 
-    async def _check_invitees(self, creator_id: str, invitee_ids: Sequence[str]) -> None:
+    async def check_invitees(self, creator_id: str, invitee_ids: Sequence[str]) -> None:
+        """Raise `InvalidError` unless the creator may invite all these users as co-hosts."""
         if not invitee_ids:
             return
         profiles = await self.profiles.get_many(self._visibility().visible_users(invitee_ids))
@@ -336,7 +338,7 @@ class EventUseCases:
         current = await self._get_editable(caller, event_id)
         await self.co_hosts.check_not_paused(caller, current)
         values = await self.artist_links.resolve(values, current.lineup)
-        preview = self._edited(caller, current, values)
+        preview = self.edited(caller, current, values)
         is_restricted = rescheduling.find_violation(current, preview, self.clock()) is not None
         is_known_unsold = is_restricted and not await self._has_orders(current)
         causes_refunds = values.status is Status.CANCELLED and await self._may_have_orders(current)
@@ -346,7 +348,7 @@ class EventUseCases:
 
         async def work() -> None:
             old = await self._get_editable(caller, event_id)
-            event = self._edited(caller, old, values)
+            event = self.edited(caller, old, values)
             if causes_refunds and old.status is Status.PUBLISHED:
                 if not await self._admit_cancellation(caller, old, values.description):
                     scheduled = DELETION_ACTIONS["scheduled"]
@@ -362,32 +364,38 @@ class EventUseCases:
             violation = rescheduling.find_violation(old, event, self.clock())
             if violation and not is_known_unsold:
                 raise violation
-            invitee_ids = [key for key in event.invited_ids if key not in old.invited_ids]
-            await self._check_invitees(event.creator_id, invitee_ids)
-            event = event.with_inviter(caller.acting_user(), invitee_ids)
             event = replace(event, invitations_held_until=held_until or old.invitations_held_until)
-            await self.co_hosts.record_invitations(caller, event, invitee_ids, self.clock())
-            for co_host_id in old.co_host_ids:
-                if co_host_id not in event.co_host_ids:
-                    await self.co_hosts.record_removal(caller, old, co_host_id)
-            await self.events.save(event)
-            outgoing = [
-                outgoing_messages.updated(event),
-                *outgoing_messages.status_changed(old, event),
-                *await self._invitations(event, invitee_ids),
-            ]
-            await self.outbox.append(
-                *outgoing,
-                key=event.id,
-                version=event.version,
-                subjects=outgoing_messages.subjects(event),
-            )
+            await self.save_edit(caller, old, series.track_edit(old, event))
 
         await self.transaction(work)
         if current.status is Status.DRAFT and values.status is Status.PUBLISHED:
             # Do not wait for media to handle `event.published`: the poster must be visible now.
             with suppress(UnavailableError):
                 await self.poster_access.make_public(event_id)
+
+    async def save_edit(self, caller: Identity, old: Event, event: Event) -> None:
+        """Save the result of `edited` and publish its messages, in the caller's transaction."""
+        if event.date != old.date or event.status is Status.CANCELLED:
+            await self.canceller.revoke_publication(old)
+        invitee_ids = [key for key in event.invited_ids if key not in old.invited_ids]
+        await self.check_invitees(event.creator_id, invitee_ids)
+        event = event.with_inviter(caller.acting_user(), invitee_ids)
+        await self.co_hosts.record_invitations(caller, event, invitee_ids, self.clock())
+        for co_host_id in old.co_host_ids:
+            if co_host_id not in event.co_host_ids:
+                await self.co_hosts.record_removal(caller, old, co_host_id)
+        await self.events.save(event)
+        outgoing = [
+            outgoing_messages.updated(event),
+            *outgoing_messages.status_changed(old, event),
+            *await self._invitations(event, invitee_ids),
+        ]
+        await self.outbox.append(
+            *outgoing,
+            key=event.id,
+            version=event.version,
+            subjects=outgoing_messages.subjects(event),
+        )
 
     async def _invitation_hold(self, caller: Identity, old: Event, new: Event) -> datetime | None:
         """Return until when new invitees must wait, or None.
@@ -399,10 +407,11 @@ class EventUseCases:
             return None
         return self.clock() + REFUND_OBJECTION_PERIOD + OBJECTION_GRACE
 
-    def _edited(self, caller: Identity, stored: Event, values: EventValues) -> Event:
+    def edited(self, caller: Identity, stored: Event, values: EventValues) -> Event:
+        """Return an event's next version, without saving it. Raises like `update`."""
         visibility = self._visibility()
         old = visibility.redact(stored)
-        event = _with_slug(values.applied_to(old, self.clock()))
+        event = with_slug(values.applied_to(old, self.clock()))
         if caller.user_id != old.creator_id and not event.invited_ids:
             # Collaborators cannot see pending invitations, so their requests leave them out.
             event = replace(event, invited_ids=old.invited_ids)
@@ -544,7 +553,7 @@ class EventUseCases:
         )
 
         async def save(current: Event, url: str | None) -> None:
-            await self._save_poster(current, url)
+            await self._save_poster(series.with_edited(current, [Field.POSTER]), url)
             await record_action()
 
         audited_poster = dataclasses.replace(self.poster, save=save)
@@ -555,13 +564,6 @@ class EventUseCases:
             await audited_poster.remove(event.id, editable)
             if event.poster is None:
                 await self.transaction(record_action)  # Nothing was saved.
-
-
-def _with_slug(event: Event) -> Event:
-    """Assign a slug when an event is first listed. Until then, only its random ID leads to it."""
-    if event.slug_code or event.status is not Status.PUBLISHED or event.is_unlisted:
-        return event
-    return replace(event, slug_code=slugs.new_code())
 
 
 def _check_creation(

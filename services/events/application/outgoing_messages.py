@@ -62,6 +62,7 @@ def _details(event: Event) -> dict[str, Any]:
         "last_entry": event.last_entry,
         "restricted_at": instant_text(event.restricted_at) if event.restricted_at else None,
         "inviters": _accepted_inviters(event),
+        "series_id": event.series_id,
     }
 
 
@@ -73,6 +74,7 @@ def published(event: Event) -> EventPublished:
         creator_id=event.creator_id,
         creator_name=event.creator_name or "",
         unlisted=event.is_unlisted,
+        series_id=event.series_id,
     )
 
 

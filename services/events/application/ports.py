@@ -5,11 +5,15 @@ from datetime import datetime
 from typing import Protocol
 
 from services.contracts.distance import Position
+from services.contracts.messages import EventCreated
+from services.contracts.personal_data import ExportLine
+from services.contracts.sale_setup import Commitments, NightChanges
 from services.events.application.models import KeyedRequest, Relation, SitemapEvent, TicketType
 from services.events.domain.event import Event, Location, Status
 from services.events.domain.feed import Entry, FeedSignals, Muted
 from services.events.domain.search.criteria import Criteria
 from services.events.domain.search.facets import Facets
+from services.events.domain.series import Series
 from services.events.domain.venues import City, Venue
 from services.events.domain.visibility import Visibility
 from services.kit.http.paging import Page, Window
@@ -282,3 +286,65 @@ class GeocoderLimits(Protocol):
 
     async def count_search(self, user_id: str, minute: datetime) -> int: ...
     async def acquire_slot(self) -> bool: ...
+
+
+class SeriesRepository(Protocol):
+    """The stored series and their nights. See `MongoSeries`."""
+
+    poller: Poller
+
+    async def get(self, id_or_slug: str) -> Series | None: ...
+    async def save(self, series: Series, due_at: datetime | None = None) -> None: ...
+    async def remove(self, series_id: str) -> None: ...
+    async def claim(self, now: datetime, until: datetime) -> str | None: ...
+    async def release(self, series_id: str, until: datetime, due_at: datetime | None) -> None: ...
+    async def count_running(self, creator_id: str) -> int: ...
+    async def page(self, creator_id: str, window: Window) -> Page[Series]: ...
+    def iterate(self, creator_id: str | None = None) -> AsyncIterator[Series]: ...
+    async def clear_manager(self, user_id: str) -> None: ...
+    async def upcoming_nights(self, series_id: str, now: datetime) -> Sequence[Event]: ...
+    async def latest_public_night(self, series_id: str, visibility: Visibility) -> Event | None: ...
+    async def latest_regular_night(self, series_id: str) -> Event | None: ...
+
+
+class Publications(Protocol):
+    """The drafts that are scheduled for publication. See `MongoPublications`."""
+
+    poller: Poller
+
+    def wake_after_commit(self, event: Event) -> None: ...
+    async def claim(self, now: datetime, until: datetime) -> str | None: ...
+    async def clear_scheduler(self, user_id: str) -> None: ...
+
+
+class SaleSetups(Protocol):
+    """The tickets and sale settings of series, in the ticketing service (ADR 121).
+
+    All methods raise `UnavailableError` if ticketing is down, and `ConflictError` if it rejects
+    the request until the organizer acts.
+    """
+
+    async def take(self, series_id: str, night: EventCreated) -> None:
+        """Make a night's setup that of its series."""
+        ...
+
+    async def apply(self, series_id: str, night: EventCreated) -> None:
+        """Give a night the setup of its series, except what was edited on the night."""
+        ...
+
+    async def preview(
+        self, series_id: str, source_id: str, event_ids: Sequence[str]
+    ) -> Sequence[NightChanges]:
+        """Return what the setup of the night `source_id` would change on other nights."""
+        ...
+
+    async def commitments(self, event_ids: Sequence[str]) -> Commitments:
+        """Return which events have orders or a waiting list."""
+        ...
+
+
+class SeriesOfUser(Protocol):
+    """The personal data in series and scheduled publications. See `SeriesData`."""
+
+    async def erase(self, user_id: str, /) -> int: ...
+    def export(self, user_id: str, /) -> AsyncIterator[ExportLine]: ...

@@ -20,6 +20,7 @@ from services.events.application.ports import (
     EventRepository,
     Feeds,
     SavedVenues,
+    SeriesOfUser,
     UserEvents,
     UserRelations,
 )
@@ -53,6 +54,7 @@ class UserData:
     calendar_secrets: CalendarSecrets
     venues: SavedVenues
     artists: ArtistData
+    series: SeriesOfUser
     clock: Clock = utc_now
 
     async def cancel_ended_since(self, user_id: str, deleted_at: datetime) -> None:
@@ -67,6 +69,7 @@ class UserData:
         events are only anonymized. One call does only as much as the write budget allows.
         """
         await self.enforcement.prepare_erasure(user_id)
+        series_count = await self.series.erase(user_id)
         now = self.clock()
         drafts = 0
         open_ids = await self.user_events.open_ids(user_id, now)
@@ -85,6 +88,7 @@ class UserData:
         return Erased(
             removed={
                 "drafts": drafts,
+                "series": series_count,
                 "collaborations": await self.user_events.remove_collaborator(user_id),
                 "feed preferences": await self.relations.erase(user_id),
                 "profile copies": await self.profiles.delete(user_id),
@@ -106,6 +110,11 @@ class UserData:
 
     async def export(self, user_id: str) -> AsyncIterator[ExportLine]:
         """Yield the sections, records and poster files of a user's data export."""
+        for lines in (self._export_own(user_id), self.series.export(user_id)):
+            async for line in lines:
+                yield line
+
+    async def _export_own(self, user_id: str) -> AsyncIterator[ExportLine]:
         yield Section(name="events", about="Events you created, including drafts.")
         async for event in self.user_events.created_by(user_id):
             yield Item(_as_export(event))
@@ -177,4 +186,6 @@ def _as_export(event: Event) -> dict[str, Any]:
         "dressCode": event.dress_code,
         "accessibility": event.accessibility,
         "unlisted": event.is_unlisted,
+        "seriesId": event.series_id,
+        "publishAt": instant_text(event.publication.at) if event.publication else None,
     }

@@ -15,9 +15,10 @@ from msgspec.structs import asdict, replace
 from services.contracts import nights, texts
 from services.contracts.errors import ForbiddenError, InvalidError
 from services.contracts.messages import DELETED_USER_ID, HIDDEN_EVENT_ID, Inviter
-from services.events.domain import times
+from services.events.domain import slugs, times
 from services.events.domain.lineup import Act, with_kept_links
 from services.events.domain.offers import Offer
+from services.events.domain.publication import Decision, Occurrence, Publication
 
 TAGS: Final[dict[str, tuple[str, ...]]] = {
     "EventType": ("Live Music", "Concert", "DJ Set", "Party", "Dinner", "Karaoke", "Show"),
@@ -162,6 +163,8 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         offers: the prices of the ticket types. Saving the event does not change them.
         is_hidden: a moderation measure hides the event. Computed on read and never stored.
         is_hidden_permanently: the creator's account was deleted while it was hidden.
+        publication: when the draft publishes itself, or why it did not.
+        occurrence: the event's place in its series, if it has one.
     """
 
     id: str
@@ -203,6 +206,19 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     offers: tuple[Offer, ...] = ()
     is_hidden: bool = False
     is_hidden_permanently: bool = False
+    publication: Publication | None = None
+    occurrence: Occurrence | None = None
+
+    @property
+    def series_id(self) -> str | None:
+        """The ID of the event's series, if it has one."""
+        return self.occurrence.series_id if self.occurrence else None
+
+    @property
+    def decision(self) -> Decision | None:
+        """What a change of the series has left for the organizer to decide about this night."""
+        is_open = self.status in {Status.DRAFT, Status.PUBLISHED}
+        return self.occurrence.decision if self.occurrence and is_open else None
 
     @property
     def ends_at(self) -> datetime | None:
@@ -465,6 +481,13 @@ def _check_ongoing_edit(event: Event, changed: Event, now: datetime) -> None:
         raise InvalidError("date: cannot be changed after the event has started", field="date")
     if not changed.end_date or changed.end_date <= naive(now):
         raise InvalidError("endDate: must be in the future", field="endDate")
+
+
+def with_slug(event: Event) -> Event:
+    """Assign a slug when an event is first listed. Until then, only its random ID leads to it."""
+    if event.slug_code or event.status is not Status.PUBLISHED or event.is_unlisted:
+        return event
+    return replace(event, slug_code=slugs.new_code())
 
 
 def naive(moment: datetime) -> datetime:

@@ -106,15 +106,18 @@ class FeedSignals(msgspec.Struct, frozen=True, kw_only=True):
 def ranked(events: Iterable[Event], signals: FeedSignals, now: datetime) -> list[Entry]:
     """Rank published, unmuted events by the strength of their reasons and how soon they start.
 
-    The result does not depend on the input order.
+    A series appears once, with its best night. The result does not depend on the input order.
     """
-    scored = {}
+    scored: dict[str, tuple[tuple[float, datetime, str], Entry]] = {}
     for event in events:
         if event.date is not None and is_published(event, now) and not signals.muted.hides(event):
             artist_ids = [key for key in lineup.artist_ids(event.lineup) if key in signals.artists]
             entry = Entry(event.id, reasons(event, signals), tuple(artist_ids[:MAX_NAMED]))
             score = _score(entry.reasons_for(event), event.date - naive(now))
-            scored[event.id] = (-score, event.date, event.id), entry
+            sort_key = -score, event.date, event.id
+            card_id = event.series_id or event.id
+            if card_id not in scored or sort_key < scored[card_id][0]:
+                scored[card_id] = sort_key, entry
     return [entry for _, entry in sorted(scored.values(), key=itemgetter(0))]
 
 

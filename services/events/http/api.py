@@ -10,7 +10,10 @@ from services.events.application.co_hosts import CoHostReview
 from services.events.application.collaborations import CollaborationUseCases
 from services.events.application.events import EventUseCases
 from services.events.application.feed import FeedUseCases
+from services.events.application.publication import ScheduledPublication
 from services.events.application.search import SearchEvents
+from services.events.application.series import SeriesUseCases
+from services.events.application.series_changes import SeriesChanges
 from services.events.application.venues import PlaceSearch, VenueUseCases
 from services.events.domain.event import Status
 from services.events.domain.search.criteria import MAX_CITIES, MAX_TEXT, SORTS
@@ -25,6 +28,7 @@ from services.events.http.feed import FeedController
 from services.events.http.internal import get_event_details, get_snapshot
 from services.events.http.leftovers import LeftoverController
 from services.events.http.search import SearchController
+from services.events.http.series import SERIES_PARAMETERS, PublicationController, SeriesController
 from services.events.http.sitemap import list_sitemap_events
 from services.events.http.venues import VenueController
 from services.kit.http.api_docs.openapi import (
@@ -211,6 +215,8 @@ API = Api(
     summary="Create, publish and search events.",
     routes=[
         EventController,
+        PublicationController,
+        SeriesController,
         SearchController,
         FeedController,
         CalendarController,
@@ -225,7 +231,7 @@ API = Api(
         get_snapshot,
     ],
     legacy_error_format=error_object,
-    parameters={**PARAMETERS, **LEFTOVER_PARAMETERS, **ARTIST_PARAMETERS},
+    parameters={**PARAMETERS, **LEFTOVER_PARAMETERS, **SERIES_PARAMETERS, **ARTIST_PARAMETERS},
 )
 
 
@@ -236,6 +242,9 @@ class RouteDependencies(TypedDict):
     administration: Administration
     collaborations: CollaborationUseCases
     co_host_review: CoHostReview
+    publication: ScheduledPublication
+    series: SeriesUseCases
+    series_changes: SeriesChanges
     search: SearchEvents
     feed: FeedUseCases
     calendars: CalendarUseCases

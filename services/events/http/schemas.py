@@ -24,6 +24,7 @@ from services.events.domain.lineup import (
     MAX_MINIMUM_AGE,
     Act,
 )
+from services.events.domain.publication import Failure
 from services.kit.http.schemas import (
     CursorPage,
     Date,
@@ -247,6 +248,13 @@ class EventView(View, frozen=True, kw_only=True):
     ] = None
     dress_code: Annotated[str | None, about("The organizer's rules on clothing.")] = None
     accessibility: Annotated[str | None, about("Accessibility information for the venue.")] = None
+    series_id: Annotated[str | None, about("ID of the series that the event belongs to.")] = None
+    publish_at: Annotated[
+        Timestamp | None, about("When the draft publishes itself, or should have.")
+    ] = None
+    publication_failure: Annotated[
+        Failure | None, about("Why the draft was not published at `publishAt`.")
+    ] = None
 
 
 class EventPage(PageView[EventView], frozen=True, kw_only=True):
@@ -425,6 +433,7 @@ def view(event: Event, media: str) -> EventView:
     The cache key is the whole immutable event, so cached views are never stale. Without the cache,
     building views took a sixth of the CPU time of a result page.
     """
+    publication = event.publication if event.status is Status.DRAFT else None
     return EventView(
         event_id=event.id,
         status=event.status.value,
@@ -456,6 +465,9 @@ def view(event: Event, media: str) -> EventView:
         last_entry=event.last_entry,
         dress_code=event.dress_code,
         accessibility=event.accessibility,
+        series_id=event.series_id,
+        publish_at=instant_text(publication.at) if publication else None,
+        publication_failure=publication.failure if publication else None,
     )
 
 

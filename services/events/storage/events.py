@@ -74,6 +74,12 @@ INDEXES: Indexes = {
         IndexModel("lineup.artistId", sparse=True),
         IndexModel(["placeId", "status", "date", "_id"]),
         IndexModel("pendingCancellation.dueAt", sparse=True),
+        IndexModel("publication.dueAt", sparse=True),
+        IndexModel("publication.scheduledBy", sparse=True),
+        IndexModel(
+            ["occurrence.seriesId", "endsAt"],
+            partialFilterExpression={"occurrence.seriesId": {"$gt": ""}},
+        ),
         IndexModel("request.key", unique=True, sparse=True),
     ],
     **term_index.INDEXES,

@@ -55,6 +55,10 @@ class PageData(Protocol):
         """
         ...
 
+    async def series(self, series_id: str) -> Head:
+        """Return the metadata of a series and the path of its next night, or raise like `event`."""
+        ...
+
     async def user(self, user_id: str) -> Head:
         """Return the metadata and content of a profile page, or raise `NotFoundError`."""
         ...
@@ -83,6 +87,12 @@ class Moved(msgspec.Struct, frozen=True):
     """The page was requested by ID or by an old slug. `slug` replaces the last path segment."""
 
     slug: str
+
+
+class Forwarded(msgspec.Struct, frozen=True):
+    """The permanent URL of a series leads to its next night. `path` has no language prefix."""
+
+    path: str
 
 
 @dataclass
@@ -124,7 +134,7 @@ class Pages:
     _cache: OrderedDict[tuple[str, str], _CachedPage] = field(default_factory=OrderedDict)
     _sitemap_cache: _SitemapCache = field(default_factory=_SitemapCache)
 
-    async def page(self, route: Route, theme: str) -> Page | Moved:
+    async def page(self, route: Route, theme: str) -> Page | Moved | Forwarded:
         """Render a page, unless it has a more readable URL than the requested one."""
         load = self._loader(route)
         if not route.is_known or (load and len(route.path) > MAX_PATH):
@@ -133,6 +143,8 @@ class Pages:
             return self._render(route, Head(), theme)
         cached = self._cached(route, load)
         head = await asyncio.shield(cached.head)
+        if head and head.next_path and route.page == "series/:id":
+            return Forwarded(head.next_path)
         if head and head.slug and head.slug != route.path.rpartition("/")[2]:
             # A redirect would cost the visitors of a short link another round trip.
             if not route.is_short_link:
@@ -199,6 +211,8 @@ class Pages:
         """Return the function that loads a page's data, or ``None`` if the page needs no data."""
         if route.searches:
             return partial(self.page_data.search, route.searches)
+        if route.page in {"series/:id", "series/:id/dates"}:
+            return partial(self.page_data.series, route.path.split("/")[1])
         loaders = {"events/:id": self.page_data.event, "users/:id": self.page_data.user}
         loaders["artists/:id"] = self.page_data.artist
         load = loaders.get(route.page)

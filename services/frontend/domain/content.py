@@ -67,6 +67,7 @@ class Event(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     location: Place = Place()
     slug: str = ""
     unlisted: bool = False
+    series_id: str = ""
     organizer: Organizer | None = None
     lineup: Sequence[Act] = ()
     minimum_age: int | None = None
@@ -144,11 +145,18 @@ Content = EventContent | ProfileContent | ListContent
 
 
 def distribute(results: Sequence[Sequence[Event]], limits: Sequence[int]) -> list[list[Event]]:
-    """Assign each event to the first row that has room for it, as the web app's home page does."""
+    """Assign each event to the first row that has room for it, as the web app's home page does.
+
+    The nights of a series count as one event.
+    """
     shown_ids: set[str] = set()
     rows = []
     for events, limit in zip(results, limits, strict=False):
-        row = [event for event in events if event.event_id not in shown_ids][:limit]
-        shown_ids.update(event.event_id for event in row)
+        row: list[Event] = []
+        for event in events:
+            card_id = event.series_id or event.event_id
+            if card_id not in shown_ids and len(row) < limit:
+                shown_ids.add(card_id)
+                row.append(event)
         rows.append(row)
     return rows

@@ -42,6 +42,7 @@ PAGES: Final = frozenset(
         *("admin", "admin/cases/:id", "admin/search", "admin/orders/:id", "admin/verifications"),
         *("admin/payouts", "admin/health", "admin/dead-letters/:id", "admin/audit-log"),
         *("admin/second-factor", "admin/users/:id"),
+        *("series/:id", "series/:id/dates", "organizer/series/:id"),
         *("download-failed", "transfers", "events/:id/queue", "events/:id/share"),
         *("about", "help", "privacy", "terms", "style", "forbidden", "platform/tonight"),
     }
@@ -113,6 +114,7 @@ class Head(msgspec.Struct, frozen=True, kw_only=True):
         is_cancelled: whether link previews mark the event as cancelled.
         is_unlisted: whether search engines must not index the page.
         slug: the last path segment of the page's readable URL, if it has one.
+        next_path: the path of the page that this one currently leads to, if any.
     """
 
     title: str = ""
@@ -127,6 +129,7 @@ class Head(msgspec.Struct, frozen=True, kw_only=True):
     is_cancelled: bool = False
     is_unlisted: bool = False
     slug: str = ""
+    next_path: str = ""
 
 
 class MapSource(msgspec.Struct, frozen=True):

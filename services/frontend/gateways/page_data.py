@@ -68,6 +68,14 @@ class Artist(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     latest_event: Mapping[str, Any] | None = None
 
 
+class Series(msgspec.Struct, frozen=True, kw_only=True):
+    """A series and its nights that have not ended."""
+
+    title: str
+    poster: str
+    nights: list[Event]
+
+
 class SitemapEvent(msgspec.Struct, frozen=True, rename="camel"):
     """The identifiers of an event's page and of its organizer's page."""
 
@@ -124,6 +132,21 @@ class HttpPageData:
             is_unlisted=event.unlisted,
             slug=event.slug,
             responses=responses,
+        )
+
+    async def series(self, series_id: str) -> Head:
+        """Return the metadata of a series, and the path of its next night."""
+        path = f"/api/events/series/{_segment(series_id)}"
+        series = _decode(await self._read(path, SUBJECT_SECONDS), Series)
+        # A night without an end time is completed from its start, and sells no more tickets.
+        on_sale = [night for night in series.nights if night.status == "PUBLISHED"]
+        night = next(iter(on_sale or series.nights), None)
+        poster_path = media_path(series.poster)
+        return Head(
+            title=series.title,
+            picture=f"{self._origin}{poster_path}?wide=true" if poster_path else series.poster,
+            is_picture_wide=poster_path is not None,
+            next_path=night.path if night else "",
         )
 
     async def user(self, user_id: str) -> Head:

@@ -15,7 +15,7 @@ from litestar.params import FromPath
 
 from services.contracts.errors import NotFoundError
 from services.contracts.languages import first_language
-from services.frontend.application.pages import Files, Moved, Pages
+from services.frontend.application.pages import Files, Forwarded, Moved, Pages
 from services.frontend.domain.pages import parse_route
 from services.kit.http import app
 from services.kit.http.app import AnyRequest
@@ -115,6 +115,11 @@ async def read(
     page = await pages.page(route, app.cookie(request, THEME_COOKIE) or "")
     if isinstance(page, Moved):
         return _redirect(request, f"/{path.rpartition('/')[0]}/{page.slug}")
+    if isinstance(page, Forwarded):
+        prefix = path.removesuffix(route.path).rstrip("/")
+        return _redirect(
+            request, f"/{prefix}{page.path}" if prefix else page.path, HTTPStatus.FOUND
+        )
     status = HTTPStatus.OK if page.exists else HTTPStatus.NOT_FOUND
     headers = {**PAGE_HEADERS, "Content-Security-Policy": policy}
     content = page.html.encode()
@@ -124,16 +129,16 @@ async def read(
     return Response(content, status_code=status, media_type=MediaType.HTML, headers=headers)
 
 
-def _redirect(request: AnyRequest, path: str) -> Response[bytes]:
-    """Redirect permanently to a path, keeping the query string."""
+def _redirect(
+    request: AnyRequest, path: str, status: HTTPStatus = HTTPStatus.MOVED_PERMANENTLY
+) -> Response[bytes]:
+    """Redirect to a path, keeping the query string."""
     location = quote(path, safe="/@")
     if query := request.scope["query_string"]:
         location += f"?{quote(query, safe='%&=+')}"
     # A cached redirect would loop if an event got an earlier title, and with it its slug, back.
     headers = {"Location": location, "Cache-Control": "no-store"}
-    return Response(
-        b"", status_code=HTTPStatus.MOVED_PERMANENTLY, media_type=MediaType.TEXT, headers=headers
-    )
+    return Response(b"", status_code=status, media_type=MediaType.TEXT, headers=headers)
 
 
 def policy_with_tiles(tile_origins: str) -> str:

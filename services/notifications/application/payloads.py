@@ -122,6 +122,20 @@ class EventChangeMetadata(ReminderMetadata):
     version: Annotated[int, about("Version of the event. A later change has a higher version.")]
 
 
+class EventNoticeMetadata(EventChangeMetadata):
+    """An event has new dates, a new venue or stricter entry rules, or was not published."""
+
+    outcome: NotRequired[
+        Annotated[
+            str,
+            msgspec.Meta(extra_json_schema={"enum": ["not-published"]}),
+            about("`not-published` tells the organizer that a scheduled publication failed."),
+        ]
+    ]
+    reason: NotRequired[Annotated[str, about("The event's `publicationFailure`.")]]
+    seriesId: NotRequired[Annotated[str, about("ID of the series of the unpublished event.")]]
+
+
 class CancellationMetadata(TypedDict):
     """An event was cancelled."""
 
@@ -275,7 +289,7 @@ METADATA: Final[Mapping[Kind, type]] = {
     "collaboration-invited": EventMetadata,
     "organizer-message": OrganizerMessageMetadata,
     "reminder": ReminderMetadata,
-    "event-changed": EventChangeMetadata,
+    "event-changed": EventNoticeMetadata,
     "event-cancelled": CancellationMetadata,
     "order-confirmed": OrderMetadata,
     "order-refunded": OrderMetadata,

@@ -46,6 +46,7 @@ from services.notifications.domain import (
     GROUPED,
     HIDDEN,
     LOST,
+    NOT_PUBLISHED,
     PAYOUT,
     RESALE,
     TRANSFER_EMAIL_KINDS,
@@ -249,6 +250,8 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
     # A dispute can be lost too.
     if item.kind in {"order-refunded", "tickets-refunded"} and item.metadata.get("outcome") == LOST:
         return _lost_order_email(item, locale, app_url)
+    if item.metadata.get("outcome") == NOT_PUBLISHED:
+        return _failed_publication_email(item, locale, app_url)
     footer: list[Paragraph | Link] = []
     if item.kind == "organizer-message":
         profile_url = f"{app_url}{locale}/users/{item.metadata['creatorId']}"
@@ -260,6 +263,20 @@ def transactional_email(item: Item, language: str, app_url: str) -> EmailContent
     label = translate(locale, "email.view-order" if path.startswith("orders/") else "email.open")
     blocks = [*_transactional_blocks(item, locale), Button(label, f"{app_url}{locale}/{path}")]
     return _render_item(item, locale, blocks, footer)
+
+
+def _failed_publication_email(item: Item, language: str, app_url: str) -> EmailContent:
+    """Return the email that tells an organizer why a draft was not published."""
+    metadata = item.metadata
+    series_id = metadata.get("seriesId")
+    keys = [
+        f"publication.reason.{metadata['reason']}",
+        "publication.series" if series_id else "publication.draft",
+    ]
+    texts = [translate(language, key) for key in keys if TEXTS.has(key)]
+    path = f"organizer/series/{series_id}" if series_id else f"events/{metadata['eventId']}/edit"
+    button = Button(translate(language, "email.open"), f"{app_url}{language}/{path}")
+    return _render_item(item, language, [*_opening(item, language, texts), button], [])
 
 
 def _lost_order_email(item: Item, language: str, app_url: str) -> EmailContent:

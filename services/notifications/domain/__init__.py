@@ -106,6 +106,8 @@ TRANSACTIONAL_FOR_BUYERS: Final = frozenset({"event-changed", "event-cancelled"}
 # release 0.2.0 cannot read an unknown kind from the queues (ADR 61).
 HIDDEN: Final = "hidden"
 RESTORED: Final = "restored"
+# The outcome of the organizer's "event-changed" about a scheduled publication that failed.
+NOT_PUBLISHED: Final = "not-published"
 # The outcome of the buyer's and the organizer's email about orders that a restore lost.
 LOST: Final = "lost"
 PUSHED: Final[frozenset[PushedKind]] = frozenset({*get_args(ListedKind), "message"})

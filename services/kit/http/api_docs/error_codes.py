@@ -54,6 +54,9 @@ MEANINGS: Final = {
     "event-has-orders": "The dates or entry rules cannot change in this way once there are orders.",
     "follow-limit": "The user follows the maximum number of artists.",
     "invitation-held": "The invitation was made without step-up, and its owners can still object.",
+    "already-in-series": "The event already belongs to a series.",
+    "date-taken": "The series already has a night on this date.",
+    "series-limit": "The organization has too many series, or the series too many upcoming nights.",
     "venue-limit": "The organization has saved the maximum number of venues.",
     # Interactions
     "no-change": "The like, follow or block is already in the requested state.",
