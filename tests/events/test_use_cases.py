@@ -806,6 +806,7 @@ async def test_erasure_report_counts_removed_and_retained_records(context: Conte
     assert isinstance(report, UserErased)
     assert report.removed == {
         "drafts": 1,
+        "series": 0,
         "collaborations": 1,
         "feed preferences": 0,
         "profile copies": 1,

@@ -16,6 +16,7 @@ import pytest
 from frontend.texts import TEXTS
 from services.contracts.languages import LANGUAGES
 from services.frontend.application.pages import Pages
+from services.frontend.domain.content import Event, distribute
 from services.frontend.domain.pages import APP, END, EXPLORE_SEARCH, ROOT, TITLE, File, Scripts
 from services.frontend.gateways.page_data import HttpPageData
 from services.frontend.http.pages import build_app
@@ -62,6 +63,7 @@ class Services:
         self.ticket_type = {"type": "Balcony", "price": 30, "currency": "EUR"}
         self.terms: dict[str, Any] = {}
         self.artist: dict[str, Any] = {"artistId": "a1", "slug": "mara-volt", "name": "Mara & Volt"}
+        self.nights = [event]
         self.slow_host = ""
         self.requests: list[httpx.Request] = []
 
@@ -75,6 +77,7 @@ class Services:
         bodies = {
             "/sitemap": {"items": [{**event, "organizerId": organizer_id}]},
             "/search": {"items": [event] if is_listed else []},
+            "/series/s1": {"title": "Fridays", "poster": event["poster"], "nights": self.nights},
             "/events/e1": self.terms,
             "/artists/old-name": self.artist,
             "/artists/mara-volt": self.artist,
@@ -361,3 +364,34 @@ async def test_artist_page_has_link_preview_and_is_indexed_only_with_an_event(
     assert "noindex" in html
     services.artist["latestEvent"] = {"title": "Full Moon"}
     assert "noindex" not in (await site.get("/en/artists/mara-volt")).text
+@pytest.mark.parametrize("prefix", ["", "/it"])
+async def test_series_url_leads_to_the_next_night_on_sale_and_keeps_the_query(
+    site: httpx.AsyncClient, services: Services, prefix: str
+) -> None:
+    services.nights.insert(0, {**services.event, "slug": "last-night", "status": "COMPLETED"})
+
+    response = await site.get(f"{prefix}/series/s1?ref=zoe&source=campaign")
+
+    assert response.status_code == 302
+    assert response.headers["Location"] == f"{prefix}/events/full-moon?ref=zoe&source=campaign"
+    assert (await site.get(f"{prefix}/series/s1/dates")).status_code == 200
+
+
+async def test_series_without_a_next_night_has_a_page_with_a_link_preview(
+    site: httpx.AsyncClient, services: Services
+) -> None:
+    services.nights.clear()
+
+    html = (await site.get("/series/s1")).raise_for_status().text
+
+    assert '<meta property="og:title" content="Fridays">' in html
+    assert f'content="{ORIGIN}/api/media/events/e1/poster.jpg?wide=true"' in html
+
+
+def test_home_page_rows_have_one_card_for_a_series() -> None:
+    events = [
+        Event(event_id=name, series_id=series_id, status="PUBLISHED", is_free=True)
+        for name, series_id in [("a", "s1"), ("b", "s1"), ("c", ""), ("d", "")]
+    ]
+    rows = distribute([events, events], [2, 2])
+    assert [[event.event_id for event in row] for row in rows] == [["a", "c"], ["d"]]

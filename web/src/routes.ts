@@ -47,6 +47,18 @@ export const pages: RouteRecordRaw[] = [
     component: () => import("@/ticketing/buying/QueuePage.vue"),
     meta: { uninterrupted: true },
   },
+  { path: "series/:id", name: "series", component: () => import("@/events/series/SeriesPage.vue") },
+  {
+    path: "series/:id/dates",
+    name: "seriesDates",
+    component: () => import("@/events/series/SeriesPage.vue"),
+  },
+  {
+    path: "organizer/series/:id",
+    name: "organizerSeries",
+    component: () => import("@/workspace/series/OrganizerSeriesPage.vue"),
+    meta: forOrganization,
+  },
   {
     path: "orders/:id/confirmation",
     name: "confirmation",

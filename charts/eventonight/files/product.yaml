@@ -548,6 +548,9 @@ messaging:
     routingKey: event.deleted
   - exchange: eventonight
     queue: notifications_queue
+    routingKey: event.publication.failed
+  - exchange: eventonight
+    queue: notifications_queue
     routingKey: event.collaborator.invited
   - exchange: eventonight
     queue: notifications_queue

@@ -62,6 +62,7 @@ const OUTCOME_KEYS: Partial<Record<Kind, Record<string, Key>>> = {
     inquiry: "notifications.dispute-inquiry",
     "fraud-warning": "notifications.fraud-warning",
   },
+  "event-changed": { "not-published": "notifications.not-published" },
   "received-ticket-revoked": { suspended: "notifications.ticket-suspended" },
   "ticket-received": { reinstated: "notifications.ticket-reinstated" },
   "transfer-accepted": { returnable: "notifications.ticket-returnable" },
@@ -117,7 +118,11 @@ export function notificationContent({
     invitations: { name: "organizerEvents", query: { tab: "invitations" } },
   };
   // When a waiting list closes, the remaining tickets go on general sale.
-  const to = outcome === "list-closed" ? routes.event : routes[DESTINATIONS[type]];
+  let to: NotificationContent["to"] = outcome === "list-closed" ? routes.event : routes[DESTINATIONS[type]];
+  if (outcome === "not-published") {
+    const seriesId = text("seriesId");
+    to = { name: seriesId ? "organizerSeries" : "editEvent", params: { id: seriesId || eventId } };
+  }
   const isOwnSale = type === "payment-disputed" && metadata.isOrganizer === true;
   const { moreEvents, artistNames } = metadata as { moreEvents?: number; artistNames?: string[] };
   const key = moreEvents ? "notifications.new_events" : (`notifications.${type}` as const);

@@ -17,6 +17,7 @@ export const PAGE_ACCESS: Record<string, [Permission, ("all" | "event")?]> = {
   sales: ["read-sales", "event"],
   verify: ["check-in"],
   organizerEvents: ["read-events"],
+  organizerSeries: ["read-events", "all"],
   organizerOrders: ["read-orders"],
   organizerOrder: ["read-orders"],
   organizerDisputes: ["read-orders"],

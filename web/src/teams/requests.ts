@@ -9,6 +9,9 @@ const TEAM_PATHS = [
   /^events\/(venues\/[^/]+)?$/,
   /^events\/(?!(calendar|feed|health|sitemap|tags)\b)[^/]+(\/(poster|collaboration|calendar))?$/,
   /^events\/artists\/(?!followed$)[^/]+$/,
+  /^events\/[^/]+\/publication$/,
+  /^events\/series\/[^/]+\/(schedule|nights|decisions)$/,
+  /^events\/series\/[^/]+$/,
   /^events\/organizations\/[^/]+\/leftovers\b/,
   /^ticketing\/(admission$|receipts\/|ticket-types\/(?!values$)[^/]+$)/,
   /^ticketing\/events\/(?![^/]+\/guest-messages$)/,
@@ -39,6 +42,11 @@ function readsOtherEvent(method: string, pathname: string, { eventIds }: Members
   return method === "GET" && Boolean(eventId && eventIds && !eventIds.includes(eventId));
 }
 
+/** Returns whether a request reads the public page of a series. Only changes need the team. */
+function readsPublicSeries(method: string, pathname: string): boolean {
+  return method === "GET" && /^\/api\/events\/series\/[^/]+$/.test(pathname);
+}
+
 /** Sets the listener for 403 responses to requests that were sent for an organization. */
 export function onTeamRejection(listener: RejectionListener): void {
   rejectionListener = listener;
@@ -54,6 +62,7 @@ export async function sendForTeam(
   const { pathname } = new URL(request.url);
   if (
     !isTeamPath(pathname, organizationId) ||
+    readsPublicSeries(request.method, pathname) ||
     readsOtherEvent(request.method, pathname, acting.value)
   )
     return send(request);

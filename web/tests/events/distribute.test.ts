@@ -19,3 +19,12 @@ test("a row waits until the earlier rows have loaded", () => {
   ]);
   expect(rows).toEqual([events("a"), undefined, undefined]);
 });
+
+it("gives a series one card on the page, and fills the row with other events", () => {
+  const nights = ["a", "b", "c"].map((eventId) => ({ eventId, seriesId: "fridays" }));
+  const rows = distribute<{ eventId: string; seriesId?: string }>([
+    { events: [...nights, { eventId: "d" }], limit: 2 },
+    { events: [...nights.slice(1), { eventId: "e" }], limit: 2 },
+  ]);
+  expect(rows.map((row) => row?.map(({ eventId }) => eventId))).toEqual([["a", "d"], ["e"]]);
+});

@@ -17,6 +17,11 @@ const { event } = defineProps<{ event: Event }>();
       <dd class="row">
         <strong>{{ formatDay(event, "long") }}</strong>
         <span>{{ formatTimeRange(event) }}</span>
+        <RouterLink
+          v-if="event.seriesId && event.status !== 'DRAFT' && !event.unlisted && !event.isHidden"
+          :to="{ name: 'seriesDates', params: { id: event.seriesId }, query: $route.query }"
+          >{{ t("series.allDates") }}</RouterLink
+        >
       </dd>
     </template>
     <template v-if="event.location">

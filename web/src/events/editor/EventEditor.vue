@@ -15,6 +15,7 @@ import RefundPolicyFields from "@/events/editor/refunds/RefundPolicyFields.vue";
 import { useLeaveGuard } from "@/events/editor/saving/leaveGuard";
 import SaveState from "@/events/editor/saving/SaveState.vue";
 import { useSaving, type EditorData } from "@/events/editor/saving/saving";
+import { nightOf } from "@/events/editor/schedule/schedule";
 import ScheduleFields from "@/events/editor/schedule/ScheduleFields.vue";
 import TagFields from "@/events/editor/TagFields.vue";
 import TextFields from "@/events/editor/TextFields.vue";
@@ -24,12 +25,15 @@ import TicketList from "@/events/editor/tickets/TicketList.vue";
 import { isPaidTicket, rescheduleTicket } from "@/events/editor/tickets/tickets";
 import VenueFields from "@/events/editor/venue/VenueFields.vue";
 import VisibilityFields from "@/events/editor/VisibilityFields.vue";
+import ApplyToLater from "@/events/series/ApplyToLater.vue";
+import RepeatButton from "@/events/series/RepeatButton.vue";
+import ScheduleButton from "@/events/series/ScheduleButton.vue";
 import { tagName } from "@/events/tags";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
 import { moderationError } from "@/moderation/errors";
 import MeasureNotice from "@/moderation/MeasureNotice.vue";
-import { organizerId } from "@/teams/acting";
+import { canForAllEvents, organizerId } from "@/teams/acting";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
 import { usePaymentSettings } from "@/workspace/payouts/queries";
@@ -80,12 +84,7 @@ function rescheduleSales(oldStart: string, newStart: string): void {
   );
 }
 
-async function publish(): Promise<void> {
-  const wasDraft = isDraft.value;
-  isPublishing.value = true;
-  const isSaved = await save("PUBLISHED");
-  isPublishing.value = false;
-  if (!isSaved) {
+function showFailure(): void {
     if (failure.value?.code === "event-has-orders") {
       const isEntryRule = ["minimumAge", "lastEntry"].includes(failure.value.field ?? "");
       return showToast(t(isEntryRule ? "editor.hasOrdersEntry" : "editor.hasOrders"), "bad");
@@ -95,7 +94,22 @@ async function publish(): Promise<void> {
     if (restriction) return showToast(restriction, "bad");
     const isInUse = failure.value?.status === 409;
     return showToast(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
-  }
+}
+
+/** Saves the event without publishing it, and returns whether that succeeded. */
+async function saveIf(isComplete: boolean): Promise<boolean> {
+  if (!isComplete) return false;
+  const isSaved = await save();
+  if (!isSaved) showFailure();
+  return isSaved;
+}
+
+async function publish(): Promise<void> {
+  const wasDraft = isDraft.value;
+  isPublishing.value = true;
+  const isSaved = await save("PUBLISHED");
+  isPublishing.value = false;
+  if (!isSaved) return showFailure();
   if (!wasDraft) showToast(t("editor.changed"));
   await router.push({ name: wasDraft ? "shareEvent" : "event", params: { id: id.value } });
 }
@@ -222,7 +236,32 @@ onUnmounted(() => URL.revokeObjectURL(poster.value));
         :is-busy="isPublishing"
         :seller-requirements="sellerRequirements"
         @publish="publish"
-      />
+      >
+        <template v-if="isOwner" #default="{ checkComplete }">
+          <ScheduleButton
+            v-if="isDraft"
+            :id="id"
+            :stored="start.event"
+            :time-zone="form.when.timeZone"
+            :prepare="() => saveIf(checkComplete())"
+          />
+          <template v-if="canForAllEvents('edit-events') && !start.event.ongoing">
+            <ApplyToLater
+              v-if="start.event.seriesId"
+              :id="id"
+              :series-id="start.event.seriesId"
+              :is-saved="isDraft || !hasChangesToSave"
+              :prepare="() => saveIf(checkComplete())"
+            />
+            <RepeatButton
+              v-else
+              :id="id"
+              :night-of="nightOf(form.when)"
+              :prepare="() => saveIf(checkComplete())"
+            />
+          </template>
+        </template>
+      </PublishPanel>
       <EditorActions
         :id="id"
         :start="start"

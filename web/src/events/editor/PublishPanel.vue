@@ -68,10 +68,15 @@ function focusField(name: Requirement | SellerRequirement): void {
   (field ?? section)?.focus();
 }
 
-function publish(): void {
+/** Returns whether the event is complete. If not, moves the focus to what is missing. */
+function checkComplete(): boolean {
   const [first] = unmet.value;
   if (first) focusField(first);
-  else if (!isBusy && (isDraft || isChanged)) emit("publish");
+  return !first;
+}
+
+function publish(): void {
+  if (checkComplete() && !isBusy && (isDraft || isChanged)) emit("publish");
 }
 </script>
 
@@ -120,6 +125,7 @@ function publish(): void {
     >
       {{ t(isDraft ? "editor.publish" : "editor.saveChanges") }}
     </button>
+    <div v-if="$slots.default" class="stack small"><slot :check-complete="checkComplete" /></div>
   </section>
 </template>
 

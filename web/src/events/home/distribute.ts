@@ -1,4 +1,4 @@
-/** Assigns events to the rows of the home page, so that no event appears twice. */
+/** Assigns events to the rows of the home page, so that no event or series appears twice. */
 
 /** A row's candidate events, or `undefined` while they load, and the most that the row shows. */
 export interface Candidates<T> {
@@ -11,7 +11,7 @@ export interface Candidates<T> {
  *
  * A row is `undefined` until all earlier rows have loaded, so that cards never move between rows.
  */
-export function distribute<T extends { eventId: string }>(
+export function distribute<T extends { eventId: string; seriesId?: string | null }>(
   rows: Candidates<T>[],
 ): (T[] | undefined)[] {
   const shownIds = new Set<string>();
@@ -19,8 +19,13 @@ export function distribute<T extends { eventId: string }>(
   return rows.map(({ events, limit }) => {
     isLoading ||= !events;
     if (isLoading || !events) return undefined;
-    const shown = events.filter(({ eventId }) => !shownIds.has(eventId)).slice(0, limit);
-    for (const { eventId } of shown) shownIds.add(eventId);
+    const shown: T[] = [];
+    for (const event of events) {
+      const cardId = event.seriesId ?? event.eventId;
+      if (shownIds.has(cardId) || shown.length === limit) continue;
+      shownIds.add(cardId);
+      shown.push(event);
+    }
     return shown;
   });
 }

@@ -5,7 +5,7 @@ import type { Event } from "@/events/queries";
 import { eventRoute } from "@/events/routes";
 import { t } from "@/kit/language";
 import { useIsOrganizerSuspended } from "@/moderation/status";
-import { acting, can } from "@/teams/acting";
+import { acting, can, canForAllEvents, organizerId } from "@/teams/acting";
 import DuplicateButton from "@/workspace/events/DuplicateButton.vue";
 import { checkInRoute } from "@/workspace/events/ownEvents";
 import { editTask } from "@/workspace/events/tasks";
@@ -30,6 +30,12 @@ const edit = computed(() => editTask(event, isSuspended.value));
       t("workspace.viewEvent")
     }}</RouterLink>
     <RouterLink v-if="edit" :to="edit.to" class="chip">{{ t(edit.label) }}</RouterLink>
+    <RouterLink
+      v-if="event.seriesId && event.creatorId === organizerId && canForAllEvents('read-events')"
+      :to="{ name: 'organizerSeries', params: { id: event.seriesId } }"
+      class="chip"
+      >{{ t("series.manage") }}</RouterLink
+    >
     <DuplicateButton :event="event" />
   </div>
 </template>

@@ -2,6 +2,7 @@
 /** A list of the organization's events with their figures. Co-hosted events have no figures. */
 import EventPoster from "@/events/EventPoster.vue";
 import { formatVenue, type Event } from "@/events/queries";
+import { publicationText } from "@/events/series/publication";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
 import { can, canForAllEvents, organizerId } from "@/teams/acting";
@@ -35,6 +36,7 @@ function manageRoute(event: Event) {
 function statusText(event: Event): string {
   const labels = [
     event.isHidden && t("moderation.hidden"),
+    publicationText(event),
     event.ongoing && t("event.ongoing"),
     event.status === "CANCELLED" && t("event.cancelled"),
     event.soldOut && t("ticketing.soldOut"),

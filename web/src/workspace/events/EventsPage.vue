@@ -8,13 +8,17 @@ import { useSalesUpdates } from "@/ticketing/sales/sales";
 import CreateEventLink from "@/workspace/events/CreateEventLink.vue";
 import EventsTab from "@/workspace/events/EventsTab.vue";
 import InvitationList from "@/workspace/events/InvitationList.vue";
+import SeriesList from "@/workspace/series/SeriesList.vue";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
-const TABS = ["upcoming", "drafts", "past", "invitations"] as const;
+const TABS = ["upcoming", "drafts", "series", "past", "invitations"] as const;
 
 const route = useRoute();
 const tabs = computed(() =>
-  TABS.filter((option) => option !== "invitations" || canForAllEvents("edit-events")),
+  TABS.filter((option) => {
+    if (option === "series") return canForAllEvents("read-events");
+    return option !== "invitations" || canForAllEvents("edit-events");
+  }),
 );
 const tab = computed(() => tabs.value.find((option) => option === route.query.tab) ?? "upcoming");
 useSalesUpdates();
@@ -37,6 +41,7 @@ useSalesUpdates();
       </nav>
       <h2 class="unseen">{{ t(`workspace.tab.${tab}`) }}</h2>
       <InvitationList v-if="tab === 'invitations'" />
+      <SeriesList v-else-if="tab === 'series'" />
       <EventsTab v-else :key="tab" :tab="tab" />
     </div>
   </WorkspaceLayout>
