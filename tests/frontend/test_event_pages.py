@@ -364,6 +364,8 @@ async def test_artist_page_has_link_preview_and_is_indexed_only_with_an_event(
     assert "noindex" in html
     services.artist["latestEvent"] = {"title": "Full Moon"}
     assert "noindex" not in (await site.get("/en/artists/mara-volt")).text
+
+
 @pytest.mark.parametrize("prefix", ["", "/it"])
 async def test_series_url_leads_to_the_next_night_on_sale_and_keeps_the_query(
     site: httpx.AsyncClient, services: Services, prefix: str

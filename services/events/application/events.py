@@ -37,8 +37,8 @@ from services.events.application.models import KeyedRequest, Profile
 from services.events.application.ports import EventRepository, Orders, PosterAccess, UserRelations
 from services.events.domain import rescheduling, series, slugs, times
 from services.events.domain.event import Event, EventValues, Status, first_popularity, with_slug
-from services.events.domain.publication import Field
 from services.events.domain.lineup import with_kept_links
+from services.events.domain.publication import Field
 from services.events.domain.visibility import Visibility
 from services.kit import audit
 from services.kit.http.paging import Page

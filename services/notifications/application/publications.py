@@ -15,17 +15,20 @@ async def notify_failed_publication(
     notifier: Notifier, message: PublicationFailed, version: int
 ) -> None:
     """Notify in the app and by email. The nights of a series share one notification a day."""
-    time_and_place: payloads.TimeAndPlace = {
+    before: payloads.TimeAndPlace = {
         "date": message.date,
         "endDate": None,
         "locationName": None,
         "locationAddress": None,
     }
     metadata: payloads.EventNoticeMetadata = {
-        **time_and_place,
+        "date": message.date,
+        "endDate": None,
+        "locationName": None,
+        "locationAddress": None,
         "eventId": message.event_id,
         "eventName": message.event_name or "",
-        "before": time_and_place,
+        "before": before,
         "version": version,
         "outcome": NOT_PUBLISHED,
         "reason": message.reason,

@@ -118,7 +118,8 @@ export function notificationContent({
     invitations: { name: "organizerEvents", query: { tab: "invitations" } },
   };
   // When a waiting list closes, the remaining tickets go on general sale.
-  let to: NotificationContent["to"] = outcome === "list-closed" ? routes.event : routes[DESTINATIONS[type]];
+  let to: NotificationContent["to"] =
+    outcome === "list-closed" ? routes.event : routes[DESTINATIONS[type]];
   if (outcome === "not-published") {
     const seriesId = text("seriesId");
     to = { name: seriesId ? "organizerSeries" : "editEvent", params: { id: seriesId || eventId } };

@@ -85,15 +85,15 @@ function rescheduleSales(oldStart: string, newStart: string): void {
 }
 
 function showFailure(): void {
-    if (failure.value?.code === "event-has-orders") {
-      const isEntryRule = ["minimumAge", "lastEntry"].includes(failure.value.field ?? "");
-      return showToast(t(isEntryRule ? "editor.hasOrdersEntry" : "editor.hasOrders"), "bad");
-    }
-    if (needsPayoutAccount.value) return showToast(t("editor.payoutRequired"), "bad");
-    const restriction = moderationError(failure.value);
-    if (restriction) return showToast(restriction, "bad");
-    const isInUse = failure.value?.status === 409;
-    return showToast(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
+  if (failure.value?.code === "event-has-orders") {
+    const isEntryRule = ["minimumAge", "lastEntry"].includes(failure.value.field ?? "");
+    return showToast(t(isEntryRule ? "editor.hasOrdersEntry" : "editor.hasOrders"), "bad");
+  }
+  if (needsPayoutAccount.value) return showToast(t("editor.payoutRequired"), "bad");
+  const restriction = moderationError(failure.value);
+  if (restriction) return showToast(restriction, "bad");
+  const isInUse = failure.value?.status === 409;
+  return showToast(t(isInUse ? "editor.ticketInUse" : "problem.notSaved"), "bad");
 }
 
 /** Saves the event without publishing it, and returns whether that succeeded. */

@@ -54,7 +54,9 @@ async function save(publishAt: string): Promise<void> {
 }
 
 function schedule(): Promise<void> {
-  return save(`${toUtc({ day: day.value, time: time.value, isSecondOccurrence: false }, timeZone)}Z`);
+  return save(
+    `${toUtc({ day: day.value, time: time.value, isSecondOccurrence: false }, timeZone)}Z`,
+  );
 }
 </script>
 

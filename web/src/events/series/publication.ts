@@ -14,6 +14,11 @@ export function publicationText({ publishAt, publicationFailure, timeZone }: Pub
   }
   if (!publishAt) return "";
   if (parseUtc(publishAt).getTime() <= serverNow()) return t("publication.due");
-  const day = parseUtc(publishAt).toLocaleDateString(locale.value, { weekday: "short", day: "numeric", month: "short", timeZone: timeZone ?? "UTC" });
+  const day = parseUtc(publishAt).toLocaleDateString(locale.value, {
+    weekday: "short",
+    day: "numeric",
+    month: "short",
+    timeZone: timeZone ?? "UTC",
+  });
   return t("publication.at", { day, time: formatTimeRange({ date: publishAt, timeZone }) });
 }

@@ -20,7 +20,12 @@ export function rulesFrom(startsOn: string): Rule[] {
   const weekly = Array.from({ length: MAX_INTERVAL }, (_, index): Rule => {
     return { frequency: "weekly", startsOn, interval: index + 1 };
   });
-  const monthly = weeks.map((week): Rule => ({ frequency: "monthly", startsOn, interval: 1, week }));
+  const monthly = weeks.map((week): Rule => ({
+    frequency: "monthly",
+    startsOn,
+    interval: 1,
+    week,
+  }));
   return [...weekly.slice(0, 2), ...monthly, ...weekly.slice(2)];
 }
 

@@ -72,7 +72,9 @@ onUnmounted(() => clearTimeout(timer));
             <p class="quiet">{{ t("series.publishesAhead", { weeks: data.series.weeksAhead }) }}</p>
           </div>
           <div v-if="data.needsConfirmation || hasFailures" class="notice bad stack small">
-            <p>{{ t(data.needsConfirmation ? "series.needsConfirmation" : "series.hasFailures") }}</p>
+            <p>
+              {{ t(data.needsConfirmation ? "series.needsConfirmation" : "series.hasFailures") }}
+            </p>
             <p v-if="mayEdit">
               <button
                 type="button"
