@@ -133,6 +133,12 @@ async def test_name_with_ampersand_is_one_artist(site: Site) -> None:
     assert page.json()["artistId"] == artist_id
 
 
+async def test_name_without_letters_is_found_as_a_whole(site: Site) -> None:
+    artist_id = await site.artist("!!!")
+    (artist,) = (await site.get("/artists?name=!!!", site.club))["items"]
+    assert artist["artistId"] == artist_id
+
+
 async def test_namesakes_are_distinguished_and_secret_ones_are_not_found(site: Site) -> None:
     name = unique_word()
     singer_id = await site.artist(name, description="Singer")

@@ -106,7 +106,7 @@ async def test_eight_nights_and_two_artists_notify_once_in_every_channel(service
     assert push.event == "new_event"
     check_socket_event(push.event, {**push.data, "metadata": item.metadata, "number": push.number})
     # Emails and web pushes are scheduled by sequence number, and rendered from the pending items.
-    assert await service.stores.notifications.latest_sequence_numbers(["anna"]) == {"anna": 1}
+    assert await service.database["recipients"].distinct("number", {"_id": "anna"}) == [1]
     recipient = Recipient(
         user_id="anna", number=99, delivered_up_to=0, tries=1, preferences=Preferences()
     )

@@ -145,7 +145,7 @@ class ArtistUseCases:
         artist = await get_visible(self.artists, self.restrictions.active, id_or_slug)
         (listed,) = await self._listed([artist])
         # A team member follows artists as a person, also while acting for an organization.
-        user_id = visitor and (visitor.actor_id or visitor.user_id)
+        user_id = (visitor.actor_id or visitor.user_id) if visitor else None
         return ArtistPage(
             listed=listed,
             is_followed=user_id is not None and await self.follows.exists(user_id, artist.id),

@@ -84,8 +84,9 @@ class MongoArtists:
         """Return the artists with a name that has all word prefixes, most followed first."""
         words = tokenizer.query_tokens(text)[: documents.MAX_NAME_WORDS]
         # A name such as "!!!" has no words, and is found only as a whole.
-        terms = [Regex(f"^{re.escape(word)}") for word in words] or [tokenizer.name_key(text)]
-        query = {"$and": [{"terms": {"$in": [term]}} for term in terms], "mergedInto": None}
+        whole_name: list[Document] = [{"terms": tokenizer.name_key(text)}]
+        prefixes: list[Document] = [{"terms": Regex(f"^{re.escape(word)}")} for word in words]
+        query = {"$and": prefixes or whole_name, "mergedInto": None}
         rows = self._rows.find(query).hint([("terms", ASCENDING)])
         rows = rows.sort({"followerCount": DESCENDING, "createdAt": ASCENDING}).limit(limit)
         with pymongo.timeout(SEARCH_SECONDS):

@@ -42,6 +42,7 @@ export const PAGES: Record<Role, string[]> = {
     "EVENT/tickets",
     "tickets",
     "orders",
+    "artists",
     "chat",
     "notifications",
     "settings",

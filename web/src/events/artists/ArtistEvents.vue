@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** An artist's upcoming or past events. */
 import { computed } from "vue";
+import { useRoute } from "vue-router";
 import { uniqueItems } from "@/api/pagination";
 import { useArtistEvents } from "@/events/artists/queries";
 import CardSkeletons from "@/events/CardSkeletons.vue";
@@ -9,9 +10,11 @@ import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { saleSourceOf } from "@/kit/saleSource";
 
 const { artistId, period } = defineProps<{ artistId: string; period: "upcoming" | "past" }>();
 
+const { source } = saleSourceOf(useRoute().query);
 const list = useArtistEvents(artistId, period);
 const events = computed(() => uniqueItems(list.data.value, ({ eventId }) => eventId));
 const isHidden = computed(
@@ -25,7 +28,7 @@ const isHidden = computed(
     <QueryResult :query="list">
       <template #waiting><CardSkeletons :count="4" /></template>
       <template #default>
-        <EventGrid v-if="events.length" :events="events" />
+        <EventGrid v-if="events.length" :events="events" :source="source" />
         <EmptyNotice v-else :text="t('artists.noEvents')" />
       </template>
     </QueryResult>

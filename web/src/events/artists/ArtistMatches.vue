@@ -16,9 +16,9 @@ const { data: artists } = useArtistSearch(() => name.value, limit);
 <template>
   <section v-if="artists?.length" class="stack small" :aria-label="t('artists.title')">
     <h2>{{ t("artists.title") }}</h2>
-    <ul>
+    <ul class="artists">
       <li v-for="artist in artists" :key="artist.artistId">
-        <RouterLink :to="artistRoute(artist)" class="panel">
+        <RouterLink :to="{ ...artistRoute(artist), query: { source: 'search' } }" class="panel">
           <ArtistSummary :artist="artist" />
         </RouterLink>
       </li>
@@ -31,7 +31,7 @@ h2 {
   font-size: var(--step-1);
 }
 
-ul {
+.artists {
   display: grid;
   grid-template-columns: repeat(auto-fill, minmax(min(18rem, 100%), 1fr));
   gap: var(--gap-small);
