@@ -39,7 +39,9 @@ ARTIST_PARAMETERS: Parameters = {
         maxLength=MAX_ACT_NAME,
     ),
     "period": described(
-        "`upcoming` (default) includes events in progress.", "upcoming", enum=["upcoming", "past"]
+        "`upcoming` (default) includes events in progress.",
+        "upcoming",
+        enum=["upcoming", "past", ""],
     ),
 }
 
@@ -231,7 +233,7 @@ class ArtistController(Controller):
         cursor: FromQuery[str | None] = None,
     ) -> ArtistEventPage:
         """Return public events that are not cancelled, starting with the closest to today."""
-        if period not in {None, "upcoming", "past"}:
+        if period and period not in {"upcoming", "past"}:
             raise InvalidError("period: expected upcoming or past", field="period")
         window = paging.cursor_window(limit, cursor)
         page = await artists.events(artist_id, "past" if period == "past" else "upcoming", window)
