@@ -225,6 +225,24 @@ export const pages: RouteRecordRaw[] = [
     meta: forOrganization,
   },
   {
+    path: "organizer/audience/campaigns",
+    name: "organizerCampaigns",
+    component: () => import("@/workspace/campaigns/CampaignsPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "organizer/audience/campaigns/new",
+    name: "newCampaign",
+    component: () => import("@/workspace/campaigns/NewCampaignPage.vue"),
+    meta: forOrganization,
+  },
+  {
+    path: "organizer/audience/campaigns/:id",
+    name: "organizerCampaign",
+    component: () => import("@/workspace/campaigns/CampaignPage.vue"),
+    meta: forOrganization,
+  },
+  {
     path: "organizer/team",
     name: "organizerTeam",
     component: () => import("@/workspace/team/TeamPage.vue"),
@@ -368,6 +386,12 @@ export const pages: RouteRecordRaw[] = [
     path: "admin/payouts",
     name: "adminPayouts",
     component: () => import("@/admin/payouts/AdminPayoutsPage.vue"),
+    meta: forAdministrator,
+  },
+  {
+    path: "admin/senders",
+    name: "adminSenders",
+    component: () => import("@/admin/senders/PausedSendersPage.vue"),
     meta: forAdministrator,
   },
   {

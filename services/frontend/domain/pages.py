@@ -41,6 +41,8 @@ PAGES: Final = frozenset(
         *("security-notices/:id", "email-change/:id", "authorization"),
         *("admin", "admin/cases/:id", "admin/search", "admin/orders/:id", "admin/verifications"),
         *("admin/payouts", "admin/health", "admin/dead-letters/:id", "admin/audit-log"),
+        *("organizer/audience/campaigns", "organizer/audience/campaigns/new"),
+        *("organizer/audience/campaigns/:id", "admin/senders"),
         *("admin/second-factor", "admin/users/:id"),
         *("series/:id", "series/:id/dates", "organizer/series/:id"),
         *("download-failed", "transfers", "events/:id/queue", "events/:id/share"),

@@ -12,6 +12,7 @@ const SECTIONS: Section[] = [
   { routes: ["adminSearch", "adminOrder", "adminAccess"], icon: "search", label: "search" },
   { routes: ["adminVerifications"], icon: "check", label: "admin.verifications.title" },
   { routes: ["adminPayouts"], icon: "bank", label: "payouts.title" },
+  { routes: ["adminSenders"], icon: "chat", label: "admin.senders.title" },
   { routes: ["adminHealth", "adminDeadLetters"], icon: "chart", label: "admin.health.title" },
   { routes: ["adminAuditLog"], icon: "list", label: "audit.title" },
 ];
