@@ -17,7 +17,7 @@ from benchmarks.measuring.environment import Environment, running_environments
 from benchmarks.measuring.results import Figure
 
 COSTS = ("costs.reads", "costs.rush", "costs.writes", "costs.rest")
-ONSALE = ("onsale.email", "onsale.replicas", "onsale.search", "onsale.crowd")
+ONSALE = ("onsale.email", "onsale.replicas", "onsale.search", "onsale.crowd", "onsale.campaign")
 GROUPS = {"costs": COSTS, "onsale": ONSALE}
 # These benchmarks can run another commit side by side.
 COMPARABLE = (*COSTS, "onsale.email")

@@ -25,12 +25,14 @@ class Relay:
     Attributes:
         reply_seconds: The delay before each SMTP reply.
         connections: The number of connections accepted so far.
+        campaign_emails: The number of campaign emails so far.
         ticket_emails: The arrival times of ticket emails (``time.perf_counter``) by recipient.
     """
 
     def __init__(self) -> None:
         self.reply_seconds = SLOW_REPLY_SECONDS
         self.connections = 0
+        self.campaign_emails = 0
         self.ticket_emails: defaultdict[str, list[float]] = defaultdict(list)
         self._codes: defaultdict[str, asyncio.Queue[str]] = defaultdict(asyncio.Queue)
         self._writers: set[asyncio.StreamWriter] = set()
@@ -77,6 +79,8 @@ class Relay:
             self._codes[recipient].put_nowait(code[1].decode())
         elif TICKET_ATTACHMENT in content:
             self.ticket_emails[recipient].append(time.perf_counter())
+        elif b"X-Delivery-Token" in content:
+            self.campaign_emails += 1
 
 
 @asynccontextmanager

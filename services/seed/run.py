@@ -12,7 +12,7 @@ from typing import Any
 
 import httpx
 
-from services.seed import artists, artwork, door, interactions, sellers
+from services.seed import artists, artwork, campaigns, door, interactions, sellers
 from services.seed.api import Api, SeedError, Session
 from services.seed.conversations import CONVERSATIONS
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, ORGANIZATIONS, PASSWORD, DemoAccount
@@ -101,6 +101,7 @@ class Seed:
         reviews = sum([await self._seed_reviews(event) for event in self._events])
         _print_progress(f"{reviews} reviews")
         await self._seed_moderation()
+        await campaigns.write_draft(self._api, self._sessions[SHOWCASE_ORGANIZATION])
 
     async def _seed_moderation(self) -> None:
         moderation = Moderation(

@@ -26,7 +26,8 @@ async def test_catcher_rejects_bounces_and_complains_by_domain(tmp_path: Path) -
         server = await asyncio.get_running_loop().create_server(mailbox.smtp, "127.0.0.1", 0)
 
         def send(sender: str, recipient: str) -> None:
-            with smtplib.SMTP(*server.sockets[0].getsockname(), "test", timeout=30) as client:
+            host, port = server.sockets[0].getsockname()
+            with smtplib.SMTP(host, port, "test", timeout=30) as client:
                 client.sendmail(sender, recipient, f"To: {recipient}\r\n\r\nText")
 
         with pytest.raises(smtplib.SMTPRecipientsRefused):

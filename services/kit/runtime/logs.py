@@ -20,7 +20,16 @@ bind = structlog.contextvars.bound_contextvars
 request_ids: ContextVar[Mapping[str, str]] = ContextVar("request_ids", default=NO_IDS)
 
 Logger = structlog.typing.FilteringBoundLogger
-NOISY_LOGGERS = ("aio_pika", "aiormq", "httpx", "httpcore", "pymongo", "stripe", "_granian")
+NOISY_LOGGERS = (
+    "flufl.bounce",
+    "aio_pika",
+    "aiormq",
+    "httpx",
+    "httpcore",
+    "pymongo",
+    "stripe",
+    "_granian",
+)
 
 _encoder = msgspec.json.Encoder(enc_hook=repr)
 

@@ -1,7 +1,7 @@
 """Stores campaigns and the queue of their emails. `campaigns/ports.py` describes the methods."""
 
 import secrets
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import cast
@@ -241,10 +241,11 @@ class MongoDeliveries:
         change = {"$unset": {"dueAt": ""}, "$set": {"finishedAt": now}}
         await self._rows.update_many({"campaignId": campaign_id, **SCHEDULED}, change)
 
-    async def find_by_tokens(self, tokens: Sequence[str]) -> Delivery | None:
-        """Return a delivery that has one of these tokens."""
-        row = await self._rows.find_one({"token": {"$in": list(tokens)}})
-        return None if row is None else from_document(row, Delivery)
+    async def unreported(self, tokens: Collection[str]) -> Sequence[Delivery]:
+        """Return the deliveries that have one of these tokens, and no report yet."""
+        query = {"token": {"$in": list(tokens)}, "report": {"$exists": False}}
+        rows = self._rows.find(query).limit(len(tokens))
+        return [from_document(row, Delivery) async for row in rows]
 
     async def try_report(self, delivery_id: str, kind: ReportKind) -> bool:
         """Mark a delivery in the current transaction. Return False if it has a report already."""

@@ -136,6 +136,17 @@ async def test_forged_reports_change_nothing(site: Site) -> None:
     assert (await site.get(campaign_id)).counts.complaints == 0
 
 
+async def test_token_that_the_organizer_quotes_does_not_divert_a_complaint(site: Site) -> None:
+    site.subscribe(1, "accomplice")
+    await site.start()
+    await site.work()
+    site.subscribe(1)
+    campaign_id = await site.start(subject=f"+{site.message()['X-Delivery-Token']}")
+    await site.work(site.replica(campaign_bounce_address=""))
+    await site.reputation.receive(site.complaint(1))
+    assert (await site.get(campaign_id)).counts.complaints == 1
+
+
 async def provoke_complaints(site: Site) -> None:
     """Send three small campaigns, and report one email of each."""
     for number in range(3):

@@ -75,6 +75,8 @@ export const PAGES: Record<Role, string[]> = {
     "organizer/messages",
     "organizer/payouts",
     "organizer/reviews",
+    "organizer/audience/campaigns",
+    "organizer/audience/campaigns/new",
     "organizer/team",
     "organizer/audit-log",
     "organizer/settings",

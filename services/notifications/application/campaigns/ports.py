@@ -1,6 +1,6 @@
 """The storage and the external systems that campaigns depend on."""
 
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Literal, Protocol
 
@@ -133,8 +133,8 @@ class Deliveries(Protocol):
         """Let the unfinished deliveries of a stopped campaign expire like the finished ones."""
         ...
 
-    async def find_by_tokens(self, tokens: Sequence[str]) -> Delivery | None:
-        """Return a delivery that has one of these tokens."""
+    async def unreported(self, tokens: Collection[str]) -> Sequence[Delivery]:
+        """Return the deliveries that have one of these tokens, and no report yet."""
         ...
 
     async def try_report(self, delivery_id: str, kind: ReportKind) -> bool:

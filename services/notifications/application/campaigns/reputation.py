@@ -39,12 +39,13 @@ from services.notifications.domain.campaigns import (
 
 # A delivery's token, in a tagged return path or in the header that `SmtpCampaignMailer` adds.
 TOKEN: Final = re.compile(rb"(?:\+|X-Delivery-Token: {1,3})([0-9a-f]{32})\b", re.IGNORECASE)
-MAX_TOKENS: Final = 20
+# More than fit into a campaign's text, so that made-up tokens cannot hide the real one.
+MAX_TOKENS: Final = 1_000
 
 REPORTS = Counter(
     "eventonight_campaign_reports_total",
     "Rejected addresses and incoming reports: bounce, complaint, ignored (such as a delay or an "
-    "automatic reply) and unmatched (without the token of a campaign email).",
+    "automatic reply) and unmatched (repeated, or without the token of a campaign email).",
     ["outcome"],
 )
 SENDER_PAUSES = Counter(
@@ -78,12 +79,14 @@ class Reputation:
         Raises:
             UnavailableError: the address could not be suppressed. The report can be repeated.
         """
-        tokens = [match[1].decode().lower() for match in islice(TOKEN.finditer(raw), MAX_TOKENS)]
-        delivery = await self.deliveries.find_by_tokens(tokens) if tokens else None
-        if delivery is None:
+        tokens = {match[1].decode().lower() for match in islice(TOKEN.finditer(raw), MAX_TOKENS)}
+        deliveries = await self.deliveries.unreported(tokens) if tokens else ()
+        if not deliveries:
             REPORTS.labels("unmatched").inc()
         elif kind := await asyncio.to_thread(self.classify, raw):
-            await self.record(delivery, kind)
+            # An organizer can quote a valid token in a campaign, to divert the reports about it.
+            for delivery in deliveries:
+                await self.record(delivery, kind)
         else:
             REPORTS.labels("ignored").inc()
 
