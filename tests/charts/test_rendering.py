@@ -606,6 +606,7 @@ def test_smtp_values_are_passed_to_resource() -> None:
     server = {"host": "smtp.example", "port": 587, "encryption": "StartTLS"}
     values: dict[str, Any] = {f"mail__{name}": value for name, value in server.items()}
     values["mail__connections__bulk"] = 1
+    values["mail__campaigns__bounceAddress"] = "b@a.example"
     (resource,) = helm.find_all(helm.render(**values, secrets__mail="smtp"), "EvenToNight")
     mail = spec.decode(resource).spec.identity.realm.mail
     assert msgspec.to_builtins(mail) == {
@@ -613,7 +614,8 @@ def test_smtp_values_are_passed_to_resource() -> None:
         "secretRef": {"name": "smtp"},
         "sender": "hello@eventonight.example",
         "senderName": "EvenToNight",
-        "connections": {"codes": 8, "tickets": 8, "bulk": 1},
+        "connections": {"codes": 8, "tickets": 8, "bulk": 1, "campaigns": 2},
+        "campaigns": {"emailsPerMinute": 600, "sender": None, "bounceAddress": "b@a.example"},
     }
 
 

@@ -71,6 +71,7 @@ EXPECTED_FLOWS = {
     ("keycloak", "portal", 1025),
     ("keycloak", "notifications", 9060),
     ("notifications", "portal", 1025),
+    ("portal", "notifications", 9060),
     ("notifications", "users", 9000),
     ("notifications", "notifications", 9060),
     ("notifications", OUTSIDE, 443),

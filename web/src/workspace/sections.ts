@@ -39,7 +39,12 @@ export const SECTIONS: Section[] = [
     group: "after",
     needsPayments: true,
   },
-  { routes: ["organizerAudience"], icon: "heart", label: "audience.title", group: "after" },
+  {
+    routes: ["organizerAudience", "organizerCampaigns", "newCampaign", "organizerCampaign"],
+    icon: "heart",
+    label: "audience.title",
+    group: "after",
+  },
   { routes: ["organizerReviews"], icon: "star", label: "interactions.reviewTitle", group: "after" },
   {
     routes: ["organizerTeam", "organizerAuditLog"],

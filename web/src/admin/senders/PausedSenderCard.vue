@@ -33,7 +33,11 @@ async function resume(organizationId: string): Promise<string> {
   <FactList :facts="COUNTS.map((name) => [`campaigns.count.${name}`, formatCount(sender[name])])" />
   <div class="row apart">
     <AccountLinks :id="sender.organizationId" />
-    <ActionDialog :label="t('admin.senders.resume')" :subject="sender.organizationId" :send="resume">
+    <ActionDialog
+      :label="t('admin.senders.resume')"
+      :subject="sender.organizationId"
+      :send="resume"
+    >
       <p>{{ t("admin.senders.resumeHint") }}</p>
     </ActionDialog>
   </div>

@@ -15,6 +15,7 @@ import { exportSubscribers, useContacts } from "@/workspace/audience/contacts";
 import ImportForm from "@/workspace/audience/ImportForm.vue";
 import SegmentFields from "@/workspace/audience/SegmentFields.vue";
 import { everyone, useAudience } from "@/workspace/audience/segments";
+import AudienceTabs from "@/workspace/campaigns/AudienceTabs.vue";
 import WorkspaceLayout from "@/workspace/WorkspaceLayout.vue";
 
 const { data: audience } = useAudience();
@@ -40,6 +41,7 @@ const isSuspended = useIsOrganizerSuspended();
         {{ t("audience.import") }}
       </button>
     </template>
+    <AudienceTabs current="subscribers" />
     <p class="quiet prose">{{ t("audience.hint") }}</p>
     <section v-if="audience?.subscribers" class="panel stack">
       <h2>{{ t("audience.segment") }}</h2>
