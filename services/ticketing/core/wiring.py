@@ -37,6 +37,7 @@ from services.ticketing.core.application.ports import (
     PromoCodeCounter,
     TicketTypes,
 )
+from services.ticketing.core.application.scopes import Scopes
 from services.ticketing.core.application.stock import Stock
 from services.ticketing.core.domain import money
 from services.ticketing.core.domain.events import User
@@ -60,6 +61,7 @@ from services.ticketing.core.storage.load_shedding import LoadSheddingCommit
 from services.ticketing.core.storage.order_changes import ChangedEvents
 from services.ticketing.core.storage.orders import MongoOrders
 from services.ticketing.core.storage.sales_commit import SalesCommit
+from services.ticketing.core.storage.scopes import MongoStandingScopes
 from services.ticketing.core.storage.ticket_types import MongoTicketTypes
 from services.ticketing.settings import LIVE_KEYS, TicketingSettings
 
@@ -260,6 +262,11 @@ def build_core(
         link_tokens=link_tokens,
         pdf_printer=PdfPrinter(),
     )
+
+
+def build_scopes(core: Core) -> Scopes:
+    """Build the access checks for promoters and promo codes."""
+    return Scopes(events=core.events, standing=MongoStandingScopes(core.database))
 
 
 def build_order_writer(

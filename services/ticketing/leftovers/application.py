@@ -23,6 +23,7 @@ from services.kit.identity.verifier import Identity
 from services.kit.storage.ports import Outbox, Transaction
 from services.ticketing.core.application.ports import Events
 from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.scopes import Standing, from_key
 from services.ticketing.door.application.management import DoorManagement
 from services.ticketing.guest_list.application import GuestListUseCases
 from services.ticketing.leftovers.storage import MongoLeftovers, Records
@@ -74,7 +75,9 @@ class LeftoverReview:
         del listed[MAX_LEFTOVERS + 1 :]
         events = await self.events.get_many(list({event_id for event_id, _ in listed}))
         return [
-            replace(item, event_titles=[events.get(event_id, Event()).title or ""])
+            item
+            if isinstance(from_key(event_id), Standing)
+            else replace(item, event_titles=[events.get(event_id, Event()).title or ""])
             for event_id, item in listed
         ]
 
@@ -118,16 +121,16 @@ class LeftoverReview:
             "leftover.keep",
             key.id,
             owner_id=event.creator_id if event else None,
-            event_id=records.event_id,
+            event_id=None if isinstance(from_key(records.event_id), Standing) else records.event_id,
         )
 
     async def _revoke(self, caller: Identity, kind: LeftoverKind, records: Records) -> None:
         event_id = records.event_id
         match kind:
             case "promo-code":
-                await self.promo_codes.disable(caller, event_id, records.ids)
+                await self.promo_codes.disable(caller, from_key(event_id), records.ids)
             case "promoter-link":
-                await self.promoters.revoke_secret(caller, event_id, records.ids[0])
+                await self.promoters.revoke_secret(caller, from_key(event_id), records.ids[0])
             case "guest-list" | "complimentary":
                 for order_id in records.ids:
                     await self.guests.revoke(caller, event_id, order_id, kind)

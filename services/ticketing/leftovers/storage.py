@@ -73,7 +73,7 @@ SOURCES: Mapping[LeftoverKind, Source] = {
 
 
 class Records(NamedTuple):
-    """The IDs of the records of one `LeftoverKey`. They all belong to one event."""
+    """The IDs of the records of one `LeftoverKey`. They all have the same event or scope key."""
 
     event_id: str
     ids: Sequence[str]
@@ -141,7 +141,9 @@ class MongoLeftovers:
             query["creatorId"] = organization_id
         rows = self._database[events.COLLECTION]
         event_ids = await rows.distinct("_id", query, session=mongo.session())
-        return {**scope, "eventId": {"$in": event_ids}}
+        scope["eventId"] = {"$in": event_ids}
+        is_standing = {"organizationId": organization_id}
+        return {"$or": [scope, is_standing]} if kind == "promo-code" else scope
 
     async def set_author(self, kind: LeftoverKind, ids: Sequence[str], user_id: str) -> None:
         """Make a user the author of records."""

@@ -3,16 +3,19 @@
 import re
 import secrets
 import unicodedata
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Final, Literal
 
 import msgspec
+from msgspec.structs import replace
 
+from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError
-from services.ticketing.core.domain import money
+from services.ticketing.core.domain import money, scopes
+from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.orders import HELD, MAX_TICKETS, SOLD, Order
-from services.ticketing.core.domain.ticket_types import TicketType
+from services.ticketing.core.domain.ticket_types import TicketType, currency_of
 
 MAX_CODES: Final = 10_000
 MAX_BATCH: Final = 1_000
@@ -42,7 +45,8 @@ class Rules(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         amount: the discount per order, in minor units of `currency`.
         type_ids: the ticket types that the code applies to, and unlocks if they are hidden. Without
             any, it applies to all public types.
-        max_uses: the maximum number of orders that are not cancelled.
+        type_names: what a standing code has instead of `type_ids`.
+        max_uses: the maximum number of orders that are not cancelled, on all events together.
         max_tickets: how many tickets of one order get the discount or the access.
     """
 
@@ -50,6 +54,7 @@ class Rules(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     amount: int = 0
     currency: str | None = None
     type_ids: tuple[str, ...] = ()
+    type_names: tuple[str, ...] = ()
     max_uses: int | None = None
     max_uses_per_buyer: int | None = None
     max_tickets: int | None = None
@@ -66,7 +71,7 @@ class Rules(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         """Raise `InvalidError` if the rules grant nothing or contradict each other."""
         if self.rate and self.amount:
             raise InvalidError("amountOff: expected either this or percentOff", field="amountOff")
-        if not (self.rate or self.amount or self.type_ids):
+        if not (self.rate or self.amount or self.type_ids or self.type_names):
             message = "percentOff: expected a discount, or ticket types to unlock"
             raise InvalidError(message, field="percentOff")
         if self.starts_at and self.ends_at and self.starts_at >= self.ends_at:
@@ -77,12 +82,15 @@ class Rules(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
 
 
 class PromoCode(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """A promo code of one event. Each edit increments `version`, but a use does not.
+    """A promo code. Each edit increments `version`, but a use does not.
 
     Args:
-        text: what buyers enter, normalized. It is unique within the event.
+        event_id: the key of the code's scope, which is an event's ID unless the code is standing.
+        organization_id: the owner of a standing code.
+        text: what buyers enter, normalized. It is unique within the scope.
         uses: the number of orders with this code that are not cancelled.
         discount_given: the discount on the held and sold tickets, in minor units.
+        discount_by_currency: what a standing code reports instead, as its events can differ.
         allotment_id: the open allotment with the reserved tickets.
         reserved_taken: how many reserved tickets were taken when the allotment was last closed.
         added_by: the user who last set or kept the terms. Release 0.2.0 set none.
@@ -98,12 +106,68 @@ class PromoCode(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_
     is_disabled: bool = False
     uses: int = 0
     discount_given: int = 0
+    discount_by_currency: dict[str, int] = {}
+    organization_id: str | None = None
     allotment_id: str | None = None
     reserved_taken: int = 0
     added_by: str | None = None
     batch_id: str | None = None
     batch_digest: str | None = None
     version: int = 1
+
+    @property
+    def scope(self) -> scopes.Scope:
+        """The event, series or organization that the code belongs to."""
+        return scopes.from_key(self.event_id)
+
+    @property
+    def is_standing(self) -> bool:
+        """Whether the code is valid for more than one event."""
+        return self.organization_id is not None
+
+    @property
+    def is_reusable(self) -> bool:
+        """Whether a duplicate can get the code. A generated or single-use code is a voucher."""
+        return not self.is_disabled and self.batch_id is None and self.rules.max_uses != 1
+
+    def discounts_given(self, event_currency: str) -> Mapping[str, int]:
+        """Return the discount on the held and sold tickets, for at least one currency."""
+        if not self.is_standing:
+            return {event_currency: self.discount_given}
+        given = {code: amount for code, amount in self.discount_by_currency.items() if amount}
+        return given or {self.rules.currency or event_currency: 0}
+
+    def for_event(self, types: Sequence[TicketType]) -> "PromoCode | None":
+        """Return a standing code as it applies to an event with these types. Do not store it.
+
+        Returns:
+            None if the event has none of the named types, or another currency than the amount.
+        """
+        names = set(map(texts.folded, self.rules.type_names))
+        type_ids = tuple(item.id for item in types if texts.folded(item.name) in names)
+        if (names and not type_ids) or self.rules.currency not in {None, currency_of(types)}:
+            return None
+        return replace(self, rules=replace(self.rules, type_ids=type_ids))
+
+    def rules_for_copy(self, change: EventChange, type_ids: Mapping[str, str]) -> Rules | None:
+        """Return the rules for a duplicate of the event, or None if it lacks the code's types.
+
+        `type_ids` maps the IDs of the original's ticket types to those of the duplicate.
+        """
+        rules = self.rules
+        copied_ids = tuple(type_ids[type_id] for type_id in rules.type_ids if type_id in type_ids)
+        if rules.type_ids and not copied_ids:
+            return None
+        reservation = None
+        if rules.reservation and rules.reservation.type_id in type_ids:
+            reservation = replace(rules.reservation, type_id=type_ids[rules.reservation.type_id])
+        return replace(
+            rules,
+            type_ids=copied_ids,
+            reservation=reservation,
+            starts_at=rules.starts_at and change.moved(rules.starts_at),
+            ends_at=rules.ends_at and change.moved(rules.ends_at),
+        )
 
     @property
     def is_used_up(self) -> bool:

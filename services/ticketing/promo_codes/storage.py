@@ -17,6 +17,7 @@ from services.kit.runtime.poller import Poller
 from services.kit.storage import mongo
 from services.kit.storage.documents import from_document, merge_update, to_document
 from services.kit.storage.mongo import Document, Mongo
+from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.storage import orders
 from services.ticketing.promo_codes.domain import TEXT, PromoCode, Usage
 
@@ -34,6 +35,7 @@ INDEXES: mongo.Indexes = {
         IndexModel(["eventId", "text"], unique=True),
         IndexModel([("eventId", ASCENDING), *NEWEST]),
         IndexModel("allotmentId", sparse=True),
+        IndexModel("organizationId", sparse=True),
         IndexModel("dueAt", partialFilterExpression={"dueAt": {"$exists": True}}),
     ],
     FAILED_GUESSES: [IndexModel("expiresAt", expireAfterSeconds=0)],
@@ -48,7 +50,7 @@ class Period(NamedTuple):
 
 
 class MongoPromoCodes:
-    """The MongoDB repository of promo codes."""
+    """The MongoDB repository of promo codes. An `event_id` can also be a standing scope's key."""
 
     def __init__(self, database: Mongo) -> None:
         self._rows = database[COLLECTION]
@@ -62,6 +64,12 @@ class MongoPromoCodes:
     async def find(self, event_id: str, text: str) -> PromoCode | None:
         """Return an event's code with this normalized text, or None."""
         return await self._find({"eventId": event_id, "text": text})
+
+    async def find_first(self, scope_keys: Sequence[str], text: str) -> PromoCode | None:
+        """Return the code with this normalized text from the first scope that has one."""
+        rows = self._rows.find({"eventId": {"$in": list(scope_keys)}, "text": text})
+        codes = [from_document(row, PromoCode) async for row in rows]
+        return min(codes, key=lambda code: scope_keys.index(code.event_id), default=None)
 
     async def _find(self, query: Document) -> PromoCode | None:
         row = await self._rows.find_one(query, session=mongo.session())
@@ -85,6 +93,35 @@ class MongoPromoCodes:
         rows = self._rows.find(query, session=mongo.session()).sort(NEWEST)
         async for row in rows.batch_size(BATCH):
             yield from_document(row, PromoCode)
+
+    async def list_not_generated(self, event_id: str) -> Sequence[PromoCode]:
+        """Return an event's codes that belong to no batch, oldest first."""
+        rows = self._rows.find({"eventId": event_id, "batchId": None}, session=mongo.session())
+        rows = rows.sort(["createdAt", "_id"]).batch_size(BATCH)
+        return [from_document(row, PromoCode) async for row in rows]
+
+    async def iter_standing(self, organization_id: str) -> AsyncIterator[PromoCode]:
+        """Iterate over the codes of an organization and of its series."""
+        async for row in self._rows.find({"organizationId": organization_id}).batch_size(BATCH):
+            yield from_document(row, PromoCode)
+
+    async def delete_standing(self, organization_id: str) -> int:
+        """Delete an organization's standing codes up to the write limit. Return their number."""
+        return await mongo.delete_within_budget(self._rows, {"organizationId": organization_id})
+
+    async def list_orders_of_other_events(self, code_id: str, order: Order) -> Sequence[Order]:
+        """Return the orders with a code that an order's buyer or mailbox has for other events."""
+        buyers = [{"userId": order.user_id}]
+        if order.mailbox_id:
+            buyers.append({"mailboxId": order.mailbox_id})
+        query = {
+            "$or": buyers,
+            "code.id": code_id,
+            "eventId": {"$ne": order.event_id},
+            "status": {"$ne": "CANCELLED"},
+        }
+        rows = self._orders.find(query, session=mongo.session())
+        return [from_document(row, Order) async for row in rows]
 
     async def insert_many(self, codes: Sequence[PromoCode]) -> None:
         """Store new codes that reserve no tickets."""
@@ -129,7 +166,7 @@ class MongoPromoCodes:
         """Delete a code."""
         await self._rows.delete_one({"_id": code_id}, session=mongo.session())
 
-    async def take_use(self, code_id: str, usage: Usage, *, is_new_order: bool) -> PromoCode | None:
+    async def take_use(self, code_id: str, usage: Usage, currency: str, *, is_new_order: bool) -> PromoCode | None:
         """Count a use and return the code, or return None if the code has no use left.
 
         A new order also needs a code that is not disabled. The update is not buffered, so the next
@@ -138,12 +175,12 @@ class MongoPromoCodes:
         query = {"_id": code_id, **HAS_USE_LEFT}
         if is_new_order:
             query["isDisabled"] = {"$ne": True}
-        row = await self._rows.find_one_and_update(query, _add(usage), session=mongo.session())
+        row = await self._rows.find_one_and_update(query, _add(usage, currency), session=mongo.session())
         return None if row is None else from_document(row, PromoCode)
 
-    async def add_usage(self, code_id: str, usage: Usage) -> None:
+    async def add_usage(self, code_id: str, usage: Usage, currency: str) -> None:
         """Change a code's counters without checking its limit."""
-        await self._rows.update_one({"_id": code_id}, _add(usage), session=mongo.session())
+        await self._rows.update_one({"_id": code_id}, _add(usage, currency), session=mongo.session())
 
     async def schedule_release(self, event_id: str, type_id: str) -> None:
         """Make the reservations of a withdrawn ticket type due for release."""
@@ -169,8 +206,9 @@ class MongoPromoCodes:
         return await self._find({"dueAt": {"$lte": now}})
 
 
-def _add(usage: Usage) -> Document:
-    return {"$inc": {"uses": usage.uses, "discountGiven": usage.discount}}
+def _add(usage: Usage, currency: str) -> Document:
+    discounts = dict.fromkeys(("discountGiven", f"discountByCurrency.{currency}"), usage.discount)
+    return {"$inc": {"uses": usage.uses, **discounts}}
 
 
 def _with_prefix(event_id: str, prefix: str) -> Document:

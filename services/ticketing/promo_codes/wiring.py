@@ -3,10 +3,11 @@
 from dataclasses import dataclass
 
 from services.kit.storage.revocations import Revocations
-from services.ticketing.core.wiring import Core, Feature
+from services.ticketing.core.wiring import Core, Feature, build_scopes
 from services.ticketing.promo_codes.application.lookup import PromoCodeLookup
 from services.ticketing.promo_codes.application.management import PromoCodeManagement
 from services.ticketing.promo_codes.application.periods import PromoCodePeriods
+from services.ticketing.promo_codes.application.personal_data import StandingCodeData
 from services.ticketing.promo_codes.application.reserved_tickets import ReservedTickets
 from services.ticketing.promo_codes.application.uses import PromoCodeUses
 from services.ticketing.promo_codes.http import Dependencies
@@ -39,6 +40,8 @@ def build(core: Core) -> PromoCodes:
     )
     management = PromoCodeManagement(
         events=core.events,
+        scopes=build_scopes(core),
+        default_currency=core.payment_settings.currencies[0],
         ticket_types=core.ticket_types,
         allotments=core.allotments,
         codes=codes,
@@ -54,12 +57,13 @@ def build(core: Core) -> PromoCodes:
             dependencies=Dependencies(promo_codes=management),
             indexes=[INDEXES],
             jobs={"code reservations": reserved_tickets.run},
+            personal_data=[StandingCodeData(codes=codes)],
             reapply_revocations=[management.reapply_revocations],
         ),
         codes=codes,
         uses=PromoCodeUses(codes=codes, orders=core.orders),
         lookup=PromoCodeLookup(
-            codes=codes, failed_guesses=MongoFailedGuesses(core.database), clock=core.clock
+            events=core.events, ticket_types=core.ticket_types, codes=codes, failed_guesses=MongoFailedGuesses(core.database), clock=core.clock
         ),
         management=management,
         periods=PromoCodePeriods(codes=codes),

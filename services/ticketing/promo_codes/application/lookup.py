@@ -11,6 +11,8 @@ from services.contracts.errors import TooManyRequestsError
 from services.kit.identity.verifier import Identity
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
+from services.ticketing.core.application.ports import Events, TicketTypes
+from services.ticketing.core.domain.scopes import key_of, standing_scopes
 from services.ticketing.promo_codes.domain import PromoCode, invalid_code_error, normalized
 from services.ticketing.promo_codes.storage import MongoFailedGuesses, MongoPromoCodes
 
@@ -51,13 +53,15 @@ class Client(NamedTuple):
 class PromoCodeLookup:
     """The only way from a buyer's input to a code. Every route that accepts a code uses it."""
 
+    events: Events
+    ticket_types: TicketTypes
     codes: MongoPromoCodes
     failed_guesses: MongoFailedGuesses
     clock: Clock = utc_now
     _locks: WeakValueDictionary[str, asyncio.Lock] = field(default_factory=WeakValueDictionary)
 
     async def find(self, client: Client, event_id: str, text: str) -> PromoCode:
-        """Return a code that can be used now.
+        """Return a code that can be used now. The event's own code precedes a standing one.
 
         Each distinct invalid code counts once. Many buyers who try the same used-up code therefore
         do not block their IP address, although the limit treats it like an unknown code.
@@ -71,12 +75,19 @@ class PromoCodeLookup:
         # With one lookup per client at a time, a burst exceeds the limit by at most one per pod.
         async with self._locks.setdefault(client.key, asyncio.Lock()):
             await self._check_limit(client)
-            code = await self.codes.find(event_id, text)
+            code = await self.codes.find(event_id, text) or await self._standing(event_id, text)
             if code is not None and code.status_at(self.clock()) == "active":
                 return code
             await self.failed_guesses.add(client.key, f"{event_id}:{text}", GUESS_WINDOW)
         INVALID_CODES.inc()
         raise invalid_code_error()
+
+    async def _standing(self, event_id: str, text: str) -> PromoCode | None:
+        event = await self.events.get(event_id)
+        if event is None:
+            return None
+        code = await self.codes.find_first(list(map(key_of, standing_scopes(event))), text)
+        return code and code.for_event(await self.ticket_types.list_by_event(event_id))
 
     async def _check_limit(self, client: Client) -> None:
         count, time_left = await self.failed_guesses.count(client.key)

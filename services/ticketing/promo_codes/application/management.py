@@ -1,4 +1,4 @@
-"""Creating, generating, editing, listing and deleting an event's promo codes."""
+"""Creating, generating, editing, listing and deleting promo codes."""
 
 import hashlib
 import uuid
@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from services.contracts import idempotency
 from services.contracts.errors import ConflictError, InvalidError, KeyReusedError, NotFoundError
+from services.contracts.texts import folded
 from services.kit import audit
 from services.kit.http.paging import Window
 from services.kit.identity.verifier import Identity
@@ -20,10 +21,12 @@ from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.storage.ports import Outbox, Transaction
 from services.kit.storage.revocations import Revocations
-from services.ticketing.core.application.event_replica import get_event
 from services.ticketing.core.application.ports import Allotments, Events, TicketTypes
+from services.ticketing.core.application.scopes import Scopes
 from services.ticketing.core.domain import money
+from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import venue_zone
+from services.ticketing.core.domain.scopes import Scope, Standing, is_managed_in, key_of, kind_of
 from services.ticketing.core.domain.ticket_types import currency_of
 from services.ticketing.promo_codes import domain
 from services.ticketing.promo_codes.application.reserved_tickets import ReservedTickets
@@ -37,7 +40,8 @@ class CodeTerms(NamedTuple):
     """The organizer's settings for a code: rules without a discount, and the discount as entered.
 
     Args:
-        amount: the discount per order, in major units of the event's currency.
+        amount: the discount per order, in major units of the event's currency, or of
+            `rules.currency` for a standing code.
     """
 
     rules: Rules
@@ -55,13 +59,15 @@ class CodeReport(NamedTuple):
 
 @dataclass(frozen=True, kw_only=True)
 class PromoCodeManagement:
-    """Manages promo codes for an event's creator.
+    """Manages promo codes for an event, a series or an organization.
 
-    All methods that take a caller raise `ForbiddenError` unless the caller created the event,
-    `NotFoundError` if the event or the code does not exist, and `InvalidError` for invalid terms.
+    All methods that take a scope raise `ForbiddenError` unless the caller manages it,
+    `NotFoundError` if the scope or the code does not exist, and `InvalidError` for invalid terms.
     """
 
     events: Events
+    scopes: Scopes
+    default_currency: str
     ticket_types: TicketTypes
     allotments: Allotments
     codes: MongoPromoCodes
@@ -73,7 +79,7 @@ class PromoCodeManagement:
     clock: Clock = utc_now
 
     async def create(
-        self, caller: Identity, event_id: str, text: str, terms: CodeTerms
+        self, caller: Identity, scope: Scope, text: str, terms: CodeTerms
     ) -> CodeReport:
         """Create a code with the given text.
 
@@ -81,15 +87,15 @@ class PromoCodeManagement:
             ConflictError: the text is taken, the event is over or has too many codes, or too few
                 tickets are free for the reservation.
         """
-        await self._check_seller(caller, event_id)
+        await self.scopes.check(caller, scope)
         text = domain.valid_text(text)
 
         async def work() -> PromoCode:
-            await self._lock_for_new_codes(event_id, 1)
-            if await self.codes.find(event_id, text):
-                message = f"code: the event already has the code {text}"
+            await self._lock_for_new_codes(scope, 1)
+            if await self.codes.find(key_of(scope), text):
+                message = f"code: the {kind_of(scope)} already has the code {text}"
                 raise ConflictError(message, code="promo-code-taken", field="code")
-            code = self._new_code(caller, event_id, text, await self._rules(event_id, terms))
+            code = self._new_code(caller, scope, text, await self._rules(scope, terms))
             code = await self.reserved_tickets.update(None, code)
             await self.codes.save(code)
             await audit.record_team_action(
@@ -97,12 +103,12 @@ class PromoCodeManagement:
             )
             return code
 
-        return await self._report(event_id, [await self.transaction(work)])
+        return await self._report(scope, [await self.transaction(work)])
 
     async def generate(
         self,
         caller: Identity,
-        event_id: str,
+        scope: Scope,
         terms: CodeTerms,
         *,
         count: int,
@@ -117,41 +123,41 @@ class PromoCodeManagement:
             KeyReusedError: the key was used for another request.
             ConflictError: the event is over, or would have too many codes.
         """
-        await self._check_seller(caller, event_id)
+        await self.scopes.check(caller, scope)
         texts = domain.generate(prefix, count)
-        scoped_key = idempotency.scoped(event_id, uuid.uuid4().hex if key is None else key)
+        scoped_key = idempotency.scoped(key_of(scope), uuid.uuid4().hex if key is None else key)
         batch_id = f"batch_{uuid.uuid5(_BATCH_ID_NAMESPACE, scoped_key)}"
         digest = hashlib.sha256(msgspec.json.encode([terms, count, prefix])).hexdigest()
 
         async def work() -> Sequence[str]:
-            if existing := [code async for code in self.codes.iter_by_event(event_id, batch_id)]:
+            if existing := [code async for code in self.codes.iter_by_event(key_of(scope), batch_id)]:
                 if existing[0].batch_digest != digest:
                     raise KeyReusedError("Idempotency-Key: was used for other codes")
                 return [code.text for code in existing]
-            await self._lock_for_new_codes(event_id, count)
-            rules = await self._rules(event_id, terms)
-            codes = [self._new_code(caller, event_id, text, rules) for text in texts]
+            await self._lock_for_new_codes(scope, count)
+            rules = await self._rules(scope, terms)
+            codes = [self._new_code(caller, scope, text, rules) for text in texts]
             await self.codes.insert_many(
                 [replace(code, batch_id=batch_id, batch_digest=digest) for code in codes]
             )
-            await audit.record_team_action(self.outbox, caller, "event.generate-codes", event_id)
+            await audit.record_team_action(self.outbox, caller, *_audited("generate-codes", scope))
             return texts
 
         return batch_id, sorted(await self.transaction(work))
 
     async def update(
-        self, caller: Identity, event_id: str, code_id: str, terms: CodeTerms, *, is_disabled: bool
+        self, caller: Identity, scope: Scope, code_id: str, terms: CodeTerms, *, is_disabled: bool
     ) -> CodeReport:
         """Replace a code's terms. Existing orders keep their discount.
 
         Raises:
             ConflictError: too few tickets are free for the reservation.
         """
-        await self._check_seller(caller, event_id)
+        await self.scopes.check(caller, scope)
 
         async def work() -> PromoCode:
-            before = await self._get(event_id, code_id)
-            rules = await self._rules(event_id, terms, before.rules)
+            before = await self._get(scope, code_id)
+            rules = await self._rules(scope, terms, before.rules)
             code = replace(
                 before,
                 rules=rules,
@@ -168,31 +174,31 @@ class PromoCodeManagement:
             )
             return code
 
-        return await self._report(event_id, [await self.transaction(work)])
+        return await self._report(scope, [await self.transaction(work)])
 
-    async def disable(self, caller: Identity, event_id: str, code_ids: Sequence[str]) -> None:
+    async def disable(self, caller: Identity, scope: Scope, code_ids: Sequence[str]) -> None:
         """Disable codes, and release their reserved tickets."""
-        await self._check_seller(caller, event_id)
+        await self.scopes.check(caller, scope)
 
         async def work() -> None:
             for code_id in code_ids:
-                code = await self._get(event_id, code_id)
+                code = await self._get(scope, code_id)
                 await self._record_revocation(code)
                 await self._disable(code_id, code.version)
-            await audit.record_team_action(self.outbox, caller, "event.disable-codes", event_id)
+            await audit.record_team_action(self.outbox, caller, *_audited("disable-codes", scope))
 
         await self.transaction(work)
 
-    async def delete(self, caller: Identity, event_id: str, code_id: str) -> None:
+    async def delete(self, caller: Identity, scope: Scope, code_id: str) -> None:
         """Delete an unused code, and release its reserved tickets.
 
         Raises:
             ConflictError: an order uses the code.
         """
-        await self._check_seller(caller, event_id)
+        await self.scopes.check(caller, scope)
 
         async def work() -> None:
-            code = await self._get(event_id, code_id)
+            code = await self._get(scope, code_id)
             if code.uses:
                 message = "orders use this code: disable it instead"
                 raise ConflictError(message, code="promo-code-in-use")
@@ -205,23 +211,54 @@ class PromoCodeManagement:
 
         await self.transaction(work)
 
-    async def list_by_event(
-        self, caller: Identity, event_id: str, prefix: str, window: Window
+    async def list_by_scope(
+        self, caller: Identity, scope: Scope, prefix: str, window: Window
     ) -> tuple[CodeReport, int]:
         """Return a page of the codes that start with a prefix, newest first, and their number."""
-        await self._check_seller(caller, event_id)
+        await self.scopes.check(caller, scope)
         prefix = domain.normalized(prefix)
-        codes = await self.codes.list_by_event(event_id, prefix, window)
-        return await self._report(event_id, codes), await self.codes.count(event_id, prefix)
+        codes = await self.codes.list_by_event(key_of(scope), prefix, window)
+        return await self._report(scope, codes), await self.codes.count(key_of(scope), prefix)
 
     async def export(
-        self, caller: Identity, event_id: str, batch_id: str | None
+        self, caller: Identity, scope: Scope, batch_id: str | None
     ) -> tuple[AsyncIterator[PromoCode], str, ZoneInfo]:
-        """Return an event's codes or one batch, and the event's currency and time zone."""
-        await self._check_seller(caller, event_id)
-        await self.read_audit.record_export(caller, "event.export-codes", event_id)
-        zone = venue_zone(await self.events.get(event_id))
-        return self.codes.iter_by_event(event_id, batch_id), await self._currency(event_id), zone
+        """Return a scope's codes or one batch, and the currency and time zone to show."""
+        await self.scopes.check(caller, scope)
+        await self.read_audit.record_export(caller, *_audited("export-codes", scope))
+        zone = venue_zone(await self.events.get(scope) if isinstance(scope, str) else None)
+        return self.codes.iter_by_event(key_of(scope), batch_id), await self._currency(scope), zone
+
+    async def list_reusable(self, event_id: str) -> Sequence[PromoCode]:
+        """Return the codes that `copy` considers. The caller checks the permissions."""
+        return [code for code in await self.codes.list_not_generated(event_id) if code.is_reusable]
+
+    async def copy(self, caller: Identity, source_id: str, change: EventChange) -> None:
+        """Add an event's reusable codes to its duplicate, unless it has them. No use is copied.
+
+        Call this in a transaction that has locked the duplicate and checked the permissions.
+        `change` leads from the original to the duplicate.
+        """
+        event_id = change.event_id
+        types = await self.ticket_types.list_by_event(event_id)
+        ids_by_name = {folded(item.name): item.id for item in types}
+        type_ids = {
+            item.id: ids_by_name[folded(item.name)]
+            for item in await self.ticket_types.list_by_event(source_id)
+            if folded(item.name) in ids_by_name
+        }
+        taken = {code.text async for code in self.codes.iter_by_event(event_id, None)}
+        copies = [
+            self._new_code(caller, event_id, code.text, rules)
+            for code in await self.list_reusable(source_id)
+            if code.text not in taken and (rules := code.rules_for_copy(change, type_ids))
+        ]
+        await self._lock_for_new_codes(event_id, len(copies))
+        if plain := [code for code in copies if not code.rules.reservation]:
+            await self.codes.insert_many(plain)
+        for code in copies:
+            if code.rules.reservation:
+                await self.codes.save(await self.reserved_tickets.update(None, code))
 
     async def reapply_revocations(self, _: Restore, __: Report) -> None:
         """Disable the codes that were disabled or deleted after a restore's target."""
@@ -239,38 +276,39 @@ class PromoCodeManagement:
             code = await self.reserved_tickets.release(code)
             await self.codes.save(replace(code, is_disabled=True, version=revoked_version + 1))
 
-    async def _check_seller(self, caller: Identity, event_id: str) -> None:
-        event = await get_event(self.events, event_id, caller.user_id)
-        event.check_seller(caller.user_id)
-
-    async def _lock_for_new_codes(self, event_id: str, count: int) -> None:
+    async def _lock_for_new_codes(self, scope: Scope, count: int) -> None:
         # The lock conflicts with concurrent requests for the same text or idempotency key.
-        event = await self.events.lock(event_id)
-        if event is None or event.is_over:
+        event = await self.scopes.lock(scope)
+        if event is not None and event.is_over:
             raise ConflictError("eventId: ticket sales are closed", field="eventId")
-        if await self.codes.count(event_id) + count > MAX_CODES:
-            message = f"an event has at most {MAX_CODES} promo codes"
+        if await self.codes.count(key_of(scope)) + count > MAX_CODES:
+            message = f"the {kind_of(scope)} can have at most {MAX_CODES} promo codes"
             raise ConflictError(message, code="too-many-promo-codes")
 
-    def _new_code(self, caller: Identity, event_id: str, text: str, rules: Rules) -> PromoCode:
-        code_id = f"code_{uuid.uuid4()}"
+    def _new_code(self, caller: Identity, scope: Scope, text: str, rules: Rules) -> PromoCode:
         return PromoCode(
-            id=code_id,
-            event_id=event_id,
+            id=f"code_{uuid.uuid4()}",
+            event_id=key_of(scope),
+            organization_id=scope.organization_id if isinstance(scope, Standing) else None,
             text=text,
             rules=rules,
             created_at=self.clock(),
             added_by=caller.acting_user(),
         )
 
-    async def _get(self, event_id: str, code_id: str) -> PromoCode:
+    async def _get(self, scope: Scope, code_id: str) -> PromoCode:
         code = await self.codes.get(code_id)
-        if code is None or code.event_id != event_id:
+        if code is None or not is_managed_in(scope, code.event_id):
             raise NotFoundError("no such promo code")
         return code
 
-    async def _rules(self, event_id: str, terms: CodeTerms, stored: Rules | None = None) -> Rules:
-        types = await self.ticket_types.list_by_event(event_id)
+    async def _rules(self, scope: Scope, terms: CodeTerms, stored: Rules | None = None) -> Rules:
+        if isinstance(scope, Standing):
+            return self._standing_rules(terms)
+        if terms.rules.type_names:
+            message = "ticketTypeNames: a code of one event takes ticketTypeIds"
+            raise InvalidError(message, field="ticketTypeNames")
+        types = await self.ticket_types.list_by_event(scope)
         current_ids = {ticket_type.id for ticket_type in types}
         # A code stays editable after one of its ticket types was withdrawn.
         if not set(terms.rules.type_ids) <= {*current_ids, *(stored.type_ids if stored else ())}:
@@ -280,22 +318,50 @@ class PromoCodeManagement:
             message = "amountOff: create a ticket type first, which sets the currency"
             raise InvalidError(message, field="amountOff")
         currency = currency_of(types)
-        rules = replace(
-            terms.rules,
-            rate=money.basis_points("percentOff", terms.percent, maximum=100),
-            amount=money.minor("amountOff", terms.amount, currency),
-            currency=currency if terms.amount else None,
-        )
-        rules.check()
+        if terms.amount and terms.rules.currency not in {None, currency}:
+            message = f"currency: expected {currency}, the event's currency"
+            raise InvalidError(message, field="currency")
+        rules = _with_discount(terms, currency)
         if rules.reservation and rules.reservation.type_id not in current_ids:
             return replace(rules, reservation=None)
         return rules
 
-    async def _currency(self, event_id: str) -> str:
-        return currency_of(await self.ticket_types.list_by_event(event_id))
+    def _standing_rules(self, terms: CodeTerms) -> Rules:
+        if terms.rules.reservation:
+            message = "reservation: only a code of one event can reserve tickets"
+            raise InvalidError(message, field="reservation")
+        if terms.rules.type_ids:
+            message = "ticketTypeIds: a standing code takes ticketTypeNames"
+            raise InvalidError(message, field="ticketTypeIds")
+        if terms.amount and terms.rules.currency is None:
+            raise InvalidError("currency: expected the currency of amountOff", field="currency")
+        return _with_discount(terms, money.currency(terms.rules.currency or self.default_currency))
 
-    async def _report(self, event_id: str, codes: Sequence[PromoCode]) -> CodeReport:
+    async def _currency(self, scope: Scope) -> str:
+        if isinstance(scope, Standing):
+            return self.default_currency
+        return currency_of(await self.ticket_types.list_by_event(scope))
+
+    async def _report(self, scope: Scope, codes: Sequence[PromoCode]) -> CodeReport:
         allotment_ids = [code.allotment_id for code in codes if code.allotment_id]
         allotments = await self.allotments.get_many(allotment_ids) if allotment_ids else []
         reserved = {allotment.owner_id: allotment.remaining for allotment in allotments}
-        return CodeReport(codes, await self._currency(event_id), reserved)
+        return CodeReport(codes, await self._currency(scope), reserved)
+
+
+def _with_discount(terms: CodeTerms, currency: str) -> Rules:
+    rules = replace(
+        terms.rules,
+        rate=money.basis_points("percentOff", terms.percent, maximum=100),
+        amount=money.minor("amountOff", terms.amount, currency),
+        currency=currency if terms.amount else None,
+    )
+    rules.check()
+    return rules
+
+
+def _audited(verb: str, scope: Scope) -> tuple[str, str]:
+    """Return the action and the target ID of an audit entry about several codes."""
+    if isinstance(scope, Standing):
+        return f"organization.{verb}", scope.organization_id
+    return f"event.{verb}", scope

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from services.contracts.errors import ConflictError
 from services.ticketing.core.application.buyer_orders import list_counted_orders
 from services.ticketing.core.application.ports import Orders
+from services.ticketing.core.domain.buyer_limits import with_same_mailbox
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.domain.stock import movements
 from services.ticketing.promo_codes.domain import (
@@ -38,9 +39,9 @@ class PromoCodeUses:
         # The late win of a dispute can complete an order again whose tickets are already used.
         takes_tickets = any(item.takes_stock for item in movements(before, after))
         if change.uses <= 0 or not takes_tickets:
-            await self.codes.add_usage(after.code.id, change)
+            await self.codes.add_usage(after.code.id, change, after.currency)
             return True
-        code = await self.codes.take_use(after.code.id, change, is_new_order=before is None)
+        code = await self.codes.take_use(after.code.id, change, after.currency, is_new_order=before is None)
         if code is None:
             return False
         is_outdated = before is None and code.version != after.code.version
@@ -56,7 +57,7 @@ class PromoCodeUses:
         """Undo a successful `apply`, because other orders can share the transaction."""
         change = usage_of(before).minus(usage_of(after))
         if after.code is not None and change != Usage():
-            await self.codes.add_usage(after.code.id, change)
+            await self.codes.add_usage(after.code.id, change, after.currency)
 
     async def find_rejection(self, order: Order) -> ConflictError | None:
         """Return the error for a new order that was not stored, if its code is the reason."""
@@ -71,4 +72,9 @@ class PromoCodeUses:
         if code.rules.max_uses_per_buyer is None:
             return False
         orders = await list_counted_orders(self.orders, order)
+        if code.is_standing:
+            # `take_use` has written the code, so an order for another event conflicts with this one.
+            others = await self.codes.list_orders_of_other_events(code.id, order)
+            own = [other for other in others if other.user_id == order.user_id]
+            orders = [*orders, *with_same_mailbox(order, own, others)]
         return code.is_used_up_by(order.user_id, orders)

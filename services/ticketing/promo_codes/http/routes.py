@@ -15,12 +15,12 @@ from services.kit.http.api_docs.openapi import documented
 from services.kit.http.app import BEARER, Caller, IdempotencyKey, reject_unknown_parameters
 from services.kit.http.download_links import Download
 from services.kit.http.expensive_reads import ExpensiveRead
-from services.kit.http.paging import cursor_window, page_from_total
+from services.kit.http.paging import Window, cursor_window, page_from_total
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import utc_now
 from services.ticketing.core.http.csv import BYTE_ORDER_MARK, CSV, amount_cell, csv_line, time_cell
 from services.ticketing.core.http.parameters import Number
-from services.ticketing.promo_codes.application.management import PromoCodeManagement
+from services.ticketing.promo_codes.application.management import CodeReport, PromoCodeManagement
 from services.ticketing.promo_codes.domain import MAX_INPUT, PromoCode
 from services.ticketing.promo_codes.http.schemas import (
     PromoCodeBatchInput,
@@ -77,13 +77,7 @@ class PromoCodeController(Controller):
     ) -> PromoCodePage:
         """Return the codes with their uses and the discount given, newest first."""
         window = cursor_window(limit, cursor)
-        report, total = await promo_codes.list_by_event(caller, event_id, prefix, window)
-        now = utc_now()
-        return PromoCodePage.of(
-            page_from_total(report.codes, window, total),
-            lambda code: promo_code_view(code, report, now),
-            total_items=total,
-        )
+        return code_page(*await promo_codes.list_by_scope(caller, event_id, prefix, window), window)
 
     @Download()
     @ExpensiveRead()
@@ -99,11 +93,7 @@ class PromoCodeController(Controller):
         self, event_id: FromPath[str], caller: Caller, promo_codes: Codes, batch_id: BatchId = None
     ) -> Stream:
         """Return all codes, or those of one batch, as a CSV file with amounts in major units."""
-        codes, currency, zone = await promo_codes.export(caller, event_id, batch_id)
-        headers = {"Content-Disposition": 'attachment; filename="promo-codes.csv"'}
-        return Stream(
-            _lines(codes, currency, zone), headers=headers, media_type=f"{CSV}; charset=utf-8"
-        )
+        return csv_file(*await promo_codes.export(caller, event_id, batch_id))
 
     @post(
         responses=documented(
@@ -185,24 +175,42 @@ class PromoCodeController(Controller):
         await promo_codes.delete(caller, event_id, code_id)
 
 
+def code_page(report: CodeReport, total: int, window: Window) -> PromoCodePage:
+    """Convert a page of codes to its response schema."""
+    now = utc_now()
+    return PromoCodePage.of(
+        page_from_total(report.codes, window, total),
+        lambda code: promo_code_view(code, report, now),
+        total_items=total,
+    )
+
+
+def csv_file(codes: AsyncIterator[PromoCode], currency: str, zone: ZoneInfo) -> Stream:
+    """Return codes as a CSV download."""
+    headers = {"Content-Disposition": 'attachment; filename="promo-codes.csv"'}
+    lines = _lines(codes, currency, zone)
+    return Stream(lines, headers=headers, media_type=f"{CSV}; charset=utf-8")
+
+
 async def _lines(
-    codes: AsyncIterator[PromoCode], currency: str, zone: ZoneInfo
+    codes: AsyncIterator[PromoCode], event_currency: str, zone: ZoneInfo
 ) -> AsyncIterator[str]:
     yield BYTE_ORDER_MARK + csv_line(COLUMNS)
     now = utc_now()
     async for code in codes:
         rules = code.rules
-        values = (
-            code.text,  # A code starts with a letter or digit, so it cannot be a formula.
-            code.status_at(now).replace("-", " ").capitalize(),
-            f"{rules.rate / 100:g}" if rules.rate else "",
-            amount_cell(rules.amount, rules.currency) if rules.currency else "",
-            code.uses,
-            rules.max_uses,
-            amount_cell(code.discount_given, currency),
-            currency,
-            time_cell(rules.starts_at, zone),
-            time_cell(rules.ends_at, zone),
-            zone.key,
-        )
-        yield csv_line(values)
+        for currency, discount in code.discounts_given(event_currency).items():
+            values = (
+                code.text,  # A code starts with a letter or digit, so it cannot be a formula.
+                code.status_at(now).replace("-", " ").capitalize(),
+                f"{rules.rate / 100:g}" if rules.rate else "",
+                amount_cell(rules.amount, rules.currency) if rules.currency else "",
+                code.uses,
+                rules.max_uses,
+                amount_cell(discount, currency),
+                currency,
+                time_cell(rules.starts_at, zone),
+                time_cell(rules.ends_at, zone),
+                zone.key,
+            )
+            yield csv_line(values)

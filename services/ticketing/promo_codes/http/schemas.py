@@ -7,11 +7,12 @@ from typing import Annotated
 from msgspec import UNSET, Meta, UnsetType
 from msgspec.structs import replace
 
+from services.contracts import texts
 from services.contracts.errors import InvalidError
 from services.kit.http.schemas import CursorPage, Input, Timestamp, View, about
 from services.kit.runtime.clock import instant_text, utc
 from services.ticketing.core.domain.orders import MAX_TICKETS
-from services.ticketing.core.domain.ticket_types import MAX_QUANTITY, MAX_TYPES
+from services.ticketing.core.domain.ticket_types import MAX_NAME, MAX_QUANTITY, MAX_TYPES
 from services.ticketing.core.http.money_schemas import MoneyView, money
 from services.ticketing.core.http.schemas import (
     EXAMPLE_TIME,
@@ -52,6 +53,19 @@ class CodeRulesInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=Tru
         about("Discount per order in the event's currency, instead of `percentOff`."),
         NO_EXAMPLE,
     ] = None
+    currency: Annotated[
+        Annotated[str, Meta(max_length=3)] | None,
+        about("Currency of `amountOff`. A standing code needs it, and is valid only for events in it."),
+        NO_EXAMPLE,
+    ] = None
+    ticket_type_names: Annotated[
+        Annotated[Sequence[str], Meta(max_length=MAX_TYPES)],
+        about(
+            "What a standing code has instead of `ticketTypeIds`. Case and accents are ignored. "
+            "The code is not valid for an event that has none of these types.",
+            [],
+        ),
+    ] = ()
     ticket_type_ids: Annotated[
         Annotated[Sequence[TypeId], Meta(max_length=MAX_TYPES)],
         about(
@@ -80,7 +94,10 @@ class CodeRulesInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=Tru
 
     def terms(self, reservation: ReservationInput | None = None) -> CodeTerms:
         """Convert the request body to a code's settings, with times in UTC."""
+        names = [texts.line("ticketTypeNames", name, MAX_NAME) for name in self.ticket_type_names]
         rules = Rules(
+            currency=self.currency,
+            type_names=tuple(dict.fromkeys(names)),
             type_ids=tuple(dict.fromkeys(self.ticket_type_ids)),
             max_uses=self.max_uses,
             max_uses_per_buyer=self.max_uses_per_buyer,
@@ -172,7 +189,13 @@ class PromoCodeView(CodeBenefitView, frozen=True, kw_only=True):
     status: Annotated[CodeStatus, about("Buyers can use only an `active` code.")]
     is_disabled: Annotated[bool, about("Whether the organizer has disabled the code.")]
     uses: Annotated[int, about("Number of unpaid and completed orders with the code.")]
-    discount_given: Annotated[MoneyView, about("Discount on the held and sold tickets.")]
+    discount_given: Annotated[MoneyView, about("The first item of `discountsGiven`.")]
+    discounts_given: Annotated[
+        list[MoneyView], about("Discount on the held and sold tickets, for each currency.")
+    ]
+    ticket_type_names: Annotated[
+        list[str], about("Names of the ticket types that a standing code applies to.")
+    ]
     max_uses: Annotated[int | None, about("Maximum number of orders.")] = None
     max_uses_per_buyer: Annotated[int | None, about("Maximum orders per buyer.")] = None
     starts_at: Annotated[Timestamp | None, about("Time from which the code is valid.")] = None
@@ -191,6 +214,8 @@ class PromoCodePage(CursorPage[PromoCodeView], frozen=True, kw_only=True):
 def promo_code_view(code: PromoCode, report: CodeReport, now: datetime) -> PromoCodeView:
     """Convert a code to the organizer's response schema."""
     rules = code.rules
+    given = code.discounts_given(report.currency)
+    discounts = [money(amount, currency) for currency, amount in given.items()]
     reservation = None
     if rules.reservation is not None:
         reservation = ReservationView(
@@ -207,7 +232,9 @@ def promo_code_view(code: PromoCode, report: CodeReport, now: datetime) -> Promo
         amount_off=amount_off(rules),
         ticket_type_ids=list(rules.type_ids),
         uses=code.uses,
-        discount_given=money(code.discount_given, report.currency),
+        discount_given=discounts[0],
+        discounts_given=discounts,
+        ticket_type_names=list(rules.type_names),
         max_uses=rules.max_uses,
         max_uses_per_buyer=rules.max_uses_per_buyer,
         max_tickets_per_order=rules.max_tickets,
