@@ -128,16 +128,17 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         gate_names=door_wiring.build_gate_names(core),
         entry_rules=door_wiring.build_entry_rules(core),
     )
+    promoters = promoters_wiring.build(core)
     accounting = accounting_wiring.build(
         core,
         books,
+        commissions=promoters.repository,
         provider=provider,
         payments=payments.use_cases,
         lost_orders=payments.lost_orders,
         lost_order_use_cases=payments.lost_order_use_cases,
         return_urls=payments.return_urls,
     )
-    promoters = promoters_wiring.build(core)
     catalog = catalog_wiring.build(
         core,
         events_client=HttpEventsClient(core.settings.events_url, context),
@@ -237,7 +238,11 @@ def build_features(core: Core, context: DatabaseContext) -> Features:
         guests=guest_list.use_cases,
     )
     sale_setups = sale_setups_wiring.build(
-        core, ticket_types=catalog.ticket_types, door=door.management
+        core,
+        ticket_types=catalog.ticket_types,
+        door=door.management,
+        promo_codes=promo_codes.management,
+        promoters=promoters.use_cases,
     )
     # Restore hooks and erasures run in this order. Ticket codes are revoked before transfers are
     # repeated, and the seller is erased last.

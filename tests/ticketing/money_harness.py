@@ -53,6 +53,7 @@ from services.ticketing.guest_checkout.storage import MongoGuestBuyerOrders
 from services.ticketing.guest_list import wiring as guest_list_wiring
 from services.ticketing.payments.gateways import stripe as stripe_gateway
 from services.ticketing.payments.gateways.stripe import StripePayments
+from services.ticketing.promoters.storage import MongoPromoters
 from services.ticketing.tickets.storage.keys import TicketKeys
 from services.ticketing.tickets.storage.revoked_codes import RevokedTicketCodes
 from services.ticketing.transfers import wiring as transfers_wiring
@@ -171,6 +172,7 @@ class Pod(UseCases):
         accounting = accounting_wiring.build(
             core,
             books,
+            commissions=MongoPromoters(database),
             provider=provider,
             payments=self.payments,
             lost_orders=self.lost_orders,

@@ -155,7 +155,7 @@ class UseCases:
             return_urls=fakes.ReturnUrls(),
             code_lookup=self.promo_codes.lookup,
             code_uses=self.promo_codes.uses,
-            promoters=Mock(has_ref=AsyncMock(return_value=False)),
+            promoters=Mock(find_referral=AsyncMock(return_value=None)),
             ticket_type_use_cases=self.selling,
             seller_approvals=self.seller_approvals,
             entry_rules=door_wiring.build_entry_rules(self.core),

@@ -19,7 +19,7 @@ from services.ticketing.accounting.application.payouts import PayoutUseCases
 from services.ticketing.accounting.application.personal_data import SellerData
 from services.ticketing.accounting.application.reconciliation import Reconciliation
 from services.ticketing.accounting.application.refund_gate import DebtLimitGate
-from services.ticketing.accounting.application.reports import MoneyReports
+from services.ticketing.accounting.application.reports import Commissions, MoneyReports
 from services.ticketing.accounting.application.seller_links import SellerLinks
 from services.ticketing.accounting.application.sellers import SellerUseCases
 from services.ticketing.accounting.application.settlement_writer import SettlementWriter
@@ -188,6 +188,7 @@ def build(
     core: Core,
     books: Books,
     *,
+    commissions: Commissions,
     provider: StripePayments | None,
     payments: PaymentUseCases,
     lost_orders: MongoLostOrders,
@@ -244,6 +245,7 @@ def build(
         pdf_printer=core.pdf_printer, is_simulated=core.settings.is_simulated
     )
     money_reports = MoneyReports(
+        commissions=commissions,
         events=core.events,
         users=core.users,
         orders=core.orders,

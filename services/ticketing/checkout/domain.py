@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.ticketing.core.domain import money, order_numbers
+from services.ticketing.core.domain.commissions import Referral
 from services.ticketing.core.domain.emails import email_address, valid_language
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.orders import (
@@ -73,6 +74,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     expected_currency: str | None = None
     expected_refund_policy: RefundPolicy | None = None
     ref: str | None = None
+    referral: Referral | None = None
     source: str | None = None
     campaign_id: str | None = None
     code: str | None = None
@@ -98,7 +100,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             self, expected_total=None, expected_currency=None, expected_refund_policy=None, ref=None
         )
         purchase = replace(purchase, language=None, ip_address=None, mailbox_id=None)
-        purchase = replace(purchase, return_token="", source=None, campaign_id=None)
+        purchase = replace(purchase, return_token="", source=None, campaign_id=None, referral=None)
         return hashlib.sha256(msgspec.json.encode(purchase)).hexdigest()
 
     def validated(self) -> "Purchase":
@@ -125,10 +127,11 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             cancel_url=texts.web_url("cancelUrl", self.cancel_url),
         )
 
-    def attributed(self, *, has_promoter: bool) -> "Purchase":
-        """Return a copy with the source and the campaign to store on the order."""
+    def attributed(self, referral: Referral | None) -> "Purchase":
+        """Return a copy with the source, the campaign and the promoter to store on the order."""
+        has_promoter = referral is not None
         source, campaign_id = attribute(self.source, self.campaign_id, has_promoter=has_promoter)
-        return replace(self, source=source, campaign_id=campaign_id)
+        return replace(self, source=source, campaign_id=campaign_id, referral=referral)
 
     def check_availability(
         self, ticket_types: Mapping[str, TicketType], now: datetime, allotted: Mapping[str, int]
@@ -214,6 +217,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             guest_buyer=self.guest_buyer,
             mailbox_id=self.mailbox_id,
             ref=parse_ref(self.ref),
+            referral=self.referral,
             source=self.source,
             campaign_id=self.campaign_id,
             language=self.language,
@@ -251,6 +255,7 @@ class Purchase(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             guest_buyer=buyer,
             mailbox_id=self.mailbox_id,
             ref=parse_ref(self.ref),
+            referral=self.referral,
             source=self.source,
             campaign_id=self.campaign_id,
             language=self.language,

@@ -28,7 +28,7 @@ from services.ticketing.door.application.management import DoorManagement
 from services.ticketing.guest_list.application import GuestListUseCases
 from services.ticketing.leftovers.storage import MongoLeftovers, Records
 from services.ticketing.promo_codes.application.management import PromoCodeManagement
-from services.ticketing.promoters.application import PromoterUseCases
+from services.ticketing.promoters.application.management import PromoterUseCases
 
 REVOCATIONS_PER_DECISION = 100
 # The permission with which a member creates each kind.

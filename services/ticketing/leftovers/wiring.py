@@ -9,7 +9,7 @@ from services.ticketing.leftovers.application import AuthorData, LeftoverReview
 from services.ticketing.leftovers.http import Dependencies
 from services.ticketing.leftovers.storage import INDEXES, MongoLeftovers
 from services.ticketing.promo_codes.application.management import PromoCodeManagement
-from services.ticketing.promoters.application import PromoterUseCases
+from services.ticketing.promoters.application.management import PromoterUseCases
 
 
 @dataclass(frozen=True, kw_only=True)

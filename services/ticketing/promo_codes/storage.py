@@ -166,7 +166,9 @@ class MongoPromoCodes:
         """Delete a code."""
         await self._rows.delete_one({"_id": code_id}, session=mongo.session())
 
-    async def take_use(self, code_id: str, usage: Usage, currency: str, *, is_new_order: bool) -> PromoCode | None:
+    async def take_use(
+        self, code_id: str, usage: Usage, currency: str, *, is_new_order: bool
+    ) -> PromoCode | None:
         """Count a use and return the code, or return None if the code has no use left.
 
         A new order also needs a code that is not disabled. The update is not buffered, so the next
@@ -175,12 +177,16 @@ class MongoPromoCodes:
         query = {"_id": code_id, **HAS_USE_LEFT}
         if is_new_order:
             query["isDisabled"] = {"$ne": True}
-        row = await self._rows.find_one_and_update(query, _add(usage, currency), session=mongo.session())
+        row = await self._rows.find_one_and_update(
+            query, _add(usage, currency), session=mongo.session()
+        )
         return None if row is None else from_document(row, PromoCode)
 
     async def add_usage(self, code_id: str, usage: Usage, currency: str) -> None:
         """Change a code's counters without checking its limit."""
-        await self._rows.update_one({"_id": code_id}, _add(usage, currency), session=mongo.session())
+        await self._rows.update_one(
+            {"_id": code_id}, _add(usage, currency), session=mongo.session()
+        )
 
     async def schedule_release(self, event_id: str, type_id: str) -> None:
         """Make the reservations of a withdrawn ticket type due for release."""

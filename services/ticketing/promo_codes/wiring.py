@@ -63,7 +63,11 @@ def build(core: Core) -> PromoCodes:
         codes=codes,
         uses=PromoCodeUses(codes=codes, orders=core.orders),
         lookup=PromoCodeLookup(
-            events=core.events, ticket_types=core.ticket_types, codes=codes, failed_guesses=MongoFailedGuesses(core.database), clock=core.clock
+            events=core.events,
+            ticket_types=core.ticket_types,
+            codes=codes,
+            failed_guesses=MongoFailedGuesses(core.database),
+            clock=core.clock,
         ),
         management=management,
         periods=PromoCodePeriods(codes=codes),

@@ -1,5 +1,6 @@
-"""Promoters: people who share an event's link with their own `ref` (ADR 82)."""
+"""Promoters: people who share links with their own `ref` (ADR 82, ADR 122)."""
 
+from collections.abc import Iterable
 from datetime import datetime
 from typing import Final
 
@@ -7,16 +8,21 @@ import msgspec
 
 from services.contracts import texts
 from services.contracts.errors import InvalidError
+from services.ticketing.core.domain import scopes
+from services.ticketing.core.domain.commissions import Commission
 from services.ticketing.core.domain.refs import MAX_REF, parse_ref
 
 MAX_PROMOTERS: Final = 200
 MAX_NAME: Final = 60
+MAX_NIGHTS: Final = 200
 
 
 class Promoter(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defaults=True):
-    """A promoter of one event.
+    """A promoter of an event, a series or an organization.
 
     Args:
+        event_id: the key of the promoter's scope, which is an event's ID unless it is standing.
+        commission: what new orders earn.
         created_at: only orders from this time on count, so that a reused `ref` reveals no sales of
             a deleted promoter.
         token_digest: the digest of the secret that opens the promoter's sales. It is None if the
@@ -32,14 +38,42 @@ class Promoter(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_d
     created_at: datetime
     token_digest: str | None = None
     added_by: str | None = None
+    commission: Commission | None = None
+
+    @property
+    def scope(self) -> scopes.Scope:
+        """The event, series or organization that the promoter belongs to."""
+        return scopes.from_key(self.event_id)
 
 
 class PromoterTotals(msgspec.Struct, frozen=True):
-    """The orders, tickets and revenue (in minor units) of a promoter, after refunds."""
+    """A promoter's orders, tickets, revenue and commission (in minor units), after refunds."""
 
+    currency: str
     orders: int = 0
     sold: int = 0
     revenue: int = 0
+    earned: int = 0
+
+    def plus(self, other: "PromoterTotals | None") -> "PromoterTotals":
+        """Return the sum with other totals in the same currency."""
+        if other is None:
+            return self
+        return PromoterTotals(
+            currency=self.currency,
+            orders=self.orders + other.orders,
+            sold=self.sold + other.sold,
+            revenue=self.revenue + other.revenue,
+            earned=self.earned + other.earned,
+        )
+
+
+def by_currency(totals: Iterable[PromoterTotals]) -> list[PromoterTotals]:
+    """Return one sum for each currency, in alphabetical order."""
+    sums: dict[str, PromoterTotals] = {}
+    for item in totals:
+        sums[item.currency] = item.plus(sums.get(item.currency))
+    return [sums[currency] for currency in sorted(sums)]
 
 
 def valid_ref(text: str) -> str:

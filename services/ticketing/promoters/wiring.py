@@ -2,8 +2,9 @@
 
 from dataclasses import dataclass
 
-from services.ticketing.core.wiring import Core, Feature
-from services.ticketing.promoters.application import PromoterData, PromoterUseCases
+from services.ticketing.core.wiring import Core, Feature, build_scopes
+from services.ticketing.promoters.application.management import PromoterData, PromoterUseCases
+from services.ticketing.promoters.application.sales import PromoterReports
 from services.ticketing.promoters.http import Dependencies
 from services.ticketing.promoters.storage import INDEXES, MongoPromoters
 
@@ -20,20 +21,28 @@ class Promoters:
 def build(core: Core) -> Promoters:
     """Build the use cases that manage promoters and report their sales."""
     repository = MongoPromoters(core.database)
+    scopes = build_scopes(core)
     promoters = PromoterUseCases(
-        events=core.events,
+        scopes=scopes,
         ticket_types=core.ticket_types,
-        orders=core.orders,
         promoters=repository,
         app_url=core.settings.app_url,
-        restrictions=core.restrictions,
         outbox=core.outbox,
         transaction=core.transaction,
         clock=core.clock,
     )
+    reports = PromoterReports(
+        events=core.events,
+        scopes=scopes,
+        ticket_types=core.ticket_types,
+        orders=core.orders,
+        promoters=repository,
+        restrictions=core.restrictions,
+        default_currency=core.payment_settings.currencies[0],
+    )
     return Promoters(
         feature=Feature(
-            dependencies=Dependencies(promoters=promoters),
+            dependencies=Dependencies(promoters=promoters, promoter_reports=reports),
             indexes=[INDEXES],
             personal_data=[PromoterData(promoters=repository)],
             reapply_revocations=[repository.reapply_revocations],

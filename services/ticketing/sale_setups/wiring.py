@@ -5,6 +5,9 @@ from dataclasses import dataclass
 from services.ticketing.catalog.application.ticket_types import TicketTypeUseCases
 from services.ticketing.core.wiring import Core, Feature
 from services.ticketing.door.application.management import DoorManagement
+from services.ticketing.promo_codes.application.management import PromoCodeManagement
+from services.ticketing.promoters.application.management import PromoterUseCases
+from services.ticketing.sale_setups.application.duplicates import Duplicates
 from services.ticketing.sale_setups.application.merger import SetupMerger
 from services.ticketing.sale_setups.application.series import SeriesSetups, SetupData
 from services.ticketing.sale_setups.http import Dependencies
@@ -19,7 +22,14 @@ class SaleSetups:
     series: SeriesSetups
 
 
-def build(core: Core, *, ticket_types: TicketTypeUseCases, door: DoorManagement) -> SaleSetups:
+def build(
+    core: Core,
+    *,
+    ticket_types: TicketTypeUseCases,
+    door: DoorManagement,
+    promo_codes: PromoCodeManagement,
+    promoters: PromoterUseCases,
+) -> SaleSetups:
     """Build the use cases that copy an event's setup."""
     setups = MongoSaleSetups(core.database)
     merger = SetupMerger(
@@ -41,9 +51,21 @@ def build(core: Core, *, ticket_types: TicketTypeUseCases, door: DoorManagement)
         ticket_type_use_cases=ticket_types,
         transaction=core.transaction,
     )
+    duplicates = Duplicates(
+        events=core.events,
+        merger=merger,
+        ticket_type_use_cases=ticket_types,
+        promo_codes=promo_codes,
+        promoters=promoters,
+        door_access=core.door_access,
+        outbox=core.outbox,
+        transaction=core.transaction,
+        require_verified_email=core.settings.require_verified_email,
+        clock=core.clock,
+    )
     return SaleSetups(
         feature=Feature(
-            dependencies=Dependencies(series_setups=series),
+            dependencies=Dependencies(series_setups=series, duplicates=duplicates),
             indexes=[INDEXES],
             personal_data=[SetupData(setups=setups)],
         ),

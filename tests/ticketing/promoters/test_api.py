@@ -11,7 +11,7 @@ from services.contracts.messages import EventDeleted
 from services.contracts.moderation import ActiveRestrictions
 from services.kit.restore_hooks import Restore
 from services.kit.storage import revocations
-from services.ticketing.promoters.application import PromoterData
+from services.ticketing.promoters.application.management import PromoterData
 from services.ticketing.promoters.storage import MongoPromoters
 from ticketing.guest_list.test_api import Party
 

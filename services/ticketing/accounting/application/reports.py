@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import dataclass
+from typing import Protocol
 from zoneinfo import ZoneInfo
 
 import msgspec
@@ -19,8 +20,17 @@ from services.ticketing.accounting.storage.receipts import MongoReceipts
 from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.accounting.storage.settlements import MongoSettlements
 from services.ticketing.core.application.ports import Events, Orders
+from services.ticketing.core.domain.commissions import EarnedCommission
 from services.ticketing.core.domain.events import User, venue_zone
 from services.ticketing.core.domain.orders import Order
+
+
+class Commissions(Protocol):
+    """Sums the commissions of `promoters`, which is a higher package."""
+
+    async def commissions(self, event_id: str) -> Sequence[EarnedCommission]:
+        """Return what an event's orders have earned, by `ref`."""
+        ...
 
 
 class Balance(msgspec.Struct, kw_only=True):
@@ -44,6 +54,7 @@ class Balance(msgspec.Struct, kw_only=True):
 class MoneyReports:
     """Reads what has been booked. Only the seller can read its settlements."""
 
+    commissions: Commissions
     events: Events
     users: Replica[User]
     orders: Orders
@@ -102,13 +113,18 @@ class MoneyReports:
         settlement, _ = await self._get_own(caller, event_id)
         return settlement
 
+    async def earned_commissions(self, settlement: Settlement) -> Sequence[EarnedCommission]:
+        """Return the commissions for a settlement that the caller has read. None is paid out."""
+        return await self.commissions.commissions(settlement.id)
+
     async def statement_pdf(self, caller: Identity, event_id: str) -> bytes:
         """Return an event's statement in the seller's language. See `get_settlement` for errors."""
         settlement, seller = await self._get_own(caller, event_id)
         await self.read_audit.record_export(caller, "event.export-statement", event_id)
         user = await self.users.get(seller.user_id) or User()
         details = seller.details or SellerDetails(legal_name=user.name)
-        return await self.printer.statement(settlement, details, user.language)
+        commissions = await self.earned_commissions(settlement)
+        return await self.printer.statement(settlement, details, user.language, commissions)
 
     async def statement_orders(
         self, caller: Identity, event_id: str

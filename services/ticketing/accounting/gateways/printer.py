@@ -1,5 +1,6 @@
 """Prints receipts, credit notes and statements as PDF."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -14,6 +15,7 @@ from services.ticketing.accounting.gateways.text import (
     receipt_document,
     statement_document,
 )
+from services.ticketing.core.domain.commissions import EarnedCommission
 from services.ticketing.core.gateways.pdf_printer import PdfPrinter
 
 TEMPLATE = Path(__file__).with_name("document.typ")
@@ -35,11 +37,20 @@ class AccountingPrinter:
         return await self._print(receipt_document(receipt))
 
     async def statement(
-        self, settlement: Settlement, seller: SellerDetails, language: str
+        self,
+        settlement: Settlement,
+        seller: SellerDetails,
+        language: str,
+        commissions: Sequence[EarnedCommission] = (),
     ) -> bytes:
         """Return the statement of a settlement as a PDF."""
         document = statement_document(
-            settlement, seller, language, now=utc_now(), is_test=self.is_simulated
+            settlement,
+            seller,
+            language,
+            now=utc_now(),
+            is_test=self.is_simulated,
+            commissions=commissions,
         )
         return await self._print(document)
 

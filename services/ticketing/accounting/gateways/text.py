@@ -17,6 +17,7 @@ from services.contracts.translations import Catalog
 from services.ticketing.accounting.domain.receipts import Receipt
 from services.ticketing.accounting.domain.sellers import SellerDetails
 from services.ticketing.accounting.domain.settlements import Settlement
+from services.ticketing.core.domain.commissions import EarnedCommission
 from services.ticketing.core.domain.money import major
 from services.ticketing.core.domain.totals import Tax
 
@@ -138,7 +139,13 @@ def _item_table(receipt: Receipt, locale: _Locale) -> Table:
 
 
 def statement_document(
-    settlement: Settlement, seller: SellerDetails, language: str, *, now: datetime, is_test: bool
+    settlement: Settlement,
+    seller: SellerDetails,
+    language: str,
+    *,
+    now: datetime,
+    is_test: bool,
+    commissions: Sequence[EarnedCommission] = (),
 ) -> AccountingDocument:
     """Lay out the statement of a settlement."""
     locale = _Locale(language_or_default(language), settlement.currency)
@@ -147,13 +154,19 @@ def statement_document(
         "date": locale.day(now),
         "payable": locale.day(settlement.payable_at),
     }
+    tables = [_statement_table(settlement, locale), locale.tax_table(settlement.totals.taxes)]
+    if commissions:
+        rows = [Row([item.ref, locale.amount(item.amount)]) for item in commissions]
+        total = locale.amount(sum(item.amount for item in commissions))
+        rows.append(Row([locale.label("commission-total"), total], is_sum=True))
+        tables.append(locale.table(("commissions", "amount"), rows))
     return AccountingDocument(
         title=locale.label("statement"),
         language=locale.language,
         seller_label=locale.label("organizer"),
         seller=locale.seller_lines(seller),
         facts=[(locale.label(key), value) for key, value in facts.items() if value],
-        tables=[_statement_table(settlement, locale), locale.tax_table(settlement.totals.taxes)],
+        tables=tables,
         note=locale.label("statement-note"),
         warning=locale.label("simulated") if is_test else "",
     )

@@ -197,6 +197,21 @@ class SettlementView(View, frozen=True, kw_only=True):
     ] = None
 
 
+class StatementCommissionView(View, frozen=True, kw_only=True):
+    """What the orders through one promoter link have earned."""
+
+    ref: Annotated[str, about("Value of `?ref=` in the promoter's links.")]
+    amount: Annotated[float, about("Commission after refunds, resales and lost disputes.")]
+
+
+class StatementCommissionList(View, frozen=True, kw_only=True):
+    """An event's commissions. The platform neither deducts them nor pays them out."""
+
+    currency: Currency
+    total: Annotated[float, about("Sum of the commissions.")]
+    items: Annotated[list[StatementCommissionView], about("The commissions, ordered by `ref`.")]
+
+
 class SettlementPage(CursorPage[SettlementView], frozen=True, kw_only=True):
     """A page of settlements."""
 

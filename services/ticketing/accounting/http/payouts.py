@@ -1,6 +1,6 @@
 """Routes for payment settings, sellers, balances and settlements."""
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Sequence
 from zoneinfo import ZoneInfo
 
 from litestar import Controller, Response, get, post, put
@@ -30,8 +30,12 @@ from services.ticketing.accounting.http.payout_schemas import (
     SellerView,
     SettlementPage,
     SettlementView,
+    StatementCommissionList,
+    StatementCommissionView,
 )
+from services.ticketing.core.domain.commissions import EarnedCommission
 from services.ticketing.core.domain.fees import PaymentSettings
+from services.ticketing.core.domain.money import major
 from services.ticketing.core.domain.orders import Order
 from services.ticketing.core.http.csv import (
     BYTE_ORDER_MARK,
@@ -54,6 +58,7 @@ COLUMNS = (
     "owed",
     "currency",
     "time zone",
+    "commission",
 )
 STRONG_AUTHENTICATION = ("second-factor-required", "step-up-required")
 Reports = NamedDependency[MoneyReports]
@@ -223,6 +228,30 @@ class SettlementController(Controller):
         holds = await money_reports.payout_holds()
         return payout_schemas.settlement_view(settlement, holds)
 
+    @ExpensiveRead()
+    @get(
+        "/commissions",
+        responses=documented(401, 403, 404, 503),
+        summary="List the commissions in a statement",
+        opt=team_permission(Permission.READ_FINANCES),
+        operation_id="listStatementCommissions",
+    )
+    async def commissions(
+        self, event_id: FromPath[str], caller: Caller, money_reports: Reports
+    ) -> StatementCommissionList:
+        """Return what promoters have earned, including promoters who were removed since."""
+        settlement = await money_reports.get_settlement(caller, event_id)
+        earned = await money_reports.earned_commissions(settlement)
+        currency = settlement.currency
+        return StatementCommissionList(
+            currency=currency,
+            total=major(sum(item.amount for item in earned), currency),
+            items=[
+                StatementCommissionView(ref=item.ref, amount=major(item.amount, currency))
+                for item in earned
+            ],
+        )
+
     @Download()
     @ExpensiveRead()
     @get(
@@ -254,22 +283,30 @@ class SettlementController(Controller):
     async def export(
         self, event_id: FromPath[str], caller: Caller, money_reports: Reports
     ) -> Stream:
-        """Return a row for each order, debt and payout. The column `owed` sums to what is owed."""
+        """Return a row for each order, debt, payout and promoter with a commission.
+
+        The column `owed` sums to what is owed. Commissions do not change it.
+        """
         settlement, orders, zone = await money_reports.statement_orders(caller, event_id)
         headers = {"Content-Disposition": f'attachment; filename="statement-{event_id}.csv"'}
-        lines = _lines(settlement, orders, zone)
+        lines = _lines(settlement, orders, await money_reports.earned_commissions(settlement), zone)
         return Stream(lines, headers=headers, media_type=f"{CSV}; charset=utf-8")
 
 
 async def _lines(
-    settlement: Settlement, orders: AsyncIterator[Order], zone: ZoneInfo
+    settlement: Settlement,
+    orders: AsyncIterator[Order],
+    commissions: Sequence[EarnedCommission],
+    zone: ZoneInfo,
 ) -> AsyncIterator[str]:
     currency = settlement.currency
 
-    def other_line(kind: str, amount: int, reference: str = "", date: str = "") -> str:
+    def other_line(
+        kind: str, amount: int, reference: str = "", date: str = "", commission: str = ""
+    ) -> str:
         blanks = [""] * len(AMOUNT_COLUMNS)
         owed = amount_cell(amount, currency)
-        return csv_line((kind, reference, date, "", *blanks, owed, currency, zone.key))
+        return csv_line((kind, reference, date, "", *blanks, owed, currency, zone.key, commission))
 
     yield BYTE_ORDER_MARK + csv_line(COLUMNS)
     async for order in orders:
@@ -285,6 +322,9 @@ async def _lines(
             yield other_line(
                 "payout", -payout.amount, reference, time_cell(payout.created_at, zone)
             )
+    for earned in commissions:
+        # A `ref` starts with a letter or digit, so it cannot be a formula.
+        yield other_line("commission", 0, earned.ref, "", amount_cell(earned.amount, currency))
 
 
 def _order_line(order: Order, zone: ZoneInfo) -> str:
@@ -303,5 +343,6 @@ def _order_line(order: Order, zone: ZoneInfo) -> str:
             *(amount_cell(amount, order.currency) for amount in amounts),
             order.currency,
             zone.key,
+            "",
         )
     )

@@ -116,7 +116,7 @@ class TicketTypeUseCases:
             UnavailableError: the event is not replicated yet and the events service is unavailable.
         """
         valid_name = ticket_types.name(name)
-        await self._ensure_replicated(event_id)
+        await self.ensure_replicated(event_id)
         latest = await self._latest_event(event_id, terms)
         can_be_paid = await self._can_be_paid(caller, terms)
 
@@ -450,7 +450,7 @@ class TicketTypeUseCases:
     def _is_visible(self, visitor: Identity | None, event_id: str, event: Event) -> bool:
         return is_visible(event_id, event, _user_id(visitor), self.restrictions.active)
 
-    async def _ensure_replicated(self, event_id: str) -> None:
+    async def ensure_replicated(self, event_id: str) -> None:
         """Fetch and store a missing event as version 0, which any broker message overrides."""
         if await self.events.get(event_id) is not None:
             return

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Protocol
 
+from services.ticketing.core.domain.commissions import Referral
 from services.ticketing.core.domain.consent import ConsentRequest
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import Order
@@ -12,8 +13,8 @@ from services.ticketing.core.domain.orders import Order
 class PromoterRefs(Protocol):
     """Recognizes the links of promoters."""
 
-    async def has_ref(self, event_id: str, event: Event, ref: str) -> bool:
-        """Return whether a promoter of an event has this `ref`."""
+    async def find_referral(self, event_id: str, event: Event, ref: str) -> Referral | None:
+        """Return the terms of the promoter whose `ref` counts for an event, or None."""
         ...
 
 

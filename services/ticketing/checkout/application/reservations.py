@@ -260,8 +260,8 @@ class Reservations:
 
     async def _attribute(self, purchase: Purchase, event_id: str, event: Event) -> Purchase:
         ref = parse_ref(purchase.ref)
-        has_promoter = ref is not None and await self.promoters.has_ref(event_id, event, ref)
-        return purchase.attributed(has_promoter=has_promoter)
+        referral = await self.promoters.find_referral(event_id, event, ref) if ref else None
+        return purchase.attributed(referral)
 
     async def _replace_cart(
         self, order: Order, ticket_types: Mapping[str, TicketType], event: Event

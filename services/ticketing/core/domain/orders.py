@@ -19,6 +19,7 @@ from services.contracts.errors import ConflictError, InvalidError
 from services.contracts.guest_buyers import recipient_id
 from services.contracts.messages import DELETED_USER_ID
 from services.ticketing.core.domain import money
+from services.ticketing.core.domain.commissions import Referral
 from services.ticketing.core.domain.events import User
 from services.ticketing.core.domain.refund_policies import RefundPolicy
 from services.ticketing.core.domain.totals import Booking, Tax, taxes_of
@@ -501,6 +502,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
         is_cart: whether the order only holds tickets until its buyer checks out (ADR 100).
         cart_code: the promo code that a cart was priced with, even if it changed no price.
         ref: the `ref` of the link that the buyer followed. It may belong to no promoter.
+        referral: the promoter who had that `ref`. Release 0.2.0 did not store it.
         source: what led the buyer to the event. Read it with `sources.source_of`.
         campaign_id: the campaign that the buyer's link named, if the source is a campaign.
         language: the language of the page on which the buyer ordered, if the client sent it. It
@@ -541,6 +543,7 @@ class Order(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_defa
     is_cart: bool = False
     cart_code: str | None = None
     ref: str | None = None
+    referral: Referral | None = None
     source: str | None = None
     campaign_id: str | None = None
     language: str | None = None

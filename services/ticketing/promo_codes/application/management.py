@@ -130,7 +130,9 @@ class PromoCodeManagement:
         digest = hashlib.sha256(msgspec.json.encode([terms, count, prefix])).hexdigest()
 
         async def work() -> Sequence[str]:
-            if existing := [code async for code in self.codes.iter_by_event(key_of(scope), batch_id)]:
+            if existing := [
+                code async for code in self.codes.iter_by_event(key_of(scope), batch_id)
+            ]:
                 if existing[0].batch_digest != digest:
                     raise KeyReusedError("Idempotency-Key: was used for other codes")
                 return [code.text for code in existing]
@@ -258,7 +260,13 @@ class PromoCodeManagement:
             await self.codes.insert_many(plain)
         for code in copies:
             if code.rules.reservation:
-                await self.codes.save(await self.reserved_tickets.update(None, code))
+                await self.codes.save(await self._reserve_if_free(code))
+
+    async def _reserve_if_free(self, code: PromoCode) -> PromoCode:
+        try:
+            return await self.reserved_tickets.update(None, code)
+        except ConflictError:  # The original's quantity was lowered below its reservations.
+            return replace(code, rules=replace(code.rules, reservation=None))
 
     async def reapply_revocations(self, _: Restore, __: Report) -> None:
         """Disable the codes that were disabled or deleted after a restore's target."""

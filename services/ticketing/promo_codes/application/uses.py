@@ -41,7 +41,9 @@ class PromoCodeUses:
         if change.uses <= 0 or not takes_tickets:
             await self.codes.add_usage(after.code.id, change, after.currency)
             return True
-        code = await self.codes.take_use(after.code.id, change, after.currency, is_new_order=before is None)
+        code = await self.codes.take_use(
+            after.code.id, change, after.currency, is_new_order=before is None
+        )
         if code is None:
             return False
         is_outdated = before is None and code.version != after.code.version
@@ -73,7 +75,7 @@ class PromoCodeUses:
             return False
         orders = await list_counted_orders(self.orders, order)
         if code.is_standing:
-            # `take_use` has written the code, so an order for another event conflicts with this one.
+            # `take_use` has written the code, so an order for another event conflicts.
             others = await self.codes.list_orders_of_other_events(code.id, order)
             own = [other for other in others if other.user_id == order.user_id]
             orders = [*orders, *with_same_mailbox(order, own, others)]

@@ -55,7 +55,9 @@ class CodeRulesInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=Tru
     ] = None
     currency: Annotated[
         Annotated[str, Meta(max_length=3)] | None,
-        about("Currency of `amountOff`. A standing code needs it, and is valid only for events in it."),
+        about(
+            "Currency of `amountOff`. A standing code needs it, and is valid only for events in it."
+        ),
         NO_EXAMPLE,
     ] = None
     ticket_type_names: Annotated[
