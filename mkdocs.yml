@@ -141,6 +141,7 @@ nav:
           - lifecycle/refunds.md
           - lifecycle/reports.md
           - lifecycle/resale.md
+          - lifecycle/sale-setups.md
           - lifecycle/sources.md
           - lifecycle/suggestions.md
           - lifecycle/sale-alerts.md

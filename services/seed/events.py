@@ -79,6 +79,7 @@ class PromoCode(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     percent_off: float | None = None
     max_uses: int | None = None
     ticket_types: tuple[str, ...] = ()
+    is_standing: bool = False
 
 
 class Promoter(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -88,6 +89,8 @@ class Promoter(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     ref: str
     buyers: tuple[str, ...]
     code: str | None = None
+    commission_percent: float | None = None
+    is_standing: bool = False
 
 
 class SellingTools(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

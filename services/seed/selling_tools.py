@@ -24,6 +24,9 @@ class SellingToolsSeed:
     def _path(self) -> str:
         return f"events/{self.sale.event_id}"
 
+    def _owner_path(self, item: PromoCode | Promoter) -> str:
+        return f"organizations/{self._organizer.id}" if item.is_standing else self._path
+
     async def run(self) -> None:
         """Set everything up. Steps that need paid orders are skipped if the seed cannot pay."""
         types = await self.sale.api.get(f"ticketing/{self._path}/ticket-types", self._organizer)
@@ -50,11 +53,15 @@ class SellingToolsSeed:
             "maxUses": code.max_uses,
             "ticketTypeIds": [type_ids[name] for name in code.ticket_types],
         }
-        await self._send("POST", f"{self._path}/promo-codes", self._organizer, body)
+        await self._send("POST", f"{self._owner_path(code)}/promo-codes", self._organizer, body)
 
     async def _add_promoter(self, promoter: Promoter, type_id: str) -> None:
-        body = {"name": promoter.name, "ref": promoter.ref}
-        await self._send("POST", f"{self._path}/promoters", self._organizer, body)
+        body = {
+            "name": promoter.name,
+            "ref": promoter.ref,
+            "commission": {"percent": promoter.commission_percent},
+        }
+        await self._send("POST", f"{self._owner_path(promoter)}/promoters", self._organizer, body)
         for username in promoter.buyers:
             buyer = self.sale.sessions[username]
             purchase = {

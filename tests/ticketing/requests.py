@@ -376,6 +376,71 @@ async def _change_promoter(scene: Scene, route_case: RouteCase) -> Call:
     return Call(path, {"json": {"name": "Ada L."}})
 
 
+@request("ticketing GET /organizations/{organization_id}/promoters")
+@request("ticketing POST /organizations/{organization_id}/promoters")
+@request("ticketing PUT /organizations/{organization_id}/promoters/{promoter_id}")
+@request("ticketing POST /organizations/{organization_id}/promoters/{promoter_id}/secret")
+@request("ticketing DELETE /organizations/{organization_id}/promoters/{promoter_id}")
+async def _standing_promoter(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.replace("{organization_id}", scene.owner.id)
+    if "{promoter_id}" not in path:
+        return Call(path, {"json": _promoter()})
+    # The number of promoters is limited, so callers who are denied share one.
+    if route_case.allowed or "standing promoter" not in scene.cached_ids:
+        list_path = f"/organizations/{scene.owner.id}/promoters"
+        promoter_id = (await _call_as_owner(scene, "POST", list_path, _promoter()))["id"]
+        if route_case.allowed:
+            return Call(path.format(promoter_id=promoter_id), {"json": {"name": "Ada L."}})
+        scene.cached_ids["standing promoter"] = promoter_id
+    promoter_id = scene.cached_ids["standing promoter"]
+    return Call(path.format(promoter_id=promoter_id), {"json": {"name": "Ada L."}})
+
+
+@request("ticketing GET /organizations/{organization_id}/promo-codes")
+@request("ticketing GET /organizations/{organization_id}/promo-codes/csv")
+@request("ticketing POST /organizations/{organization_id}/promo-codes")
+@request("ticketing POST /organizations/{organization_id}/promo-codes/batches")
+@request("ticketing PUT /organizations/{organization_id}/promo-codes/{code_id}")
+@request("ticketing DELETE /organizations/{organization_id}/promo-codes/{code_id}")
+async def _standing_code(scene: Scene, route_case: RouteCase) -> Call:
+    path = route_case.path.replace("{organization_id}", scene.owner.id)
+    if "{code_id}" not in path:
+        body = {"count": 2, "percentOff": 20} if "batches" in path else _promo_code()
+        return Call(path, {"json": body})
+    list_path = f"/organizations/{scene.owner.id}/promo-codes"
+    code = await _call_as_owner(scene, "POST", list_path, _promo_code())
+    return Call(path.format(code_id=code["id"]), {"json": {"percentOff": 10}})
+
+
+@request("ticketing GET /events/{event_id}/copy-options")
+async def _copy_options(scene: Scene, route_case: RouteCase) -> Call:
+    return Call(route_case.path.format(event_id=await scene.event("")))
+
+
+@request("ticketing PUT /events/{event_id}/sale-setup")
+async def _copy_setup(scene: Scene, route_case: RouteCase) -> Call:
+    source_id, _ = await _type(scene)
+    event_id = await scene.event("draft", fresh=route_case.allowed)
+    return Call(route_case.path.format(event_id=event_id), {"json": {"sourceEventId": source_id}})
+
+
+@request("ticketing PUT /internal/series/{series_id}/sale-setup")
+@request("ticketing POST /internal/series/{series_id}/sale-setup/nights")
+@request("ticketing POST /internal/series/{series_id}/sale-setup/preview")
+@request("ticketing POST /internal/event-commitments")
+async def _series_setup(scene: Scene, route_case: RouteCase) -> Call:
+    event_id = str(uuid.uuid4())
+    series_id = f"series_{uuid.uuid4()}"
+    night = {"eventId": event_id, "creatorId": scene.owner.id, "status": "DRAFT"}
+    setup_path = f"/internal/series/{series_id}/sale-setup"
+    headers = await scene.client.service()
+    (
+        await scene.client.ticketing("PUT", setup_path, json=night, headers=headers)
+    ).raise_for_status()
+    body = {**night, "sourceId": event_id, "eventIds": [event_id]}
+    return Call(route_case.path.format(series_id=series_id), {"json": body})
+
+
 @request("ticketing GET /promoter/sales")
 async def _promoter_sales(scene: Scene, route_case: RouteCase) -> Call:
     """Build a request whose promoter token replaces the caller's token."""
@@ -529,6 +594,7 @@ async def _returnable_order(scene: Scene, case: str, *, fresh: bool = False) -> 
 @request("ticketing GET /tickets/{ticket_id}/return-terms")
 @request("ticketing GET /receipts/{receipt_id}/pdf")
 @request("ticketing GET /events/{event_id}/settlement")
+@request("ticketing GET /events/{event_id}/settlement/commissions")
 @request("ticketing GET /events/{event_id}/settlement/pdf")
 @request("ticketing GET /events/{event_id}/settlement/csv")
 @request("ticketing GET /organizations/{user_id}/balance")

@@ -18,6 +18,7 @@ from services.kit.storage.mongo import Document
 from services.ticketing.catalog.application.ticket_types import PhaseTerms, Terms
 from services.ticketing.core.domain import money
 from services.ticketing.core.domain.orders import Order, Ticket
+from services.ticketing.core.domain.scopes import Scope, Standing
 from services.ticketing.guest_list.domain import Invitation
 from services.ticketing.promo_codes.application.management import CodeTerms
 from services.ticketing.promo_codes.domain import Reservation, Rules
@@ -32,6 +33,7 @@ T = TypeVar("T")
 CODE_KINDS = ("limited", "reserving", "percent", "amount")
 CRASH_CHANCE = 0.15
 PHASE_QUANTITY = 2
+STANDING_CODE_INTERVAL = 3
 UNPAID = ("PENDING_PAYMENT", "PAYMENT_FAILED")
 WEIGHTS = {
     "sell_with_code": 5,
@@ -65,7 +67,7 @@ STORED_OUTCOMES: dict[str, tuple[str, Document]] = {
 }
 OUTCOMES = {
     *(f"{kind} code" for kind in CODE_KINDS),
-    *("used-up code", "phase price", "price after phase", "full event"),
+    *("standing code", "used-up code", "phase price", "price after phase", "full event"),
     *("offer with a listed ticket", "resold ticket", "crashed selling step"),
     *STORED_OUTCOMES,
 }
@@ -80,6 +82,7 @@ class Code(NamedTuple):
     amount: int
     listing: Listing
     terms: CodeTerms
+    scope: Scope
 
 
 class SellingSimulation(Simulation):
@@ -254,11 +257,18 @@ class SellingSimulation(Simulation):
             ends_at=self.platform.clock() + timedelta(hours=self.random.randint(1, 24)),
             reservation=reservation,
         )
+        scope: Scope = listing.id
+        ticket_type = await self.platform.pod.types.get(type_id)
+        if ticket_type and not reservation and len(self.codes) % STANDING_CODE_INTERVAL == 0:
+            scope = Standing(listing.seller)
+            names = (ticket_type.name,)
+            rules = replace(rules, type_ids=(), type_names=names, currency=listing.currency)
+            self.outcomes["standing code"] += 1
         terms = CodeTerms(rules, percent, money.major(amount, listing.currency))
         text = f"CODE-{self.platform.next_number()}"
         management = self.platform.pod.promo_codes.management
-        report = await management.create(as_user(listing.seller), listing.id, text, terms)
-        self.codes.append(Code(report.codes[0].id, text, percent, amount, listing, terms))
+        report = await management.create(as_user(listing.seller), scope, text, terms)
+        self.codes.append(Code(report.codes[0].id, text, percent, amount, listing, terms, scope))
         return self.codes[-1]
 
     async def sell_with_code(self) -> bool:
@@ -284,7 +294,7 @@ class SellingSimulation(Simulation):
         seller = as_user(code.listing.seller)
         await self._send(
             lambda pod: pod.promo_codes.management.update(
-                seller, code.listing.id, code.id, code.terms, is_disabled=True
+                seller, code.scope, code.id, code.terms, is_disabled=True
             )
         )
         return True

@@ -151,9 +151,10 @@ events:
     codes:
     - {code: AMARENA20, percent_off: 20, max_uses: 50}
     - {code: CILIEGIA, ticket_types: [Friends of the house]}
+    - {code: HABITUE, percent_off: 10, is_standing: true}
     promoters:
-    - {name: Teo Lampara, ref: teo, code: AMARENA20, buyers: [priya_n, dayo]}
-    - {name: Lella Lamé, ref: lella, buyers: [selin]}
+    - {name: Teo Lampara, ref: teo, code: AMARENA20, commission_percent: 8, buyers: [priya_n, dayo]}
+    - {name: Lella Lamé, ref: lella, commission_percent: 10, is_standing: true, buyers: [selin]}
     transfer_to: franka
   message:
     subject: Set times and getting home

@@ -30,11 +30,13 @@ class Series:
         url = path.format(series_id=self.id)
         return await backend.ticketing(method, url, json=body, headers=await backend.service())
 
-    async def send_night(self, method: str, path: str, night: LiveSale) -> httpx.Response:
+    async def send_night(
+        self, method: str, path: str, night: LiveSale, **fields: str
+    ) -> httpx.Response:
         backend = night.backend
         lookup = event_lookup.PATH.format(event_id=night.event_id)
         payload = await backend.events("GET", lookup, headers=await backend.service())
-        return await self.internal(method, path, payload.json())
+        return await self.internal(method, path, payload.json() | fields)
 
     async def take(self, night: LiveSale) -> None:
         (await self.send_night("PUT", sale_setup.SETUP_PATH, night)).raise_for_status()

@@ -170,3 +170,33 @@ async def test_setup_is_neither_applied_to_nor_taken_from_another_organizer(
     rival = await LiveSale.open(backend)
     for method, path in (("POST", sale_setup.NIGHT_PATH), ("PUT", sale_setup.SETUP_PATH)):
         assert (await series.send_night(method, path, rival)).status_code == 404
+
+
+async def test_times_follow_a_move_that_has_not_reached_ticketing_yet(backend: Backend) -> None:
+    series = await Series.open(backend)
+    first = series.first
+    times = {"saleStart": first.start - timedelta(days=2), "saleEnd": first.start}
+    await edit(
+        first, price=15, quantity=9, **{name: f"{at.isoformat()}Z" for name, at in times.items()}
+    )
+    await series.take(first)
+    night = await series.add_night()
+    before = (await types_of(night))["STANDARD"]
+    date = (night.start + timedelta(days=1)).isoformat()
+    await series.send_night("POST", sale_setup.NIGHT_PATH, night, date=date)
+    await night.edit(days=1)
+    after = (await types_of(night))["STANDARD"]
+    for name in times:
+        shift = datetime.fromisoformat(after[name]) - datetime.fromisoformat(before[name])
+        assert timedelta(hours=22) <= shift <= timedelta(hours=26)  # The clocks may change.
+
+
+async def test_series_keeps_its_setup_when_the_first_night_is_cancelled_and_deleted(
+    backend: Backend,
+) -> None:
+    series = await Series.open(backend)
+    cancelled = await other_event(series.first)
+    for night in (series.first, series.first, cancelled):
+        await night.cancel_or_delete()
+    assert await series.apply(cancelled) == set()
+    assert list(await types_of(await series.add_night())) == ["STANDARD"]

@@ -87,20 +87,33 @@ class SetupMerger:
         return SaleSetup.of(event, types, await self.door_settings.get(event_id))
 
     async def plan(
-        self, event_id: str, event: Event, setup: SaleSetup, *, includes_door: bool = True
+        self,
+        event_id: str,
+        event: Event,
+        setup: SaleSetup,
+        *,
+        latest: Event | None = None,
+        includes_door: bool = True,
     ) -> Plan:
-        """Return what a setup changes on an event. Nothing is stored."""
+        """Return what a setup changes on an event. Nothing is stored.
+
+        `latest` is the event with a date that its local copy may not have yet. Ticket types record
+        the start that their times belong to, so the message about that date moves only the door.
+        """
         stored = await self.setups.get(event_id)
         base = stored.setup if stored else SaleSetup()
-        wanted = setup.moved_to(event)
+        latest = latest or event
+        wanted = setup.moved_to(latest)
         plan = Plan(event_id=event_id, event=event, base=wanted)
         all_types = await self.ticket_types.list_all_by_event(event_id)
-        types = [item.rescheduled(start_time(event)) for item in all_types if not item.is_withdrawn]
+        types = [
+            item.rescheduled(start_time(latest)) for item in all_types if not item.is_withdrawn
+        ]
         await self._plan_types(plan, types, base, wanted)
         _plan_settings(plan, base, wanted, taken=sum(item.taken for item in all_types))
         base_door = base.moved_to(event).door
         if includes_door:
-            await self._plan_door(plan, base_door, wanted.door)
+            await self._plan_door(plan, base_door, setup.moved_to(event).door)
         else:
             plan.base = replace(plan.base, door=base_door)
         return plan
@@ -196,7 +209,9 @@ class SetupMerger:
             is_unlisted=bool(plan.event.is_unlisted),
             event_capacity=plan.event.capacity,
         )
-        ticket_type = type_setup.applied_to(blank.rescheduled(start_time(plan.event)))
+        ticket_type = type_setup.applied_to(
+            blank.rescheduled(start_time(Event(date=plan.base.date)))
+        )
         ticket_types.check_payable(ticket_type)
         ticket_type = ticket_types.with_first_chance(None, ticket_type, others, now)
         plan.created.append(ticket_type)

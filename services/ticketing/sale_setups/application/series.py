@@ -73,7 +73,7 @@ class SeriesSetups:
             if event.is_over or night.is_over:
                 return NightChanges(event_id, [])
             current = await self._get(series_id, event.creator_id)
-            plan = await self.merger.plan(event_id, event, current.setup)
+            plan = await self.merger.plan(event_id, event, current.setup, latest=night)
             if plan.starts_charging and charge_error:
                 raise charge_error
             await self.merger.write(plan)
