@@ -65,8 +65,10 @@ class MongoPromoters:
         keys = [event_id, *map(key_of, standing_scopes(event))]
         rows = self._rows.find({"eventId": {"$in": keys}, "ref": ref})
         promoters = [from_document(row, Promoter) async for row in rows]
-        promoter = min(promoters, key=lambda item: keys.index(item.event_id), default=None)
-        return promoter and Referral(promoter_id=promoter.id, commission=promoter.commission)
+        if not promoters:
+            return None
+        promoter = min(promoters, key=lambda item: keys.index(item.event_id))
+        return Referral(promoter_id=promoter.id, commission=promoter.commission)
 
     async def _find(self, query: Document) -> Promoter | None:
         row = await self._rows.find_one(query, session=mongo.session())

@@ -124,7 +124,7 @@ async def test_commission_shrinks_with_refunds_resales_and_lost_disputes(
     assert await tickets_earning() == 1.5
     await sale.dispute(disputed["id"], payment_page)
     assert await tickets_earning() == 1.5
-    await backend.submit_payment(payment_page, "lose")
+    await backend.submit_payment(payment_page, "lost")
     await wait_for(tickets_earning, 0.5)
 
 
@@ -186,7 +186,7 @@ async def test_standing_items_are_closed_to_limited_members_and_other_organizati
     promoter = await hire(sale, standing(sale))
     code = await sale.call("POST", standing(sale, "promo-codes"), code="club", percentOff=5)
     limited = acting_for(
-        sale.club, await join(backend, sale.club, "manager", eventIds=[sale.event_id])
+        sale.club, await join(backend, sale.club, "manager", event_ids=[sale.event_id])
     )
     rival = await backend.register("organization")
     for kind, item in (("promoters", promoter), ("promo-codes", code)):

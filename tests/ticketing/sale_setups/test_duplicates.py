@@ -12,7 +12,7 @@ from ticketing.live_sale import LiveSale
 from ticketing.sale_setups.nights import other_event, types_of
 
 EVERYTHING = {"includesPromoCodes": True, "includesPromoters": True, "includesDoorSettings": True}
-DEVICE = {"name": "Phone", "kind": "scanner", "gateId": "main"}
+DEVICE: dict[str, Any] = {"name": "Phone", "kind": "scanner", "gateId": "main"}
 
 
 async def equipped(backend: Backend) -> LiveSale:
@@ -36,7 +36,7 @@ async def equipped(backend: Backend) -> LiveSale:
     return sale
 
 
-async def copy(source: LiveSale, draft: LiveSale, **extras: bool) -> httpx.Response:
+async def copy(source: LiveSale, draft: LiveSale, **extras: Any) -> httpx.Response:
     return await draft.send("PUT", "sale-setup", sourceEventId=source.event_id, **extras)
 
 
