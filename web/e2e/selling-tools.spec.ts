@@ -189,10 +189,17 @@ test("a duplicate has the sale settings and the hidden ticket type", async () =>
   await organizer.goto(`/en/events/${eventId}/sales`);
   await expect(organizer.getByRole("columnheader", { name: "Set aside" })).toBeVisible();
   await button("Duplicate event").click();
+  await dialog()
+    .getByRole("checkbox", { name: /promo code/ })
+    .uncheck();
+  expect(await violations(organizer)).toEqual([]);
+  await button("Create draft").click();
   await expect(organizer.getByLabel("Hide this ticket type").last()).toBeChecked();
   await organizer.getByRole("link", { name: "Set up codes" }).click();
   await expect(organizer.getByText("is a draft.")).toBeVisible();
   await expect(organizer.getByText("No codes")).toBeVisible();
+  await button("Promoters").click();
+  await expect(button("Manage Night Owl")).toBeVisible();
   await button("Sale settings").click();
   await expect(organizer.getByLabel("Event capacity")).toHaveValue("50");
   await expect(organizer.getByLabel("Allow ticket transfers")).not.toBeChecked();

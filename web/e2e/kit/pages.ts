@@ -70,6 +70,8 @@ export const PAGES: Record<Role, string[]> = {
     "organizer/selling",
     "organizer/selling?tab=promoters",
     "organizer/selling?tab=settings",
+    "organizer/selling?for=all",
+    "organizer/selling?for=all&tab=promoters",
     "organizer/attendees",
     "organizer/door",
     "organizer/messages",

@@ -253,39 +253,23 @@ describe("a duplicate", () => {
     saleEnd: "2030-06-01T22:00:00Z",
     phases: [{ until: "2030-05-31T10:00:00Z", price: 10, totalPrice: 10 }],
   };
-  const copy = duplicateForm(toForm(EVENT, [type], ZONE), "2030-10-28");
+  const original = toForm(EVENT, [type], ZONE);
 
-  it("keeps all fields and the local sale times across a daylight saving change", () => {
-    expect(eventBody(copy, "DRAFT")).toMatchObject({
+  it("keeps all fields and the local times across a daylight saving change", () => {
+    expect(eventBody(duplicateForm(original, "2030-10-28"), "DRAFT")).toMatchObject({
       ...EVENT,
       date: "2030-11-02T21:00:00",
       endDate: "2030-11-03T04:00:00",
     });
-    expect(copy.tickets.map((row) => ticketBody(row, copy.when, "EUR"))).toMatchObject([
-      {
-        saleStart: "2030-10-02T10:00:00Z",
-        saleEnd: "2030-11-02T23:00:00Z",
-        phases: [{ until: "2030-11-01T11:00:00Z", price: 10 }],
-      },
-    ]);
   });
 
   it("moves its sale start with a new date only until it is published", () => {
     const moved = (isDraft: boolean) =>
-      copy.tickets.map((row) =>
-        rescheduleTicket(row, "2030-11-02T22:00", "2030-11-09T22:00", isDraft),
+      original.tickets.map((row) =>
+        rescheduleTicket(row, "2030-06-01T22:00", "2030-11-09T22:00", isDraft),
       );
     expect(moved(true)).toMatchObject([{ saleStart: "2030-10-09T12:00" }]);
-    expect(moved(false)).toMatchObject([{ saleStart: "2030-10-02T12:00" }]);
-  });
-
-  it("leaves empty sale times empty, and keeps the times of an event without a date", () => {
-    expect(duplicateForm(savedForm(), "2030-10-28").tickets).toMatchObject([
-      { saleStart: "", saleEnd: "" },
-    ]);
-    expect(duplicateForm(toForm({}, [type], ZONE), "2030-10-28").tickets).toMatchObject([
-      { saleStart: "2030-05-01T12:00" },
-    ]);
+    expect(moved(false)).toMatchObject([{ saleStart: "2030-05-01T12:00" }]);
   });
 });
 
@@ -318,8 +302,11 @@ describe("a hidden ticket type with a quantity phase", () => {
   const form = toForm(EVENT, [type], ZONE);
   const bodies = ({ tickets, when }: Form) => tickets.map((row) => ticketBody(row, when, "EUR"));
 
-  it("keeps both when it is duplicated to another date", () => {
-    expect(bodies(duplicateForm(form, "2030-10-28"))).toMatchObject([
+  it("keeps both when it moves to another date", () => {
+    const tickets = form.tickets.map((row) =>
+      rescheduleTicket(row, "2030-06-01T22:00", "2030-11-02T22:00", true),
+    );
+    expect(bodies({ ...form, tickets })).toMatchObject([
       { isHidden: true, phases: [{ until: undefined, quantity: 50, price: 10 }] },
     ]);
   });

@@ -2,14 +2,7 @@ import { describe, expect, it, vi } from "vitest";
 
 vi.mock("@/users/session", () => ({ userId: { value: "me" } }));
 
-import {
-  changeImpact,
-  duplicateForm,
-  saveableForm,
-  ticketChanges,
-  toForm,
-  type Form,
-} from "@/events/editor/form";
+import { changeImpact, saveableForm, ticketChanges, toForm, type Form } from "@/events/editor/form";
 import { PRESETS, presetOf, validatePolicy } from "@/events/editor/refunds/policy";
 import { platformFee, priceBreakdown } from "@/events/editor/tickets/fees";
 import {
@@ -58,8 +51,8 @@ describe("fees and VAT", () => {
     expect(ticketChanges(saved, form).changed).toMatchObject([{ id: "standard" }]);
   });
 
-  it("carries the settings over to a duplicate and to the next ticket type", () => {
-    const form = duplicateForm(savedForm(), "2030-07-01");
+  it("carries the settings over to the next ticket type", () => {
+    const form = savedForm();
     const settings = { vatRate: 7, passesFee: true };
     expect(bodiesOf(form)).toMatchObject([{ price: 34, ...settings }]);
     expect(form.refundPolicy).toEqual(PRESETS.staged);

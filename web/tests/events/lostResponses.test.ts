@@ -15,7 +15,7 @@ vi.mock("@/api/client", () => ({
       post(JSON.parse(body.event), params.header["Idempotency-Key"]),
     PUT: (_: string, { body }: Post) => body,
   },
-  ticketing: { GET: async () => types },
+  ticketing: { GET: async () => types, PUT() {} },
 }));
 vi.mock("@pinia/colada", () => ({
   useMutation: ({ mutation }: { mutation: unknown }) => ({

@@ -16,7 +16,8 @@ import {
   useCodeDraft,
 } from "@/workspace/selling/codes/draft";
 import { errorText } from "@/workspace/selling/errors";
-import { shareUrl, suggestRef } from "@/workspace/selling/links";
+import { permanentUrl, shareUrl, suggestRef } from "@/workspace/selling/links";
+import { commissionBody, toCommissionDraft } from "@/workspace/selling/promoters/commission";
 import type { PromoCode } from "@/workspace/selling/queries";
 import { allowedTabs } from "@/workspace/selling/tabs";
 
@@ -42,12 +43,15 @@ const CODE: PromoCode = {
   reservation: { ticketTypeId: "vip", quantity: 20, remaining: 15 },
   uses: 3,
   discountGiven: { amount: 22.5, currency: "EUR" },
+  discountsGiven: [{ amount: 22.5, currency: "EUR" }],
+  ticketTypeNames: [],
   createdAt: "2030-01-01T00:00:00Z",
 };
 const CODE_BODY = {
   ...RULES,
   percentOff: null,
   amountOff: 7.5,
+  currency: "EUR",
   reservation: { ticketTypeId: "vip", quantity: 20 },
 };
 
@@ -159,3 +163,28 @@ it("has a label for every audit action of the ticketing service", () => {
   expect(actions).toContain("event.remove-waiting-list-entry");
   expect(actions.filter((action) => moderationLabel("action", action) === action)).toEqual([]);
 });
+
+describe("standing items", () => {
+  it("keeps the ticket type names and the currency of a code that is disabled", () => {
+    const code = { ...CODE, ticketTypeIds: [], ticketTypeNames: ["Table, front", "VIP"] };
+    expect(toggledBody(code)).toMatchObject({
+      ticketTypeNames: ["Table, front", "VIP"],
+      currency: "EUR",
+      reservation: null,
+    });
+  });
+
+  it("links to the series, or else to the organizer", () => {
+    expect(permanentUrl({ organizationId: "club", seriesId: "fridays" }, { ref: "ada" })).toBe(
+      "https://example.com/series/fridays?ref=ada",
+    );
+    expect(permanentUrl({ organizationId: "club" }, { code: "HI" })).toBe(
+      "https://example.com/users/club?code=HI",
+    );
+  });
+});
+
+it.each([null, { percent: 12.5 }, { amount: 2, currency: "CHF" }])(
+  "saves the commission %o unchanged when a promoter is renamed",
+  (commission) => expect(commissionBody(toCommissionDraft(commission))).toEqual(commission),
+);

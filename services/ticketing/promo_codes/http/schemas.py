@@ -61,13 +61,13 @@ class CodeRulesInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=Tru
         NO_EXAMPLE,
     ] = None
     ticket_type_names: Annotated[
-        Annotated[Sequence[str], Meta(max_length=MAX_TYPES)],
+        Annotated[Sequence[str], Meta(max_length=MAX_TYPES)] | None,
         about(
             "What a standing code has instead of `ticketTypeIds`. Case and accents are ignored. "
-            "The code is not valid for an event that has none of these types.",
-            [],
+            "The code is not valid for an event that has none of these types."
         ),
-    ] = ()
+        NO_EXAMPLE,
+    ] = None
     ticket_type_ids: Annotated[
         Annotated[Sequence[TypeId], Meta(max_length=MAX_TYPES)],
         about(
@@ -96,7 +96,9 @@ class CodeRulesInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=Tru
 
     def terms(self, reservation: ReservationInput | None = None) -> CodeTerms:
         """Convert the request body to a code's settings, with times in UTC."""
-        names = [texts.line("ticketTypeNames", name, MAX_NAME) for name in self.ticket_type_names]
+        names = [
+            texts.line("ticketTypeNames", name, MAX_NAME) for name in self.ticket_type_names or ()
+        ]
         rules = Rules(
             currency=self.currency,
             type_names=tuple(dict.fromkeys(names)),

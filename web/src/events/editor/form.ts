@@ -12,7 +12,6 @@ import {
 } from "@/events/editor/schedule/schedule";
 import {
   normalizedName,
-  rescheduleTicket,
   ticketBody,
   toTicketFields,
   validateTicket,
@@ -79,15 +78,9 @@ export function toForm(
   };
 }
 
-/** Returns the form of a duplicate, with the event and its sales moved to a week after `today`. */
+/** Returns the form of a duplicate in a week after `today`. The server copies the ticket types. */
 export function duplicateForm(original: Form, today: string): Form {
-  const when = moveToFutureWeek(original.when, today);
-  const localStart = ({ day, start }: Schedule) => `${day}T${start}`;
-  const tickets = original.tickets.map((ticket) => ({
-    ...rescheduleTicket(ticket, localStart(original.when), localStart(when), true),
-    id: "",
-  }));
-  return { ...original, when, tickets };
+  return { ...original, when: moveToFutureWeek(original.when, today), tickets: [] };
 }
 
 /** Returns the form with each invalid field replaced by its last saved value. */

@@ -31,6 +31,15 @@ export function usePromotion() {
   return computed(() => promotionOf(route.query));
 }
 
+/** Returns what a page passes on to the events that it lists. An event's code may be only its own. */
+export function usePassedOnPromotion() {
+  const route = useRoute();
+  return computed(() => {
+    const { ref, code } = promotionOf(route.query);
+    return { ref, code: route.name === "event" ? undefined : code };
+  });
+}
+
 /** Returns the URL of an event's checkout. `site` is the origin with the language prefix. */
 export function checkoutUrl(site: string, eventId: string, promotion: Promotion): string {
   const url = new URL(`${site}/events/${eventId}/tickets`);

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Copies an event into a new draft. */
-import { useDuplicate } from "@/events/editor/actions/duplicate";
+import DuplicateDialog from "@/events/editor/actions/DuplicateDialog.vue";
 import type { Event } from "@/events/queries";
 import { t } from "@/kit/language";
 import { useIsOrganizerSuspended } from "@/moderation/status";
@@ -8,20 +8,15 @@ import { canForAllEvents } from "@/teams/acting";
 
 const { event } = defineProps<{ event: Event }>();
 
-const { mutate: duplicate, isLoading } = useDuplicate();
 const isSuspended = useIsOrganizerSuspended();
 </script>
 
 <template>
-  <button
-    v-if="canForAllEvents('edit-events') && !isSuspended"
-    type="button"
-    class="chip"
-    :aria-disabled="isLoading"
-    @click="!isLoading && duplicate(event)"
+  <DuplicateDialog v-if="canForAllEvents('edit-events') && !isSuspended" v-slot="{ start, isBusy }"
+    ><button type="button" class="chip" :aria-disabled="isBusy" @click="start(event.eventId)">
+      {{ t("editor.duplicate") }}
+    </button></DuplicateDialog
   >
-    {{ t("editor.duplicate") }}
-  </button>
 </template>
 
 <style scoped>

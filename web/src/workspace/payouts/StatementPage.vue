@@ -8,6 +8,7 @@ import { t } from "@/kit/language";
 import { formatDateTime } from "@/kit/time";
 import MeasureNotice from "@/moderation/MeasureNotice.vue";
 import { organizerId } from "@/teams/acting";
+import CommissionTable from "@/workspace/payouts/CommissionTable.vue";
 import PauseNotice from "@/workspace/payouts/PauseNotice.vue";
 import PayoutList from "@/workspace/payouts/PayoutList.vue";
 import PayoutStatus from "@/workspace/payouts/PayoutStatus.vue";
@@ -59,6 +60,7 @@ const hint = computed(() => {
           <h2>{{ t("payouts.transfers") }}</h2>
           <PayoutList class="panel" :settlement="data" />
         </section>
+        <CommissionTable :event-id="eventId" />
       </div>
     </QueryResult>
   </WorkspaceLayout>

@@ -100,6 +100,16 @@ export function useSettlement(eventId: string) {
   });
 }
 
+/** Queries what the promoters of an event with a settlement have earned. */
+export function useCommissions(eventId: string) {
+  const params = { path: { event_id: eventId } };
+  return useQuery({
+    key: ["ticketing", "commissions", eventId],
+    query: () => body(ticketing.GET("/events/{event_id}/settlement/commissions", { params })),
+    staleTime: 0,
+  });
+}
+
 export function downloadStatement(eventId: string, format: "pdf" | "csv"): Promise<boolean> {
   const params = { path: { event_id: eventId } };
   const path = `/events/{event_id}/settlement/${format}` as const;

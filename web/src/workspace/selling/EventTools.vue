@@ -40,9 +40,13 @@ const isSuspended = useIsOrganizerSuspended();
     </button>
   </div>
   <QueryResult v-if="tab === 'codes'" v-slot="{ data }" :query="types">
-    <CodeList :event-id="event.eventId" :time-zone="event.timeZone ?? 'UTC'" :types="data" />
+    <CodeList :scope="event.eventId" :time-zone="event.timeZone ?? 'UTC'" :types="data" />
   </QueryResult>
-  <PromoterList v-else-if="tab === 'promoters'" :event-id="event.eventId" />
+  <PromoterList
+    v-else-if="tab === 'promoters'"
+    :scope="event.eventId"
+    :event-currency="types.data.value?.[0]?.currency"
+  />
   <p v-else-if="tab === 'waiting-list' && isSuspended" class="quiet">
     {{ t("moderation.error.account-suspended") }}
   </p>

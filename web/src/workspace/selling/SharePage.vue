@@ -27,7 +27,7 @@ const eventQuery = useEvent(() => id);
         </p>
         <BuyerLink
           class="panel"
-          :event-id="id"
+          :scope="id"
           :label="t('editor.link')"
           :hint="t(event.unlisted ? 'editor.unlistedHint' : 'share.linkHint')"
         />

@@ -1,4 +1,5 @@
 /** Builds the links that organizers and promoters share. */
+import type { Standing } from "@/workspace/selling/scope";
 
 /**
  * Returns an event's short link, or its full link while the event has no short one.
@@ -7,9 +8,21 @@
  */
 export function shareUrl(
   { eventId, shortPath }: { eventId: string; shortPath?: string | null },
-  { ref = "", code = "" } = {},
+  promotion: { ref?: string; code?: string } = {},
 ): string {
-  const url = new URL(shortPath ?? `/events/${eventId}`, location.origin);
+  return withPromotion(shortPath ?? `/events/${eventId}`, promotion);
+}
+
+/** Returns the link to a series or a profile. It has the ID, because a handle or slug can change. */
+export function permanentUrl(
+  { organizationId, seriesId }: Standing,
+  promotion: { ref?: string; code?: string },
+): string {
+  return withPromotion(seriesId ? `/series/${seriesId}` : `/users/${organizationId}`, promotion);
+}
+
+function withPromotion(path: string, { ref = "", code = "" }): string {
+  const url = new URL(path, location.origin);
   if (ref) url.searchParams.set("ref", ref);
   if (code) url.searchParams.set("code", code);
   return url.href;

@@ -1,28 +1,33 @@
-/** Queries and mutations for an event's promo codes, promoters and waiting list. */
+/** Queries and mutations for promo codes, promoters and an event's waiting list. */
 import { useInfiniteQuery, useMutation, useQuery, useQueryCache } from "@pinia/colada";
 import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
 import { showToast } from "@/kit/toasts";
 import { eventParams } from "@/workspace/door/queries";
+import { fetchCodes } from "@/workspace/selling/codes/requests";
 import { errorText } from "@/workspace/selling/errors";
+import { fetchPromoters } from "@/workspace/selling/promoters/requests";
+import { scopeKey, type Scope } from "@/workspace/selling/scope";
 
 export type PromoCode = components["schemas"]["PromoCodeView"];
 export type Promoter = components["schemas"]["PromoterView"];
+/** The promoter in a dialog. `salesUrl` is known only immediately after adding one. */
+export type SelectedPromoter = Pick<Promoter, "id" | "name" | "ref"> &
+  Partial<Promoter> & { salesUrl?: string };
 
 const PAGE_SIZE = 25;
 
 /** Queries the codes that start with a prefix, newest first. */
-export function useCodes(eventId: string, prefix: () => string, enabled = () => true) {
+export function useCodes(scope: Scope, prefix: () => string, enabled = () => true) {
   return useInfiniteQuery({
-    key: () => ["ticketing", "promo codes", eventId, prefix()],
+    key: () => ["ticketing", "promo codes", scopeKey(scope), prefix()],
     query: ({ pageParam, entry, signal }) => {
       const query = {
         prefix: String(entry.key.at(-1)) || undefined,
         limit: PAGE_SIZE,
         cursor: pageParam || undefined,
       };
-      const params = { ...eventParams(eventId), query };
-      return body(ticketing.GET("/events/{event_id}/promo-codes", { params, signal }));
+      return fetchCodes(scope, query, signal);
     },
     initialPageParam: "",
     getNextPageParam: (page) => page.nextCursor ?? null,
@@ -31,11 +36,10 @@ export function useCodes(eventId: string, prefix: () => string, enabled = () => 
   });
 }
 
-export function usePromoters(eventId: string) {
-  const params = eventParams(eventId);
+export function usePromoters(scope: Scope) {
   return useQuery({
-    key: ["ticketing", "promoters", eventId],
-    query: () => body(ticketing.GET("/events/{event_id}/promoters", { params })),
+    key: ["ticketing", "promoters", scopeKey(scope)],
+    query: () => fetchPromoters(scope),
     staleTime: 0,
   });
 }

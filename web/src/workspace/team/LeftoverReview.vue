@@ -80,7 +80,7 @@ const { mutate, isLoading } = useMutation({
               listText(
                 item.eventTitles,
                 item.kind === "co-host" && item.count > item.eventTitles.length,
-              )
+              ) || (item.eventTitles.length ? "" : t("standing.severalEvents"))
             }}
           </p>
           <p v-if="!item.addedBy" class="quiet small">{{ t("leftovers.unknownAuthor") }}</p>

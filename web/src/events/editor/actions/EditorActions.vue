@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Buttons that duplicate, delete or cancel an event. */
 import { useRouter } from "vue-router";
-import { useDuplicate } from "@/events/editor/actions/duplicate";
+import DuplicateDialog from "@/events/editor/actions/DuplicateDialog.vue";
 import RemoveEvent from "@/events/editor/actions/RemoveEvent.vue";
 import type { EditorData } from "@/events/editor/saving/saving";
 import { t } from "@/kit/language";
@@ -17,7 +17,6 @@ const { id, start, isDraft, isOwner } = defineProps<{
 const emit = defineEmits<{ removed: [] }>();
 
 const router = useRouter();
-const { mutate, isLoading } = useDuplicate();
 const isSuspended = useIsOrganizerSuspended();
 
 async function leave(): Promise<void> {
@@ -32,15 +31,18 @@ async function leave(): Promise<void> {
 
 <template>
   <p class="row small">
-    <button
+    <DuplicateDialog
       v-if="start.event.eventId && canForAllEvents('edit-events') && !isSuspended"
-      type="button"
-      class="button"
-      :aria-disabled="isLoading"
-      @click="!isLoading && mutate({ eventId: id })"
+      v-slot="duplicate"
+      ><button
+        type="button"
+        class="button"
+        :aria-disabled="duplicate.isBusy"
+        @click="duplicate.start(id)"
+      >
+        {{ t("editor.duplicate") }}
+      </button></DuplicateDialog
     >
-      {{ t("editor.duplicate") }}
-    </button>
     <RemoveEvent v-if="id && isOwner" :id="id" :is-draft="isDraft" @removed="leave" />
   </p>
 </template>

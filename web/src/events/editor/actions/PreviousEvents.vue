@@ -2,7 +2,7 @@
 /** A dialog for creating a draft from a previous event. */
 import { computed, ref } from "vue";
 import { uniqueItems } from "@/api/pagination";
-import { useDuplicate } from "@/events/editor/actions/duplicate";
+import DuplicateDialog from "@/events/editor/actions/DuplicateDialog.vue";
 import { usePreviousEvents } from "@/events/editor/queries";
 import { formatVenue } from "@/events/queries";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
@@ -15,7 +15,6 @@ import { formatDay } from "@/kit/time";
 const isOpen = ref(false);
 const list = usePreviousEvents();
 const events = computed(() => uniqueItems(list.data.value, ({ eventId }) => eventId));
-const { mutate, isLoading } = useDuplicate();
 </script>
 
 <template>
@@ -25,21 +24,23 @@ const { mutate, isLoading } = useDuplicate();
   <ModalDialog v-model="isOpen" :title="t('editor.copyPrevious')">
     <p class="quiet">{{ t("editor.copyPreviousHint") }}</p>
     <QueryResult :query="list">
-      <ul v-if="events.length" class="stack small list">
-        <li v-for="event in events" :key="event.eventId">
-          <button
-            type="button"
-            class="button"
-            :aria-disabled="isLoading"
-            @click="!isLoading && mutate(event)"
-          >
-            <span>{{ event.title || t("event.untitled") }}</span>
-            <span class="quiet small">{{
-              [formatDay(event), formatVenue(event)].filter(Boolean).join(" · ")
-            }}</span>
-          </button>
-        </li>
-      </ul>
+      <DuplicateDialog v-if="events.length" v-slot="{ start, isBusy }"
+        ><ul class="stack small list">
+          <li v-for="event in events" :key="event.eventId">
+            <button
+              type="button"
+              class="button"
+              :aria-disabled="isBusy"
+              @click="start(event.eventId)"
+            >
+              <span>{{ event.title || t("event.untitled") }}</span>
+              <span class="quiet small">{{
+                [formatDay(event), formatVenue(event)].filter(Boolean).join(" · ")
+              }}</span>
+            </button>
+          </li>
+        </ul></DuplicateDialog
+      >
       <EmptyNotice v-else :text="t('editor.noPreviousEvents')" />
     </QueryResult>
     <LoadMoreButton :list="list" />

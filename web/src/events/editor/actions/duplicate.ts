@@ -2,14 +2,11 @@
 import { useMutation, useQueryCache } from "@pinia/colada";
 import { useRouter } from "vue-router";
 import { body, ticketing } from "@/api/client";
+import { ApiError } from "@/api/errors";
 import { duplicateForm, eventBody, toForm, isEqual, type Form } from "@/events/editor/form";
 import {
-  saveTicketTypes,
   createDraft,
-  fetchRefundPolicy,
-  fetchTicketTypes,
   resumeDraft,
-  saveRefundPolicy,
   uploadPoster,
   type DraftAttempt,
 } from "@/events/editor/saving/requests";
@@ -22,31 +19,36 @@ import { showToast } from "@/kit/toasts";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
 import { showSaveError } from "@/moderation/errors";
 
+export const NO_EXTRAS = {
+  includesPromoCodes: false,
+  includesPromoters: false,
+  includesDoorSettings: false,
+};
+type Extras = Partial<typeof NO_EXTRAS>;
+
 /** Returns whether an event has a poster other than the default image. */
 export function hasOwnPoster({ poster }: Partial<Event>): boolean {
   return Boolean(poster) && !poster?.includes("/events/default.");
+}
+
+/** Returns the codes, promoters and door rules that a duplicate of an event can get. */
+export function fetchCopyOptions(eventId: string) {
+  const params = { path: { event_id: eventId } };
+  return body(ticketing.GET("/events/{event_id}/copy-options", { params }));
 }
 
 export function useDuplicate() {
   const router = useRouter();
   const cache = useQueryCache();
   return useMutation({
-    mutation: async ({ eventId }: Pick<Event, "eventId">) => {
-      const [event, types, refundPolicy] = await Promise.all([
-        fetchEvent(eventId),
-        fetchTicketTypes(eventId),
-        fetchRefundPolicy(eventId),
-      ]);
-      const original = toForm(event, types, "UTC", refundPolicy);
+    mutation: async ({ eventId, extras }: { eventId: string; extras?: Extras }) => {
+      const event = await fetchEvent(eventId);
+      const original = toForm(event, [], "UTC");
       const today = toWallTime(new Date(serverNow()).toISOString(), original.when.timeZone).day;
-      const form = duplicateForm(original, today);
-      const id = await createCopy(eventId, form);
-      const changes = { created: form.tickets, changed: [], removed: [] };
+      const id = await createCopy(eventId, duplicateForm(original, today));
       const warn = () => showToast(t("editor.duplicatedPartly"), "bad");
+      await copySetup(eventId, id, extras).catch(warn);
       if (hasOwnPoster(event)) await copyPoster(event.poster ?? "", id).catch(warn);
-      await saveTicketTypes(id, changes, form, () => undefined).catch(warn);
-      if (types.length) await copySaleSettings(eventId, id).catch(warn);
-      if (types.length && refundPolicy.length) await saveRefundPolicy(id, refundPolicy).catch(warn);
       return id;
     },
     onSuccess: async (id) => {
@@ -80,25 +82,17 @@ async function copyPoster(url: string, targetId: string): Promise<void> {
   await uploadPoster(targetId, await response.blob());
 }
 
-/** Copies the sale settings, unless they have their default values. */
-async function copySaleSettings(sourceId: string, targetId: string): Promise<void> {
-  const { buyerLimit, capacity, allowsTransfers, allowsResale } = await body(
-    ticketing.GET("/events/{event_id}", { params: { path: { event_id: sourceId } } }),
-  );
-  const params = { path: { event_id: targetId } };
-  // Unlike the default limit, a stored one also applies to ticket types with a higher limit.
-  if (buyerLimit) {
-    await body(ticketing.PUT("/events/{event_id}/buyer-limit", { params, body: { buyerLimit } }));
-  }
-  if (capacity) {
-    await body(ticketing.PUT("/events/{event_id}/capacity", { params, body: { capacity } }));
-  }
-  if (allowsTransfers === false) {
-    const options = { params, body: { allowsTransfers } };
-    await body(ticketing.PUT("/events/{event_id}/transfer-policy", options));
-  }
-  if (allowsResale === false) {
-    const options = { params, body: { allowsResale } };
-    await body(ticketing.PUT("/events/{event_id}/resale-policy", options));
+/** Copies the ticket types and settings. The request is idempotent, so a failed one is repeated. */
+async function copySetup(sourceEventId: string, targetId: string, extras?: Extras): Promise<void> {
+  const options = {
+    params: { path: { event_id: targetId } },
+    body: { sourceEventId, ...NO_EXTRAS, ...extras },
+  };
+  const send = () => body(ticketing.PUT("/events/{event_id}/sale-setup", options));
+  try {
+    await send();
+  } catch (error) {
+    if (error instanceof ApiError && error.status >= 400 && error.status < 500) throw error;
+    await send();
   }
 }

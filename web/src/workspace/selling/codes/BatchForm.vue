@@ -10,9 +10,10 @@ import { rulesBody, toDraft, useCodeDraft } from "@/workspace/selling/codes/draf
 import { downloadCodes, generateCodes } from "@/workspace/selling/codes/requests";
 import RuleFields from "@/workspace/selling/codes/RuleFields.vue";
 import { errorText } from "@/workspace/selling/errors";
+import { isStanding, type Scope } from "@/workspace/selling/scope";
 
-const { eventId, timeZone, types } = defineProps<{
-  eventId: string;
+const { scope, timeZone, types } = defineProps<{
+  scope: Scope;
   timeZone: string;
   types: TicketType[];
 }>();
@@ -30,7 +31,7 @@ const {
 } = useMutation({
   mutation: () => {
     const rules = rulesBody(draft.value, timeZone);
-    return generateCodes(eventId, { ...rules, count: count.value, prefix: prefix.value }, key);
+    return generateCodes(scope, { ...rules, count: count.value, prefix: prefix.value }, key);
   },
   onSettled: useRefresh(),
 });
@@ -41,7 +42,7 @@ watch(useTemplateRef("result"), (result) => result?.focus());
   <section v-if="batch" ref="result" class="stack" tabindex="-1">
     <p>{{ t("codes.generated", { count: batch.codes.length }) }}</p>
     <p>
-      <button type="button" class="button main" @click="downloadCodes(eventId, batch.batchId)">
+      <button type="button" class="button main" @click="downloadCodes(scope, batch.batchId)">
         {{ t("ticketing.csv") }}
       </button>
     </p>
@@ -60,7 +61,7 @@ watch(useTemplateRef("result"), (result) => result?.focus());
         spellcheck="false"
       />
     </FormField>
-    <RuleFields v-model="draft" :types="types" is-batch />
+    <RuleFields v-model="draft" :types="types" :is-standing="isStanding(scope)" is-batch />
     <p v-if="error" class="notice bad" role="alert">{{ errorText(error) }}</p>
     <p>
       <button class="button main" :aria-disabled="isLoading">{{ t("codes.generate") }}</button>

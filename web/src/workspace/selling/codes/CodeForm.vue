@@ -12,9 +12,10 @@ import { createCode, updateCode } from "@/workspace/selling/codes/requests";
 import RuleFields from "@/workspace/selling/codes/RuleFields.vue";
 import { errorText } from "@/workspace/selling/errors";
 import type { PromoCode } from "@/workspace/selling/queries";
+import { isStanding, type Scope } from "@/workspace/selling/scope";
 
-const { eventId, timeZone, types, code } = defineProps<{
-  eventId: string;
+const { scope, timeZone, types, code } = defineProps<{
+  scope: Scope;
   timeZone: string;
   types: TicketType[];
   code: PromoCode | undefined;
@@ -27,8 +28,8 @@ const { mutate, error, isLoading } = useMutation({
   mutation: () => {
     const fields = codeBody(draft.value, timeZone, code);
     return code
-      ? updateCode(eventId, code.id, { ...fields, isDisabled: code.isDisabled })
-      : createCode(eventId, { ...fields, code: text.value });
+      ? updateCode(scope, code.id, { ...fields, isDisabled: code.isDisabled })
+      : createCode(scope, { ...fields, code: text.value });
   },
   onSuccess: (saved) => {
     showToast(t("codes.saved", { code: saved.code }));
@@ -53,7 +54,7 @@ const { mutate, error, isLoading } = useMutation({
         spellcheck="false"
       />
     </FormField>
-    <RuleFields v-model="draft" :types="types" />
+    <RuleFields v-model="draft" :types="types" :is-standing="isStanding(scope)" />
     <p v-if="error" class="notice bad" role="alert">{{ errorText(error) }}</p>
     <p>
       <button class="button main" :aria-disabled="isLoading">

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** An event's promo codes, with search, creation and CSV export. */
+/** The promo codes of a scope, with search, creation and CSV export. */
 import { computed, ref, useTemplateRef, watchEffect } from "vue";
 import { useDebounced } from "@/api/debounce";
 import { uniqueItems } from "@/api/pagination";
@@ -16,17 +16,18 @@ import CodeForm from "@/workspace/selling/codes/CodeForm.vue";
 import CodeRow from "@/workspace/selling/codes/CodeRow.vue";
 import { deleteCode, downloadCodes } from "@/workspace/selling/codes/requests";
 import { useChange, useCodes, type PromoCode } from "@/workspace/selling/queries";
+import { isStanding, type Scope } from "@/workspace/selling/scope";
 
-const { eventId, timeZone, types } = defineProps<{
-  eventId: string;
+const { scope, timeZone, types } = defineProps<{
+  scope: Scope;
   timeZone: string;
   types: TicketType[];
 }>();
 
-const scope = computed(() => ({ eventId, timeZone, types }));
+const shared = computed(() => ({ scope, timeZone, types }));
 const searchText = ref("");
 const prefix = useDebounced(searchText);
-const list = useCodes(eventId, () => prefix.value);
+const list = useCodes(scope, () => prefix.value);
 const codes = computed(() => uniqueItems(list.data.value, ({ id }) => id));
 const total = computed(() => list.data.value?.pages[0]?.totalItems ?? 0);
 // The search field must stay while a search is loading or has no results.
@@ -48,7 +49,7 @@ function openForm(code?: PromoCode): void {
 }
 
 async function remove({ id, code }: PromoCode): Promise<void> {
-  const request = () => deleteCode(eventId, id);
+  const request = () => deleteCode(scope, id);
   if (await change(request, t("codes.deleted", { code }))) section.value?.focus();
 }
 </script>
@@ -56,7 +57,7 @@ async function remove({ id, code }: PromoCode): Promise<void> {
 <template>
   <section ref="section" class="stack" tabindex="-1" :aria-label="t('selling.tab.codes')">
     <p class="quiet">{{ t("codes.intro") }}</p>
-    <p v-if="!types.length" class="notice">{{ t("guests.noTypes") }}</p>
+    <p v-if="!types.length && !isStanding(scope)" class="notice">{{ t("guests.noTypes") }}</p>
     <div v-else class="row small">
       <button type="button" class="button main" :disabled="isSuspended" @click="openForm()">
         {{ t("codes.create") }}
@@ -64,7 +65,7 @@ async function remove({ id, code }: PromoCode): Promise<void> {
       <button type="button" class="button" :disabled="isSuspended" @click="isBatchOpen = true">
         {{ t("codes.generate") }}
       </button>
-      <button v-if="hasCodes" type="button" class="button" @click="downloadCodes(eventId)">
+      <button v-if="hasCodes" type="button" class="button" @click="downloadCodes(scope)">
         {{ t("ticketing.csv") }}
       </button>
     </div>
@@ -77,7 +78,7 @@ async function remove({ id, code }: PromoCode): Promise<void> {
         <CodeRow
           v-for="code in codes"
           :key="code.id"
-          v-bind="scope"
+          v-bind="shared"
           :code="code"
           @share="codeToShare = code.code"
           @edit="openForm(code)"
@@ -87,10 +88,10 @@ async function remove({ id, code }: PromoCode): Promise<void> {
       <LoadMoreButton :list="list" shrinks />
     </QueryResult>
     <ModalDialog v-model="isFormOpen" :title="codeToEdit?.code ?? t('codes.create')">
-      <CodeForm v-bind="scope" :code="codeToEdit" @saved="isFormOpen = false" />
+      <CodeForm v-bind="shared" :code="codeToEdit" @saved="isFormOpen = false" />
     </ModalDialog>
     <ModalDialog v-model="isBatchOpen" :title="t('codes.generate')">
-      <BatchForm v-bind="scope" />
+      <BatchForm v-bind="shared" />
     </ModalDialog>
     <ModalDialog
       :model-value="codeToShare !== ''"
@@ -98,7 +99,7 @@ async function remove({ id, code }: PromoCode): Promise<void> {
       @update:model-value="codeToShare = ''"
     >
       <BuyerLink
-        :event-id="eventId"
+        :scope="scope"
         :code="codeToShare"
         :label="t('promoters.shareLink')"
         :hint="t('share.codeLinkHint')"

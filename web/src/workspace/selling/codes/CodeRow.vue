@@ -9,9 +9,10 @@ import { updateCode } from "@/workspace/selling/codes/requests";
 import ConfirmButton from "@/workspace/selling/ConfirmButton.vue";
 import { useChange, type PromoCode } from "@/workspace/selling/queries";
 import StatusBadge from "@/workspace/StatusBadge.vue";
+import type { Scope } from "@/workspace/selling/scope";
 
-const { eventId, timeZone, types, code } = defineProps<{
-  eventId: string;
+const { scope, timeZone, types, code } = defineProps<{
+  scope: Scope;
   timeZone: string;
   types: TicketType[];
   code: PromoCode;
@@ -25,7 +26,7 @@ function toggle(click: MouseEvent): void {
   // The second click of a double click must not undo the first.
   if (click.detail > 1) return;
   const confirmation = t(code.isDisabled ? "codes.enabled" : "codes.disabled", { code: code.code });
-  void change(() => updateCode(eventId, code.id, toggledBody(code)), confirmation);
+  void change(() => updateCode(scope, code.id, toggledBody(code)), confirmation);
 }
 </script>
 

@@ -7,12 +7,17 @@ import { t } from "@/kit/language";
 import { typeName } from "@/ticketing/offers";
 import type { TicketType } from "@/ticketing/types";
 import { DISCOUNT_KINDS, reservedType, type CodeDraft } from "@/workspace/selling/codes/draft";
+import CurrencySelect from "@/workspace/selling/CurrencySelect.vue";
 
-const { types, isBatch = false } = defineProps<{ types: TicketType[]; isBatch?: boolean }>();
+const {
+  types,
+  isStanding,
+  isBatch = false,
+} = defineProps<{ types: TicketType[]; isStanding: boolean; isBatch?: boolean }>();
 const draft = defineModel<CodeDraft>({ required: true });
 
 const hintId = useId();
-const currency = computed(() => types[0]?.currency ?? "EUR");
+const currency = computed(() => (types[0]?.currency ?? draft.value.currency) || "EUR");
 // Keep offering a type that was removed. Dropping it silently could extend the code to all types.
 const storedTypeIds = [...draft.value.ticketTypeIds];
 const typeIds = computed(() => new Set([...types.map(({ id }) => id), ...storedTypeIds]));
@@ -67,7 +72,13 @@ function typeLabel(typeId: string): string {
       />
     </FormField>
   </div>
-  <fieldset class="stack small" :aria-describedby="hintId">
+  <template v-if="isStanding">
+    <CurrencySelect v-if="draft.discountKind === 'amount'" v-model="draft.currency" />
+    <FormField v-slot="{ bind }" :label="t('codes.types')" :hint="t('standing.typesHint')">
+      <textarea v-model="draft.ticketTypeNames" v-bind="bind" rows="2" />
+    </FormField>
+  </template>
+  <fieldset v-else class="stack small" :aria-describedby="hintId">
     <legend>{{ t("codes.types") }}</legend>
     <p :id="hintId" class="quiet">{{ t("codes.typesHint") }}</p>
     <label v-for="id in typeIds" :key="id" class="row">
@@ -77,7 +88,10 @@ function typeLabel(typeId: string): string {
   </fieldset>
   <fieldset class="stack">
     <legend>{{ t("codes.limits") }}</legend>
-    <p class="quiet small">{{ t(isBatch ? "codes.batchLimitsHint" : "codes.limitsHint") }}</p>
+    <p v-if="isStanding" class="quiet small">{{ t("standing.limitsHint") }}</p>
+    <p v-else class="quiet small">
+      {{ t(isBatch ? "codes.batchLimitsHint" : "codes.limitsHint") }}
+    </p>
     <div class="fields counts">
       <FormField v-slot="{ bind }" :label="t('codes.maxUses')">
         <input v-model="draft.maxUses" v-bind="bind" type="number" min="1" max="1000000" />

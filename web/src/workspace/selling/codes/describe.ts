@@ -17,7 +17,7 @@ export function describeRules(code: PromoCode, types: TicketType[], timeZone: st
   const discount = formatDiscount(code);
   return [
     discount ? t("codes.off", { discount }) : t("codes.discountKind.none"),
-    typeNames.join(", ") || t("codes.allTypes"),
+    [...typeNames, ...(code.ticketTypeNames ?? [])].join(", ") || t("codes.allTypes"),
     code.maxTicketsPerOrder && t("codeEntry.maxTickets", { count: code.maxTicketsPerOrder }),
     code.startsAt && t("codes.from", { moment: format(code.startsAt) }),
     code.endsAt && t("filter.until", { moment: format(code.endsAt) }),
@@ -27,8 +27,11 @@ export function describeRules(code: PromoCode, types: TicketType[], timeZone: st
 }
 
 /** Returns a code's uses, the discount given and the tickets that are still reserved. */
-export function describeUsage({ uses, maxUses, discountGiven, reservation }: PromoCode): string {
-  const money = formatMoney(discountGiven.amount, discountGiven.currency);
+export function describeUsage(code: PromoCode): string {
+  const { uses, maxUses, discountGiven, discountsGiven, reservation } = code;
+  const money = (discountsGiven ?? [discountGiven])
+    .map(({ amount, currency }) => formatMoney(amount, currency))
+    .join(" + ");
   return [
     maxUses ? t("codes.usesOf", { uses, max: maxUses }) : t("codes.uses", { uses }),
     discountGiven.amount && t("codes.discountGiven", { money }),

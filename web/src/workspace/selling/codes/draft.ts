@@ -11,6 +11,9 @@ export interface CodeDraft {
   percentOff: number | "";
   amountOff: number | null;
   ticketTypeIds: string[];
+  /** A standing code has a currency of its own, and one name of a ticket type per line. */
+  currency: string;
+  ticketTypeNames: string;
   maxUses: number | "";
   maxUsesPerBuyer: number | "";
   maxTicketsPerOrder: number | "";
@@ -28,6 +31,8 @@ export function toDraft(code: PromoCode | undefined, timeZone: string): CodeDraf
     percentOff: code?.percentOff ?? "",
     amountOff: code?.amountOff?.amount ?? null,
     ticketTypeIds: [...(code?.ticketTypeIds ?? [])],
+    currency: code?.amountOff?.currency ?? "",
+    ticketTypeNames: code?.ticketTypeNames?.join("\n") ?? "",
     maxUses: code?.maxUses ?? "",
     maxUsesPerBuyer: code?.maxUsesPerBuyer ?? "",
     maxTicketsPerOrder: code?.maxTicketsPerOrder ?? "",
@@ -66,10 +71,16 @@ export function useCodeDraft(initial: CodeDraft, isNew = true): Ref<CodeDraft> {
 
 /** Returns the request fields that single codes and batches share. */
 export function rulesBody(draft: CodeDraft, timeZone: string, stored?: PromoCode) {
+  const names = draft.ticketTypeNames
+    .split("\n")
+    .map((name) => name.trim())
+    .filter(Boolean);
   return {
     percentOff: (draft.discountKind === "percent" && draft.percentOff) || null,
     amountOff: (draft.discountKind === "amount" && draft.amountOff) || null,
     ticketTypeIds: draft.ticketTypeIds,
+    ticketTypeNames: names.length ? names : undefined,
+    currency: (draft.discountKind === "amount" && draft.currency) || undefined,
     // An omitted limit can default to 1, so no limit must be an explicit null.
     maxUses: draft.maxUses || null,
     maxUsesPerBuyer: draft.maxUsesPerBuyer || null,

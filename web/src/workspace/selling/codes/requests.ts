@@ -1,37 +1,71 @@
-/** API calls that change and export promo codes. */
+/** API calls that read, change and export promo codes. */
 import { body, ticketing } from "@/api/client";
 import type { components } from "@/api/types/ticketing";
 import { openLink, PREFER_LINK } from "@/site/downloads";
 import { eventParams } from "@/workspace/door/queries";
+import { isStanding, standingParams, type Scope } from "@/workspace/selling/scope";
 
 type Schemas = components["schemas"];
 
-export function createCode(eventId: string, code: Schemas["PromoCodeInput"]) {
-  const params = eventParams(eventId);
-  return body(ticketing.POST("/events/{event_id}/promo-codes", { params, body: code }));
+const OF_EVENT = "/events/{event_id}/promo-codes";
+const STANDING = "/organizations/{organization_id}/promo-codes";
+
+export function fetchCodes(
+  scope: Scope,
+  query: { prefix?: string; limit: number; cursor?: string },
+  signal: AbortSignal,
+) {
+  return isStanding(scope)
+    ? body(ticketing.GET(STANDING, { params: standingParams(scope, query), signal }))
+    : body(ticketing.GET(OF_EVENT, { params: { ...eventParams(scope), query }, signal }));
 }
 
-export function generateCodes(eventId: string, batch: Schemas["PromoCodeBatchInput"], key: string) {
-  const params = { ...eventParams(eventId), header: { "Idempotency-Key": key } };
-  return body(ticketing.POST("/events/{event_id}/promo-codes/batches", { params, body: batch }));
+/** Omits the currency, because an event's code always has the event's current one. */
+function forEvent<Terms extends { currency?: string | null }>(terms: Terms): Terms {
+  return { ...terms, currency: undefined };
 }
 
-export function updateCode(eventId: string, codeId: string, change: Schemas["PromoCodeChange"]) {
-  const params = { path: { event_id: eventId, code_id: codeId } };
-  return body(ticketing.PUT("/events/{event_id}/promo-codes/{code_id}", { params, body: change }));
+export function createCode(scope: Scope, code: Schemas["PromoCodeInput"]) {
+  return isStanding(scope)
+    ? body(ticketing.POST(STANDING, { params: standingParams(scope), body: code }))
+    : body(ticketing.POST(OF_EVENT, { params: eventParams(scope), body: forEvent(code) }));
 }
 
-export function deleteCode(eventId: string, codeId: string) {
-  const params = { path: { event_id: eventId, code_id: codeId } };
-  return body(ticketing.DELETE("/events/{event_id}/promo-codes/{code_id}", { params }));
+export function generateCodes(scope: Scope, batch: Schemas["PromoCodeBatchInput"], key: string) {
+  const header = { "Idempotency-Key": key };
+  if (isStanding(scope)) {
+    const params = { ...standingParams(scope), header };
+    return body(ticketing.POST(`${STANDING}/batches`, { params, body: batch }));
+  }
+  const params = { ...eventParams(scope), header };
+  return body(ticketing.POST(`${OF_EVENT}/batches`, { params, body: forEvent(batch) }));
 }
 
-/** Downloads all codes of an event, or those of one batch, as a CSV file. */
-export function downloadCodes(eventId: string, batchId?: string): Promise<boolean> {
-  const params = { ...eventParams(eventId), query: { batchId } };
-  const request = ticketing.GET("/events/{event_id}/promo-codes/csv", {
-    params,
-    headers: PREFER_LINK,
-  });
-  return openLink(request);
+export function updateCode(scope: Scope, codeId: string, change: Schemas["PromoCodeChange"]) {
+  if (isStanding(scope)) {
+    const params = { path: { organization_id: scope.organizationId, code_id: codeId } };
+    return body(ticketing.PUT(`${STANDING}/{code_id}`, { params, body: change }));
+  }
+  const params = { path: { event_id: scope, code_id: codeId } };
+  return body(ticketing.PUT(`${OF_EVENT}/{code_id}`, { params, body: forEvent(change) }));
+}
+
+export function deleteCode(scope: Scope, codeId: string) {
+  if (isStanding(scope)) {
+    const params = { path: { organization_id: scope.organizationId, code_id: codeId } };
+    return body(ticketing.DELETE(`${STANDING}/{code_id}`, { params }));
+  }
+  const params = { path: { event_id: scope, code_id: codeId } };
+  return body(ticketing.DELETE(`${OF_EVENT}/{code_id}`, { params }));
+}
+
+/** Downloads all codes of a scope, or those of one batch, as a CSV file. */
+export function downloadCodes(scope: Scope, batchId?: string): Promise<boolean> {
+  const headers = PREFER_LINK;
+  if (isStanding(scope)) {
+    const params = standingParams(scope, { batchId });
+    return openLink(ticketing.GET(`${STANDING}/csv`, { params, headers }));
+  }
+  const params = { ...eventParams(scope), query: { batchId } };
+  return openLink(ticketing.GET(`${OF_EVENT}/csv`, { params, headers }));
 }

@@ -1,20 +1,25 @@
 <script setup lang="ts">
 /** Adds a promoter. */
 import { useMutation } from "@pinia/colada";
-import { reactive, watch } from "vue";
-import { body, ticketing } from "@/api/client";
+import { reactive, ref, watch } from "vue";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { eventParams, useRefresh } from "@/workspace/door/queries";
+import { useRefresh } from "@/workspace/door/queries";
 import { errorText } from "@/workspace/selling/errors";
 import { suggestRef } from "@/workspace/selling/links";
+import { commissionBody, toCommissionDraft } from "@/workspace/selling/promoters/commission";
+import CommissionFields from "@/workspace/selling/promoters/CommissionFields.vue";
+import { addPromoter } from "@/workspace/selling/promoters/requests";
+import type { SelectedPromoter } from "@/workspace/selling/queries";
+import type { Scope } from "@/workspace/selling/scope";
 
-const { eventId } = defineProps<{ eventId: string }>();
+const { scope, eventCurrency } = defineProps<{ scope: Scope; eventCurrency: string | undefined }>();
 const emit = defineEmits<{
-  added: [promoter: { id: string; name: string; ref: string; salesUrl: string }];
+  added: [promoter: SelectedPromoter];
 }>();
 
 const draft = reactive({ name: "", ref: "" });
+const commissionDraft = ref(toCommissionDraft());
 // Suggest a `ref` until the user has changed it.
 watch(
   () => draft.name,
@@ -23,11 +28,11 @@ watch(
   },
 );
 const { mutate, error, isLoading } = useMutation({
-  mutation: () => {
-    const params = eventParams(eventId);
-    return body(ticketing.POST("/events/{event_id}/promoters", { params, body: draft }));
+  mutation: async () => {
+    const promoter = { ...draft, commission: commissionBody(commissionDraft.value) ?? undefined };
+    return { ...promoter, ...(await addPromoter(scope, promoter)) };
   },
-  onSuccess: (promoter) => emit("added", { ...promoter, name: draft.name }),
+  onSuccess: (promoter) => emit("added", promoter),
   onSettled: useRefresh(),
 });
 </script>
@@ -48,6 +53,7 @@ const { mutate, error, isLoading } = useMutation({
         spellcheck="false"
       />
     </FormField>
+    <CommissionFields v-model="commissionDraft" :event-currency="eventCurrency" />
     <p v-if="error" class="notice bad" role="alert">{{ errorText(error) }}</p>
     <p>
       <button class="button main" :aria-disabled="isLoading">{{ t("promoters.add") }}</button>

@@ -1,24 +1,34 @@
 <script setup lang="ts">
-/** The sales of an event's promoters, with a dialog to add or manage one. */
+/** The sales of a scope's promoters, with a dialog to add or manage one. */
 import { computed, ref, useTemplateRef } from "vue";
-import { body, ticketing } from "@/api/client";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { formatMoney } from "@/kit/money";
 import { useIsOrganizerSuspended } from "@/moderation/status";
-import { can } from "@/teams/acting";
+import { can, organizerId } from "@/teams/acting";
 import { formatCount } from "@/workspace/reports/numbers";
+import { formatTotals, hasCommission } from "@/workspace/selling/promoters/commission";
 import PromoterDetails from "@/workspace/selling/promoters/PromoterDetails.vue";
 import PromoterForm from "@/workspace/selling/promoters/PromoterForm.vue";
-import { useChange, usePromoters } from "@/workspace/selling/queries";
+import { removePromoter } from "@/workspace/selling/promoters/requests";
+import { useChange, usePromoters, type SelectedPromoter } from "@/workspace/selling/queries";
+import { isStanding, type Scope } from "@/workspace/selling/scope";
 
-const { eventId } = defineProps<{ eventId: string }>();
+const { scope, eventCurrency = undefined } = defineProps<{
+  scope: Scope;
+  eventCurrency?: string;
+}>();
 
-const query = usePromoters(eventId);
+const query = usePromoters(scope);
 const isOpen = ref(false);
-/** The promoter in the dialog. `salesUrl` is known only immediately after adding one. */
-const selected = ref<{ id: string; name: string; ref: string; salesUrl?: string }>();
+const selected = ref<SelectedPromoter>();
+// An event also lists its standing promoters, which are managed in their own scope.
+const selectedScope = computed<Scope>(() => {
+  const { scope: kind = "event", seriesId } = selected.value ?? {};
+  if (kind === "event") return scope;
+  return { organizationId: organizerId.value, seriesId: seriesId ?? undefined };
+});
+const showsCommission = computed(() => query.data.value?.items.some(hasCommission));
 const title = computed(() => {
   const stored = query.data.value?.items.find(({ id }) => id === selected.value?.id);
   return (stored ?? selected.value)?.name ?? t("promoters.add");
@@ -34,9 +44,7 @@ function open(promoter?: typeof selected.value): void {
 
 async function remove(promoterId: string): Promise<void> {
   isOpen.value = false;
-  const params = { path: { event_id: eventId, promoter_id: promoterId } };
-  const request = () =>
-    body(ticketing.DELETE("/events/{event_id}/promoters/{promoter_id}", { params }));
+  const request = () => removePromoter(selectedScope.value, promoterId);
   if (await change(request, t("promoters.removed"))) section.value?.focus();
 }
 </script>
@@ -59,13 +67,22 @@ async function remove(promoterId: string): Promise<void> {
               <th scope="col">{{ t("workspace.orders") }}</th>
               <th scope="col">{{ t("nav.tickets") }}</th>
               <th scope="col">{{ t("reports.revenue") }}</th>
+              <th v-if="showsCommission" scope="col">{{ t("commission.title") }}</th>
             </tr>
           </thead>
           <tbody>
             <tr v-for="promoter in data.items" :key="promoter.id">
               <th scope="row">
                 <div class="row apart">
-                  <bdi>{{ promoter.name }}</bdi>
+                  <div>
+                    <bdi>{{ promoter.name }}</bdi>
+                    <p
+                      v-if="!isStanding(scope) && promoter.scope && promoter.scope !== 'event'"
+                      class="quiet small"
+                    >
+                      {{ t(`standing.${promoter.scope}`) }}
+                    </p>
+                  </div>
                   <button type="button" class="chip" @click="open(promoter)">
                     {{ t(can("edit-events") ? "promoters.manage" : "editor.link") }}
                     <span class="unseen">{{ promoter.name }}</span>
@@ -74,7 +91,12 @@ async function remove(promoterId: string): Promise<void> {
               </th>
               <td>{{ formatCount(promoter.orders) }}</td>
               <td>{{ formatCount(promoter.sold) }}</td>
-              <td>{{ formatMoney(promoter.revenue.amount, promoter.revenue.currency) }}</td>
+              <td>
+                <p v-for="total in formatTotals(promoter, 'revenue')" :key="total">{{ total }}</p>
+              </td>
+              <td v-if="showsCommission">
+                <p v-for="total in formatTotals(promoter, 'earned')" :key="total">{{ total }}</p>
+              </td>
             </tr>
           </tbody>
         </table>
@@ -83,11 +105,12 @@ async function remove(promoterId: string): Promise<void> {
     <ModalDialog v-model="isOpen" :title="title">
       <PromoterDetails
         v-if="selected"
-        :event-id="eventId"
+        :scope="selectedScope"
+        :event-currency="isStanding(selectedScope) ? undefined : eventCurrency"
         :promoter="selected"
         @remove="remove(selected.id)"
       />
-      <PromoterForm v-else :event-id="eventId" @added="open" />
+      <PromoterForm v-else :scope="scope" :event-currency="eventCurrency" @added="open" />
     </ModalDialog>
   </section>
 </template>
@@ -96,6 +119,10 @@ async function remove(promoterId: string): Promise<void> {
 .scroll {
   position: relative;
   overflow-x: auto;
+}
+
+th p {
+  font-weight: 400;
 }
 
 bdi {

@@ -10,10 +10,15 @@ import { eventRoute } from "@/events/routes";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
-import { formatMoney } from "@/kit/money";
 import { tabStorage } from "@/kit/storage";
 import { formatCount } from "@/workspace/reports/numbers";
 import BuyerLink from "@/workspace/selling/BuyerLink.vue";
+import {
+  describeCommission,
+  formatTotals,
+  hasCommission,
+} from "@/workspace/selling/promoters/commission";
+import NightTable from "@/workspace/selling/promoters/NightTable.vue";
 
 const STORAGE_KEY = "promoter-token";
 
@@ -57,8 +62,13 @@ const sales = useQuery({
       <p v-if="!data" class="notice">{{ t("promoters.invalidLink") }}</p>
       <template v-else>
         <p class="subject">
-          <bdi class="strong">{{ data.promoter.name }}</bdi> ·
-          <RouterLink :to="eventRoute(data)">{{ data.title ?? t("event.untitled") }}</RouterLink>
+          <bdi class="strong">{{ data.promoter.name }}</bdi>
+          <template v-if="data.eventId">
+            ·
+            <RouterLink :to="eventRoute({ eventId: data.eventId })">{{
+              data.title ?? t("event.untitled")
+            }}</RouterLink></template
+          >
         </p>
         <dl class="number">
           <div class="panel">
@@ -71,15 +81,37 @@ const sales = useQuery({
           </div>
           <div class="panel">
             <dt>{{ t("reports.revenue") }}</dt>
-            <dd>{{ formatMoney(data.promoter.revenue.amount, data.promoter.revenue.currency) }}</dd>
+            <dd v-for="total in formatTotals(data.promoter, 'revenue')" :key="total">
+              {{ total }}
+            </dd>
+          </div>
+          <div v-if="hasCommission(data.promoter)" class="panel">
+            <dt>{{ t("commission.title") }}</dt>
+            <dd v-for="total in formatTotals(data.promoter, 'earned')" :key="total">{{ total }}</dd>
           </div>
         </dl>
+        <p v-if="hasCommission(data.promoter)">
+          <template v-if="data.promoter.commission">{{
+            t("commission.current", { terms: describeCommission(data.promoter.commission) })
+          }}</template>
+          {{ t("commission.ownHint") }}
+        </p>
         <p class="quiet small">{{ t("promoters.ownSalesHint") }}</p>
+        <NightTable
+          v-if="data.nights?.length"
+          :nights="data.nights"
+          :shows-commission="hasCommission(data.promoter)"
+        />
         <BuyerLink
           class="panel"
           :label="t('promoters.shareLink')"
           :hint="t('promoters.ownShareHint')"
-          :event-id="data.eventId"
+          :scope="
+            data.eventId ?? {
+              organizationId: data.organizationId,
+              seriesId: data.promoter.seriesId ?? undefined,
+            }
+          "
           :promoter-ref="data.promoter.ref"
         />
       </template>

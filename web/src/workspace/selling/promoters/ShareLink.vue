@@ -8,15 +8,16 @@ import { t } from "@/kit/language";
 import { can } from "@/teams/acting";
 import BuyerLink from "@/workspace/selling/BuyerLink.vue";
 import { useCodes } from "@/workspace/selling/queries";
+import type { Scope } from "@/workspace/selling/scope";
 
-const { eventId, promoterRef } = defineProps<{ eventId: string; promoterRef: string }>();
+const { scope, promoterRef } = defineProps<{ scope: Scope; promoterRef: string }>();
 
 const listId = useId();
 const enteredCode = ref("");
 const code = computed(() => enteredCode.value.toUpperCase());
 const prefix = useDebounced(enteredCode);
 const list = useCodes(
-  eventId,
+  scope,
   () => prefix.value,
   () => can("edit-events"),
 );
@@ -25,7 +26,8 @@ const suggestions = computed(() =>
     .filter(({ status }) => status === "active" || status === "scheduled")
     .map((promoCode) => promoCode.code),
 );
-const isUnusable = computed(() => {
+// The code can still be valid, as a code of the series or of all events.
+const isUnlisted = computed(() => {
   const isSearched = prefix.value === enteredCode.value && list.data.value;
   // The code may be on a later page.
   const isComplete = isSearched && !list.hasNextPage.value;
@@ -37,7 +39,7 @@ const isUnusable = computed(() => {
   <BuyerLink
     :label="t('promoters.shareLink')"
     :hint="t('promoters.shareLinkHint')"
-    :event-id="eventId"
+    :scope="scope"
     :promoter-ref="promoterRef"
     :code="code"
   >
@@ -45,7 +47,7 @@ const isUnusable = computed(() => {
       v-if="can('edit-events')"
       v-slot="{ bind }"
       :label="t('promoters.code')"
-      :error="isUnusable ? t('promoters.codeUnusable') : ''"
+      :hint="isUnlisted ? t('promoters.codeUnlisted') : ''"
     >
       <input
         v-model.trim="enteredCode"
