@@ -55,6 +55,7 @@ nav:
       - Organizers:
           - guides/organizers.md
           - guides/publish-an-event.md
+          - guides/series.md
           - guides/venues.md
           - guides/organizer-workspace.md
           - guides/orders-and-attendees.md
@@ -142,6 +143,7 @@ nav:
           - lifecycle/reports.md
           - lifecycle/resale.md
           - lifecycle/sale-setups.md
+          - lifecycle/series.md
           - lifecycle/sources.md
           - lifecycle/suggestions.md
           - lifecycle/sale-alerts.md

@@ -12,7 +12,7 @@ from typing import Any
 
 import httpx
 
-from services.seed import artists, artwork, campaigns, door, interactions, sellers
+from services.seed import artists, artwork, campaigns, door, interactions, sellers, series
 from services.seed.api import Api, SeedError, Session
 from services.seed.conversations import CONVERSATIONS
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, ORGANIZATIONS, PASSWORD, DemoAccount
@@ -166,7 +166,8 @@ class Seed:
             query = {"organizationId": organizer.id, "limit": PAGE_SIZE, "offset": page * PAGE_SIZE}
             results = await self._api.get("events/search", organizer, **query)
             for stored in results["items"]:
-                self._stored[username, stored.get("title", "")] = stored
+                # The nights of a series share a title. Only the earliest is a demo event.
+                self._stored.setdefault((username, stored.get("title", "")), stored)
             if not results["hasMore"]:
                 break
 
@@ -226,6 +227,7 @@ class Seed:
             await door.set_up(self._api, event.door, event_id, self._sessions[event.organizer])
         if is_new and event.selling_tools:
             await SellingToolsSeed(sale, event.selling_tools).run()
+        await series.set_up(self._api, event.title, event_id, self._sessions[event.organizer])
         if event.state == "cancelled":
             headers = await self._api.stepped_up(self._sessions[event.organizer])
             await self._api.call("DELETE", f"events/{event_id}", headers=headers, expected={200})

@@ -1,5 +1,6 @@
 """Series and scheduled publication through the API, with ticketing, media and notifications."""
 
+import uuid
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
 from typing import Any, Self
@@ -121,28 +122,32 @@ async def test_edit_of_later_nights_has_a_preview_and_skips_edited_fields(backen
     club = await Club.open(backend)
     first, second, third, _ = await club.events()
     await club.buy(second)
-    await club.edit(third, title="Halloween")
-    await club.edit(first, title="Notte Nuova", minimumAge=21)
+    await club.edit(third, title="Halloween", location={"name": "Castello"})
+    await club.edit(first, title="Notte Nuova", minimumAge=21, location={"name": "Arena"})
+    path = f"/ticket-types/{(await club.ticket_types(first))[0]['id']}"
+    terms = {"price": 18, "quantity": 100}
+    (await backend.ticketing("PUT", path, json=terms, headers=club.owner.auth)).raise_for_status()
     await backend.sell(club.owner, first["eventId"], type="VIP", price=40)
 
     preview = (await club.send("PATCH", "?dryRun=true", fromEventId=first["eventId"])).json()
 
-    assert preview["fields"] == ["title", "minimumAge", "tickets"]
+    assert preview["fields"] == ["title", "location", "minimumAge", "tickets"]
     assert [(night["changed"], night["kept"]) for night in preview["nights"]] == [
-        (["title", "minimumAge"], []),
-        (["minimumAge"], ["title"]),
-        (["title", "minimumAge"], []),
+        (["title", "location", "minimumAge"], []),
+        (["minimumAge"], ["title", "location"]),
+        (["title", "location", "minimumAge"], []),
     ]
     assert [night["notifiesBuyers"] for night in preview["nights"]] == [True, False, False]
     added_type = {"setting": "ticket-type", "result": "added", "name": "VIP"}
-    assert [night["tickets"] for night in preview["nights"]] == [[added_type]] * 3
+    assert [added_type in night["tickets"] for night in preview["nights"]] == [True] * 3
     assert (await club.events())[1]["title"] == second["title"]
 
     assert (await club.send("PATCH", fromEventId=first["eventId"])).json() == preview
 
     events = await club.events()
     assert [event["title"][:5] for event in events] == ["Notte", "Notte", "Hallo", "Notte"]
-    assert [len(await club.ticket_types(event)) for event in events] == [2] * 4
+    prices = [{item["price"] for item in await club.ticket_types(event)} for event in events]
+    assert prices == [{18, 40}] * 4
     stored = await backend.databases["events"]["events"].find_one({"_id": second["eventId"]})
     assert stored is not None
     assert stored["restrictedAt"] is not None, "the buyer must get the right to withdraw"
@@ -173,13 +178,50 @@ async def test_changed_rule_lists_a_night_with_orders_and_moves_the_others(
     assert {night["event"]["status"] for night in nights} == {"PUBLISHED"}
 
 
+async def test_night_moved_by_hand_keeps_its_time_and_leaves_no_gap_to_fill(
+    backend: Backend,
+) -> None:
+    club = await Club.open(backend)
+    first, second, _, fourth = await club.events()
+    await club.edit(second, date=f"{club.day(6)}T22:00:00")
+    await club.edit(fourth, date=f"{club.day(22)}T22:00:00")
+    await club.edit(first, date=f"{club.day(0)}T21:00:00")
+
+    (await club.send("PATCH", fromEventId=first["eventId"])).raise_for_status()
+
+    events = await club.events()
+    assert [event["date"][:13] for event in events] == [
+        f"{club.day(days)}T{hour}" for days, hour in [(0, 21), (6, 22), (14, 21), (22, 22)]
+    ]
+    assert events[3]["publishAt"].startswith(f"{club.day(8)}T12:00")
+
+
+async def test_resumed_series_publishes_the_nights_that_failed(backend: Backend) -> None:
+    club = await Club.open(backend)
+    left = {"$set": {"managedBy": str(uuid.uuid4())}}
+    await backend.databases["events"]["series"].update_one({"_id": club.id}, left)
+    for draft in (await club.events())[2:]:
+        event = await when_due(backend, club.owner, draft["eventId"])
+        assert event["publicationFailure"] == "member-removed"
+    assert (await club.send("GET", "/schedule")).json()["needsConfirmation"]
+    await backend.drain()
+    emails = backend.databases["notifications"]["email_queue"]
+    assert await emails.count_documents({"about": club.id}) == 1
+
+    (await club.send("PATCH", retry=True)).raise_for_status()
+
+    assert (await when_due(backend, club.owner, event["eventId"]))["status"] == "PUBLISHED"
+
+
 async def test_hidden_and_unlisted_nights_stay_out_of_the_series(backend: Backend) -> None:
     club = await Club.open(backend)
-    first, second, *_ = await club.events()
+    first, second, third, _ = await club.events()
     assert await club.public_ids() == [first["eventId"], second["eventId"]]
 
     await backend.restrict("event", second["eventId"], "hide")
     assert await club.public_ids() == [first["eventId"]]
+    repeated = await when_due(backend, club.owner, third["eventId"])
+    assert repeated["publicationFailure"] == "restricted"
     assert (await club.send("PATCH", fromEventId=second["eventId"])).json()[
         "code"
     ] == "event-hidden"

@@ -26,7 +26,7 @@ from services.events.application.ports import (
 )
 from services.events.application.series_nights import SeriesNights
 from services.events.domain.event import Event, Status, naive, with_slug
-from services.events.domain.publication import Failure, Publication
+from services.events.domain.publication import Failure, Field, Publication
 from services.events.domain.visibility import Visibility
 from services.kit import audit
 from services.kit.delegations import Delegations
@@ -145,7 +145,7 @@ class ScheduledPublication:
         """Run the checks that need other services, and complete a night of a series."""
         if event.status is not Status.DRAFT:
             return None
-        if Visibility(self.restrictions.active).is_hidden(event):
+        if await self._is_restricted(event, publication):
             return Failure.RESTRICTED
         user_id = publication.scheduled_by
         if user_id is None and (series := await self.series.get(event.series_id or "")):
@@ -163,6 +163,18 @@ class ScheduledPublication:
         except RefusedError:
             return Failure.INCOMPLETE  # The media service rejected the poster.
         return None
+
+    async def _is_restricted(self, event: Event, publication: Publication) -> bool:
+        """Return whether an event is hidden, or its series would repeat a hidden night."""
+        visibility = Visibility(self.restrictions.active)
+        if visibility.is_hidden(event):
+            return True
+        if event.series_id is None or publication.scheduled_by is not None:
+            return False
+        return any(
+            visibility.is_hidden(night) and _content(night) == _content(event)
+            for night in await self.series.upcoming_nights(event.series_id, self.clock())
+        )
 
     async def _conclude(self, event_id: str, checked: Publication, failure: Failure | None) -> str:
         event = await self.events.get(event_id)
@@ -220,3 +232,9 @@ class ScheduledPublication:
             reason=failure.value,
         )
         await self.outbox.append(message, key=event.id, version=failed.version)
+
+
+def _content(night: Event) -> tuple[str | None, str | None, bool]:
+    """Return a night's title and description, and whether it has a poster of its own."""
+    has_own_poster = night.occurrence is not None and Field.POSTER in night.occurrence.edited
+    return night.title, night.description, has_own_poster

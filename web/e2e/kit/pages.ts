@@ -63,6 +63,7 @@ export const PAGES: Record<Role, string[]> = {
     "organizer",
     "organizer/events",
     "organizer/events?tab=invitations",
+    "organizer/events?tab=series",
     "organizer/orders",
     "organizer/orders/DISPUTED",
     "organizer/disputes",

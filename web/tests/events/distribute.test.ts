@@ -20,7 +20,7 @@ test("a row waits until the earlier rows have loaded", () => {
   expect(rows).toEqual([events("a"), undefined, undefined]);
 });
 
-it("gives a series one card on the page, and fills the row with other events", () => {
+test("gives a series one card on the page, and fills the row with other events", () => {
   const nights = ["a", "b", "c"].map((eventId) => ({ eventId, seriesId: "fridays" }));
   const rows = distribute<{ eventId: string; seriesId?: string }>([
     { events: [...nights, { eventId: "d" }], limit: 2 },

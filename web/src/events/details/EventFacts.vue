@@ -1,11 +1,16 @@
 <script setup lang="ts">
 /** The date and venue of an event. */
+import { computed } from "vue";
 import { formatVenue, type Event } from "@/events/queries";
 import AppIcon from "@/kit/components/AppIcon.vue";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
 
 const { event } = defineProps<{ event: Event }>();
+
+const hasOtherDates = computed(
+  () => event.seriesId && event.organizer && event.shortPath && !event.unlisted,
+);
 </script>
 
 <template>
@@ -18,7 +23,7 @@ const { event } = defineProps<{ event: Event }>();
         <strong>{{ formatDay(event, "long") }}</strong>
         <span>{{ formatTimeRange(event) }}</span>
         <RouterLink
-          v-if="event.seriesId && event.status !== 'DRAFT' && !event.unlisted && !event.isHidden"
+          v-if="hasOtherDates"
           :to="{ name: 'seriesDates', params: { id: event.seriesId }, query: $route.query }"
           >{{ t("series.allDates") }}</RouterLink
         >

@@ -51,7 +51,7 @@ function warnings(night: NightEffect): string[] {
 }
 
 async function apply(): Promise<void> {
-  if (!effects.value || isLoading.value || !(await mutateAsync(null).catch(() => null))) return;
+  if (!effects.value || isLoading.value || !(await mutateAsync().catch(() => null))) return;
   showToast(t("series.changed"));
   emit("applied");
 }

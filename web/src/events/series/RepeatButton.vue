@@ -37,7 +37,7 @@ async function open(): Promise<void> {
 }
 
 async function start(): Promise<void> {
-  const series = isLoading.value ? null : await mutateAsync(null).catch(() => null);
+  const series = isLoading.value ? null : await mutateAsync().catch(() => null);
   if (!series) return;
   isOpen.value = false;
   showToast(t("series.started"));

@@ -80,7 +80,7 @@ onUnmounted(() => clearTimeout(timer));
                 type="button"
                 class="button"
                 :aria-disabled="isLoading"
-                @click="isLoading || resume(null)"
+                @click="isLoading || resume()"
               >
                 {{ t("series.resume") }}
               </button>

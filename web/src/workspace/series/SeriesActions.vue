@@ -70,7 +70,7 @@ const { mutateAsync, isLoading, error } = useSeriesMutation(() =>
 );
 
 async function add(): Promise<void> {
-  if (isLoading.value || !(await mutateAsync(null).catch(() => null))) return;
+  if (isLoading.value || !(await mutateAsync().catch(() => null))) return;
   isAdding.value = false;
   date.value = "";
   showToast(t("series.added"));
