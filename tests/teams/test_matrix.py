@@ -206,6 +206,9 @@ async def test_route_admits_exactly_the_roles_and_events_in_the_table(
         assert response.status_code == 403
 
     is_organization_wide = "{event_id}" not in row.path and not declared.checks_event
+    if row.method != "GET" and response.is_success:
+        # Repeating the same write would change nothing, and leave no audit entry.
+        send, _ = await prepare(backend, team_scene, member, row)
     audited = await count_audit_entries(backend, row.service)
     response = await send(Access(weakest, None if is_organization_wide else event_ids))
     assert response.is_success or row.cells["owner"] == str(response.status_code) == "409"
