@@ -27,7 +27,7 @@ LAYERS = "wiring > http > application > storage | gateways > domain in each tick
 # The contract, a module of ticketing, and what that module must not import.
 VIOLATIONS = [
     (FEATURES, "core.domain.money", "services.ticketing.refunds.domain"),
-    (FEATURES, "promoters.http", "services.ticketing.transfers.domain"),
+    (FEATURES, "promoters.http.routes", "services.ticketing.transfers.domain"),
     (LAYERS, "door.storage.scans", "services.ticketing.door.application.codes"),
     (LAYERS, "refunds.application", "services.ticketing.refunds.http"),
     (

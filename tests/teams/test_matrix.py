@@ -98,6 +98,7 @@ CAUSE_REFUNDS = {
     "ticketing DELETE /ticket-types/{type_id}",
     "ticketing DELETE /events/{event_id}/ticket-types",
     "ticketing PUT /events/{event_id}/refund-policy",
+    "ticketing PUT /events/{event_id}/sale-setup",
     "ticketing POST /events/{event_id}/refund",
     "ticketing POST /orders/{order_id}/disputes/{dispute_id}/response",
     "ticketing POST /orders/{order_id}/refund",

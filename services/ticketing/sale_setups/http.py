@@ -92,7 +92,8 @@ class DuplicateController(Controller):
         ),
         summary="Copy the sale setup of another event",
         operation_id="copySaleSetup",
-        opt=team_permission(Permission.EDIT_EVENTS),
+        # The setup includes the refund policy.
+        opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND),
     )
     async def copy(
         self,

@@ -4,4 +4,4 @@ from typing import Annotated
 
 from litestar.params import QueryParameter
 
-SeriesId = Annotated[str | None, QueryParameter(name="seriesId", min_length=1, max_length=255)]
+SeriesId = Annotated[str | None, QueryParameter(name="seriesId", max_length=255)]

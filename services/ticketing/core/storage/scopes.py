@@ -25,7 +25,7 @@ class MongoStandingScopes:
 
     async def exists(self, scope: Standing) -> bool:
         """Return whether a scope is an organization, or a series that has a night of it."""
-        if scope.series_id is None:
+        if not scope.series_id:
             return True
         query = {"creatorId": scope.organization_id, "seriesId": scope.series_id}
         return await self._events.find_one(query, {"_id": 1}, session=mongo.session()) is not None

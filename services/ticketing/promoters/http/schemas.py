@@ -5,7 +5,7 @@ from typing import Annotated
 
 from msgspec import UNSET, Meta, UnsetType
 
-from services.kit.http.schemas import Input, NaiveTimestamp, Timestamp, View, about
+from services.kit.http.schemas import Date, Input, NaiveTimestamp, Timestamp, View, about
 from services.kit.runtime.clock import instant_text
 from services.ticketing.core.domain.commissions import Commission
 from services.ticketing.core.domain.events import Event
@@ -134,7 +134,7 @@ class PromoterNightView(View, frozen=True, kw_only=True):
     title: Annotated[str | None, about("Title of the event, unless it is hidden.")] = None
     date: Annotated[NaiveTimestamp | None, about("Start in UTC, without an offset.")] = None
     time_zone: Annotated[str | None, about("IANA time zone of the venue.")] = None
-    night_of: Annotated[str | None, about("Local date of the evening, as YYYY-MM-DD.")] = None
+    night_of: Annotated[Date | None, about("Local date of the evening.")] = None
     totals: Annotated[PromoterTotalsView, about("The sales for the event.")]
 
 
