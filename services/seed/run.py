@@ -12,7 +12,7 @@ from typing import Any
 
 import httpx
 
-from services.seed import artists, artwork, campaigns, door, interactions, sellers, series
+from services.seed import artists, artwork, audience, campaigns, door, interactions, sellers, series
 from services.seed.api import Api, SeedError, Session
 from services.seed.conversations import CONVERSATIONS
 from services.seed.demo_accounts import ACCOUNTS, MEMBERS, ORGANIZATIONS, PASSWORD, DemoAccount
@@ -100,6 +100,8 @@ class Seed:
         _print_progress(f"{len(CONVERSATIONS)} conversations")
         reviews = sum([await self._seed_reviews(event) for event in self._events])
         _print_progress(f"{reviews} reviews")
+        if new_accounts:
+            await audience.import_subscribers(self._api, self._sessions[SHOWCASE_ORGANIZATION])
         await self._seed_moderation()
         await campaigns.write_draft(self._api, self._sessions[SHOWCASE_ORGANIZATION])
 

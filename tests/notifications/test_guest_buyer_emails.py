@@ -114,6 +114,25 @@ async def test_code_is_emailed_once() -> None:
     assert (address, "012345" in text) == ("owner of c", True)
 
 
+@pytest.mark.parametrize(
+    ("recipient", "expected"),
+    [
+        (GuestBuyerContact(email="guest", language="it"), "guest"),
+        (GuestBuyerContact(account_id="anna", language="it"), "anna"),
+    ],
+)
+async def test_sale_alert_is_one_email_with_a_link_to_the_event(
+    recipient: GuestBuyerContact, expected: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    mailroom = Mailroom()
+    await mailroom.schedule(10)
+    monkeypatch.setattr(mailroom, "sale_alert_recipient", AsyncMock(return_value=recipient))
+    await mailroom.consume(messages.SaleAlertReleased(alert_id="a", event_id="e"))
+    ((address, text, _),) = await mailroom.flush()
+    assert (address, "http://app/it/events/e" in text) == (expected, True)
+    assert await inbox(mailroom, "anna") == []
+
+
 def test_code_email_is_translated() -> None:
     requests = [CodeEmail(email="a", language=language, code="1") for language in LANGUAGES]
     emails = [templates.guest_code_email(request) for request in requests]

@@ -3,6 +3,7 @@
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from msgspec.structs import replace
 
 from services.contracts.errors import InvalidError
 from services.contracts.teams import Grant, Permission
@@ -10,6 +11,7 @@ from services.ticketing.audience.domain import address_lists, contacts
 from services.ticketing.audience.domain.contacts import ConsentRecord, Contact, Suppression
 
 NOW = datetime(2026, 5, 1, tzinfo=UTC)
+CONTACT = Contact(id="id", organization_id="club", email="a@b.it", language="en", created_at=NOW)
 
 
 @pytest.mark.parametrize(
@@ -47,14 +49,7 @@ def test_confirmed_consent_lifts_only_an_earlier_suppression() -> None:
 
 def test_unsubscribed_contact_loses_its_visits_and_expires() -> None:
     consent = ConsentRecord(at=NOW, action="subscribed", source="import")
-    contact = Contact(
-        id="id",
-        organization_id="club",
-        email="ada@example.com",
-        language="en",
-        created_at=NOW,
-        bought_event_ids=("event",),
-    ).with_record(consent)
+    contact = replace(CONTACT, bought_event_ids=("event",)).with_record(consent)
     ended = contact.with_record(ConsentRecord(at=NOW, action="unsubscribed", source="link"))
     assert (ended.bought_event_ids, ended.erase_at) == ((), NOW + contacts.EVIDENCE_RETENTION)
     assert ended.with_record(consent).erase_at is None
@@ -63,3 +58,18 @@ def test_unsubscribed_contact_loses_its_visits_and_expires() -> None:
 def test_manager_who_is_limited_to_events_lacks_the_permission() -> None:
     assert Permission.MANAGE_AUDIENCE in Grant("manager").permissions
     assert Permission.MANAGE_AUDIENCE not in Grant("manager", frozenset({"event"})).permissions
+
+
+def test_record_has_a_bound_and_ignores_a_typed_repeat_of_a_proven_address() -> None:
+    typed = ConsentRecord(at=NOW, action="subscribed", source="checkout")
+    proven = ConsentRecord(at=NOW, action="subscribed", source="checkout", is_confirmed=True)
+    ended = ConsentRecord(at=NOW, action="unsubscribed", source="link")
+
+    def accepts(records: tuple[ConsentRecord, ...], consent: ConsentRecord) -> bool:
+        return replace(CONTACT, records=records).accepts(consent)
+
+    assert accepts((typed,) * contacts.MAX_CONSENTS, proven)
+    assert not accepts((typed,) * contacts.MAX_CONSENTS, typed)
+    assert not accepts((proven,) * contacts.MAX_CONSENTS, proven)
+    assert not accepts((proven,), typed)
+    assert not accepts((proven, ended) * (contacts.MAX_RECORDS // 2), proven)

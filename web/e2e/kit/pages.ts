@@ -77,6 +77,7 @@ export const PAGES: Record<Role, string[]> = {
     "organizer/door",
     "organizer/messages",
     "organizer/payouts",
+    "organizer/audience",
     "organizer/reviews",
     "organizer/audience/campaigns",
     "organizer/audience/campaigns/new",

@@ -53,8 +53,6 @@ class Consents:
         suppressions = await self.suppressions.list_by_mailboxes([contact_id])
         if is_blocked(contact_id, consent, suppressions):
             return
-        if suppressions:
-            await self.suppressions.delete(contact_id)
         contact = await self.contacts.get(contact_id) or Contact(
             id=contact_id,
             organization_id=organization_id,
@@ -62,11 +60,12 @@ class Consents:
             language=consent.language,
             created_at=consent.at,
         )
-        # A stranger can type the address of a subscriber who has proven it.
-        if consent.is_confirmed or not any(item.is_confirmed for item in contact.consents):
+        if contact.accepts(consent):
             contact = replace(contact, language=consent.language).with_record(consent)
+            after_commit(SUBSCRIPTIONS.labels(consent.source).inc)
+            if suppressions:
+                await self.suppressions.delete(contact_id)
         await self.contacts.save(replace(contact, account_id=account_id or contact.account_id))
-        after_commit(SUBSCRIPTIONS.labels(consent.source).inc)
 
     async def suppress(self, contact_id: str, reason: SuppressionReason) -> None:
         """End a subscription and block the address. The reason "erasure" deletes the contact."""

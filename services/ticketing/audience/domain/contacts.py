@@ -15,6 +15,9 @@ Source = Literal["checkout", "import", "address-change", "correction", Suppressi
 EVIDENCE_RETENTION = timedelta(days=365)
 # A corrected address probably belongs to a stranger.
 CORRECTED_RETENTION = timedelta(days=30)
+# A weekly guest ticks the box every week, and a hostile one could do so without end.
+MAX_CONSENTS: Final = 10
+MAX_RECORDS: Final = 200
 # A contact ID is three keyed hashes: of the organization, the mailbox and the exact address.
 ORGANIZATION_END: Final = 12
 MAILBOX_END: Final = 28
@@ -80,6 +83,18 @@ class Contact(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
     def has_confirmed_consent_after(self, moment: datetime) -> bool:
         """Return whether the owner of the address has subscribed again since a moment."""
         return any(consent.is_confirmed and consent.at > moment for consent in self.consents)
+
+    def accepts(self, consent: ConsentRecord) -> bool:
+        """Return whether a further consent is recorded. An unsubscription always is.
+
+        A stranger can type the address of a subscriber who has proven it, which changes nothing.
+        """
+        confirmed_count = sum(item.is_confirmed for item in self.consents)
+        if len(self.records) >= MAX_RECORDS:
+            return False
+        if consent.is_confirmed:
+            return confirmed_count < MAX_CONSENTS
+        return not confirmed_count and len(self.consents) < MAX_CONSENTS
 
     def with_record(self, record: ConsentRecord) -> "Contact":
         """Return a copy with a record appended. Without consent, it keeps no past visits."""

@@ -3,7 +3,7 @@
 import { useQuery } from "@pinia/colada";
 import { computed, onUnmounted, ref, watch, watchEffect } from "vue";
 import { body, ticketing } from "@/api/client";
-import { language } from "@/kit/language";
+import { language, t } from "@/kit/language";
 import { optInTokens } from "@/ticketing/audience/optIns";
 import { hasVerifiedEmail, userId } from "@/users/session";
 
@@ -18,15 +18,14 @@ const { data } = useQuery({
   },
   staleTime: Infinity,
 });
+const requests = computed(() => data.value?.items ?? []);
 // An account's unverified address may be another person's.
-const requests = computed(() =>
-  userId.value && !hasVerifiedEmail.value ? [] : (data.value?.items ?? []),
-);
+const isUnverified = computed(() => userId.value !== "" && !hasVerifiedEmail.value);
 const tickedIds = ref<string[]>([]);
 
 watchEffect(() => {
   optInTokens.value = requests.value
-    .filter(({ organizationId }) => tickedIds.value.includes(organizationId))
+    .filter(({ organizationId }) => !isUnverified.value && tickedIds.value.includes(organizationId))
     .map(({ token }) => token);
 });
 // The device's next user must decide for themselves.
@@ -40,6 +39,9 @@ onUnmounted(() => (optInTokens.value = []));
       <input v-model="tickedIds" type="checkbox" :value="request.organizationId" />
       <span>{{ request.wording }}</span>
     </label>
+    <p v-if="isUnverified && tickedIds.length" class="notice small" role="status">
+      {{ t("subscriptions.verifyFirst") }}
+    </p>
   </div>
 </template>
 
