@@ -75,7 +75,7 @@ class Club:
         response = await self.backend.ticketing("GET", path, params={"wordingLanguage": language})
         return response.json()["items"]
 
-    async def ticked(self) -> dict[str, list[str]]:
+    async def ticked(self) -> dict[str, Any]:
         return {"optIns": [(await self.boxes())[0]["token"]]}
 
     async def member(self) -> Person:

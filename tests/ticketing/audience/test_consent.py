@@ -1,12 +1,14 @@
 """How a buyer becomes a subscriber, and what ends a subscription."""
 
 from dataclasses import replace
+from functools import partial
 
 from client import eventually
 from in_process.backend import Backend
 from services.contracts import audience as contract
 from services.contracts.messages import UserUpdated
 from services.kit.storage import shared_key
+from services.kit.storage.mongo import Mongo
 from services.ticketing.audience.application.keys import AudienceKeys
 from services.ticketing.audience.storage import contacts
 from services.ticketing.guest_checkout.application.secrets import GuestSecrets
@@ -156,7 +158,7 @@ async def test_scanner_changes_nothing_and_tickets_arrive_after_unsubscribing(cl
     assert await emails.count_documents({"metadata.orderId": order_id, "userId": member.id}) == 1
 
 
-async def test_ids_and_links_survive_a_key_rotation(database: shared_key.Mongo) -> None:
+async def test_ids_and_links_survive_a_key_rotation(database: Mongo) -> None:
     key = shared_key.SharedKey(database, "guest-buyers")
     keys = AudienceKeys(GuestSecrets(key, key.original).digest, "")
     await key.prepare()
@@ -233,10 +235,10 @@ async def test_subscription_follows_an_accounts_address_but_an_import_does_not(c
     old_recipient = (await club.recipients())[member.email]
 
     new_email = address()
-    profile = {"id": member.id, "username": "ada", "name": "Ada", "avatar": "", "role": "member"}
-    await backend.publish(member.id, UserUpdated(email=new_email, **profile), version=9)
+    profile = partial(UserUpdated, id=member.id, username="ada", name="Ada", avatar="", role="member")
+    await backend.publish(member.id, profile(email=new_email), version=9)
     await eventually(lambda: club.contact(new_email), every=0.05)
-    await backend.publish(member.id, UserUpdated(email=member.email, **profile), version=8)
+    await backend.publish(member.id, profile(email=member.email), version=8)
     await backend.register()  # Its message is handled after the delayed one.
     assert (await club.emails(), await importer.emails()) == ({new_email}, {member.email})
 

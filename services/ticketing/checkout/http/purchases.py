@@ -147,7 +147,7 @@ class CheckoutController(Controller):
         check_login = partial(check_session, request)
         purchase = data.purchase(caller, client_address)
         order = await checkouts.place(
-            caller, purchase, key, check_login=check_login, opt_in_tokens=data.opt_ins
+            caller, purchase, key, check_login=check_login, opt_in_tokens=data.opt_ins or ()
         )
         if "respond-async" not in (prefer or "").lower():
             order = await payment_sessions.wait(order, requested_at=requested_at)

@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from msgspec import Meta, field
+from msgspec import Meta
 
 from services.contracts.errors import InvalidError
 from services.contracts.guest_buyers import is_guest_buyer
@@ -130,14 +130,13 @@ class PurchaseInput(Input, frozen=True, kw_only=True, forbid_unknown_fields=True
         str | None, about("A guest buyer's address. Empty with an account or a guest token.", "")
     ] = None
     opt_ins: Annotated[
-        list[str],
-        Meta(max_length=MAX_OPT_INS),
+        Annotated[list[str], Meta(max_length=MAX_OPT_INS)] | None,
         about(
             "The `token` of each checkbox of `listConsentRequests` that the buyer ticked. The "
             "buyer is subscribed once the order is confirmed.",
             [],
         ),
-    ] = field(default_factory=list)
+    ] = None
 
     def purchase(self, caller: Identity, ip_address: str) -> Purchase:
         """Convert the request body to a `Purchase`, or raise `InvalidError`."""
