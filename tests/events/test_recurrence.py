@@ -128,3 +128,9 @@ def test_feed_has_only_the_best_night_of_a_series() -> None:
     ]
     entries = ranked(reversed(events), FeedSignals(), NOW)
     assert [entry.event_id for entry in entries] == [events[0].id]
+
+
+def test_series_with_a_scheduled_first_night_publishes_nothing_earlier() -> None:
+    series = replace(SERIES, announced_at=NOW + timedelta(days=2))
+    times = [series.publication(series.hours.on(slot)[0]).at for slot in series.free_slots(NOW)]
+    assert times[:5] == [series.announced_at] * 4 + [datetime(2031, 3, 7, 11, tzinfo=UTC)]

@@ -136,6 +136,7 @@ class SeriesUseCases:
 
         async def build() -> tuple[Series, Event]:
             event = await self._get_repeatable(caller, event_id, rule)
+            scheduled = event.publication if event.status is Status.DRAFT else None
             series = Series(
                 id=series_id,
                 creator_id=event.creator_id,
@@ -147,6 +148,7 @@ class SeriesUseCases:
                 hours=domain.hours_of(event),
                 template=Template().with_fields_of(event, list(Field)),
                 weeks_ahead=weeks_ahead,
+                announced_at=scheduled.at if scheduled and scheduled.due_at else None,
                 used_slots=(rule.starts_on,),
             )
             return series, replace(

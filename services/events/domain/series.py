@@ -70,6 +70,7 @@ class Series(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         managed_by: the user who last changed the series. Nights publish themselves only while
             this user may edit the organization's events.
         weeks_ahead: how long before its date a night is published.
+        announced_at: the scheduled publication of the first night. No night is published earlier.
         rule_version: increases with every change of the rule.
         used_slots: the upcoming dates that have or had a night, and therefore get no other.
         poster: the URL of the series' own copy of the poster, which is never public.
@@ -86,6 +87,7 @@ class Series(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     hours: Hours
     template: Template
     weeks_ahead: int = DEFAULT_WEEKS_AHEAD
+    announced_at: datetime | None = None
     version: int = 1
     rule_version: int = 1
     used_slots: tuple[date, ...] = ()
@@ -139,7 +141,10 @@ class Series(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """Return the publication of a night: at noon, `weeks_ahead` before its night-of date."""
         day = nights.night_of(start, self.hours.time_zone) - timedelta(weeks=self.weeks_ahead)
         at = nights.instant(datetime.combine(day, PUBLICATION_TIME), self.hours.time_zone)
-        return Publication(at=at.replace(tzinfo=UTC), due_at=at.replace(tzinfo=UTC))
+        at = at.replace(tzinfo=UTC)
+        if self.announced_at and naive(self.announced_at) < start:
+            at = max(at, self.announced_at)
+        return Publication(at=at, due_at=at)
 
     def new_night(self, slot: date, now: datetime, *, is_extra: bool = False) -> Event:
         """Return a scheduled draft that still needs its poster and tickets."""

@@ -64,3 +64,9 @@ async function leave(): Promise<void> {
     />
   </ModalDialog>
 </template>
+
+<style scoped>
+legend {
+  margin-block-end: var(--gap-small);
+}
+</style>

@@ -59,10 +59,11 @@ export function useSeriesMutation<Input, Result>(request: (input: Input) => Prom
   const cache = useQueryCache();
   return useMutation({
     mutation: request,
-    onSettled: () => {
-      cache.invalidateQueries({ key: ["events", "series"] }).catch(() => undefined);
-      // An open editor must not reload, so other queries are only marked as stale.
-      return cache.invalidateQueries({ key: ["events"] }, false);
+    async onSettled() {
+      // An open editor must not reload, so other queries are only marked as stale. This goes first,
+      // because it also aborts their requests.
+      await cache.invalidateQueries({ key: ["events"] }, false);
+      await cache.invalidateQueries({ key: ["events", "series"] }).catch(() => undefined);
     },
   });
 }
