@@ -29,6 +29,7 @@ OPEN_TO_SUPPORT = {
     "users POST /admin/users/{user_id}/second-factor-reset",
 }
 OPEN_TO_SUSPENDED_ACCOUNTS = {
+    "events DELETE /{event_id}/publication",
     "chat PATCH /users/{user_id}/conversations/{conversation_id}/read",
     "events DELETE /artists/{artist_id}/follow",
     "events DELETE /calendar",

@@ -102,6 +102,10 @@ async def club(product: Client) -> Club:
     past_event = await seed_event(product, partner, [account, buyer])
     type_id = await product.sell(account, event_id, price=731)
     await product.buy(buyer, type_id)
+    day = (await product.events("GET", f"/{event_id}")).json()["nightOf"]
+    repeated = {"eventId": event_id, "rule": {"frequency": "weekly", "startsOn": day, "until": day}}
+    series = await product.events("POST", "/series", json=repeated, headers=account.auth)
+    series_id = series.json()["seriesId"]
     code = {"code": "FRIENDS", "percentOff": 20}
     codes_path = f"/events/{event_id}/promo-codes"
     await product.ticketing("POST", codes_path, json=code, headers=account.auth)
@@ -120,6 +124,7 @@ async def club(product: Client) -> Club:
         "organization_id": [account.id, partner.id],
         "other_id": [account.id],
         "artist_id": [artist_id],
+        "series_id": [series_id],
         "type_id": [type_id],
         "order_id": ["unknown"],
         "unsubscribe_token": ["unknown"],
@@ -140,6 +145,7 @@ async def club(product: Client) -> Club:
         "ticketing GET /events/{event_id}/promo-code": ["?code=FRIENDS"],
     }
     pages = ["/sitemap.xml", "/en", f"/en/events/{word}", f"/en/@{account.username}"]
+    pages += [f"/en/series/{series_id}", f"/en/series/{series_id}/dates"]
     pictures = [
         urlsplit(url).path + size for url in (poster, avatar) for size in ("", "?width=320")
     ]

@@ -66,7 +66,7 @@ async def test_deleted_user_leaves_no_personal_data_in_any_store(product: Client
     assert reports["users"]["removed"] == {"profiles": 1, "sign-in accounts": 1}
     assert reports["media"]["removed"] == {"pictures": 1, "variants": 1}
     removed = {"drafts": 1, "collaborations": 1, "feed preferences": 4, "profile copies": 1}
-    removed |= {"followed artists": 1, "artist pages": 1}
+    removed |= {"followed artists": 1, "artist pages": 1, "series": 0}
     assert reports["events"]["removed"] == removed | {"calendar addresses": 1, "saved venues": 1}
     assert reports["interactions"]["removed"]["follows"] == 3
     retained_chat = {entry["kind"]: entry["count"] for entry in reports["chat"]["retained"]}
