@@ -175,7 +175,7 @@ class Route(msgspec.Struct, frozen=True):
         """The matching route pattern in `PAGES`, or the path itself if no pattern matches."""
         segments = self.path.split("/")
         patterns = [
-            "/".join([*segments[:index], ":id", *segments[index + 1 :]]) for index in (1, 2)
+            "/".join([*segments[:index], ":id", *segments[index + 1 :]]) for index in (1, 2, 3)
         ]
         return next((page for page in (self.path, *patterns) if page in PAGES), self.path)
 

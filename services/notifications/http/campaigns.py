@@ -22,7 +22,7 @@ from services.kit.http.app import (
 )
 from services.kit.http.expensive_reads import DEEP_PAGES
 from services.kit.http.paging import cursor_window
-from services.kit.http.schemas import CursorPage, Input, NaiveTimestamp, Timestamp, View, about
+from services.kit.http.schemas import CursorPage, Date, Input, Timestamp, View, about
 from services.kit.http.teams import team_permission
 from services.kit.runtime.clock import instant_text, parse_instant
 from services.notifications.application.campaigns.editing import CampaignUseCases
@@ -136,8 +136,7 @@ class CampaignEvent(View, frozen=True, kw_only=True):
 
     id: Annotated[str, about("ID of the event.")]
     title: Annotated[str, about("Title of the event.")]
-    date: Annotated[NaiveTimestamp | None, about("Start in UTC, without an offset.")] = None
-    time_zone: Annotated[str | None, about("IANA time zone of the venue.")] = None
+    night_of: Annotated[Date | None, about("Local date on which the night begins.")] = None
 
 
 class CampaignSetup(View, frozen=True, kw_only=True):
@@ -222,9 +221,7 @@ class CampaignController(Controller):
             is_verified=setup.is_verified,
             pause_reason=setup.standing.reason,
             events=[
-                CampaignEvent(
-                    id=event_id, title=event.name or "", date=event.date, time_zone=event.time_zone
-                )
+                CampaignEvent(id=event_id, title=event.name or "", night_of=event.night_of)
                 for event_id, event in setup.events.items()
             ],
         )

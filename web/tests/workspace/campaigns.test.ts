@@ -1,6 +1,8 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { deferStyles } from "@/workspace/campaigns/preview";
 import { toInput, type Campaign, type Setup } from "@/workspace/campaigns/queries";
+
+vi.mock("@/users/session", () => ({ userId: { value: "ada" } }));
 
 test("the preview has no inline styles, and leaves the organizer's text alone", () => {
   const html = '<style>p{}\n</style><p style="margin:0">Dress style="black"</p>';

@@ -105,10 +105,7 @@ const { errors, isSubmitting, submit } = useFormSubmit(
             :value="event.id"
             :disabled="draft.eventIds.length >= MAX_EVENTS && !draft.eventIds.includes(event.id)"
           />
-          <span>
-            {{ event.title }}
-            <span class="quiet small">{{ formatDay(event) }}</span>
-          </span>
+          <span> {{ formatDay(event) }} · {{ event.title }} </span>
         </label>
       </div>
       <p v-else class="quiet">{{ t("campaigns.noEvents") }}</p>
@@ -131,6 +128,10 @@ const { errors, isSubmitting, submit } = useFormSubmit(
 <style scoped>
 form {
   max-inline-size: 44rem;
+}
+
+legend {
+  margin-block-end: 0.5rem;
 }
 
 .events {

@@ -28,7 +28,7 @@ const campaigns = computed(() => uniqueItems(list.data.value, ({ id }) => id));
     <SetupNotice v-if="setup" :setup />
     <QueryResult :query="list">
       <div v-if="campaigns.length" class="stack">
-        <ul>
+        <ul class="campaigns">
           <li v-for="campaign in campaigns" :key="campaign.id">
             <RouterLink
               :to="{ name: 'organizerCampaign', params: { id: campaign.id } }"
@@ -52,7 +52,7 @@ const campaigns = computed(() => uniqueItems(list.data.value, ({ id }) => id));
 </template>
 
 <style scoped>
-ul {
+.campaigns {
   border-block-start: 1px solid var(--line);
 }
 
