@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** What an event's promoters have earned. It is absent if none has a commission. */
 import { t } from "@/kit/language";
-import { formatMoney } from "@/kit/money";
+import { formatStatementAmount } from "@/workspace/payouts/amounts";
 import { useCommissions } from "@/workspace/payouts/queries";
 
 const { eventId } = defineProps<{ eventId: string }>();
@@ -17,11 +17,11 @@ const { data, error } = useCommissions(eventId);
         <tbody>
           <tr v-for="{ ref, amount } in data.items" :key="ref">
             <th scope="row" translate="no">{{ ref }}</th>
-            <td>{{ formatMoney(amount, data.currency) }}</td>
+            <td>{{ formatStatementAmount(amount, data.currency) }}</td>
           </tr>
           <tr class="total">
             <th scope="row">{{ t("commission.total") }}</th>
-            <td>{{ formatMoney(data.total, data.currency) }}</td>
+            <td>{{ formatStatementAmount(data.total, data.currency) }}</td>
           </tr>
         </tbody>
       </table>

@@ -1,23 +1,13 @@
 <script setup lang="ts">
 /** The lines of a statement, with a running total after each group. */
-import { locale, t } from "@/kit/language";
-import { currencyDigits } from "@/kit/money";
+import { t } from "@/kit/language";
+import { formatStatementAmount } from "@/workspace/payouts/amounts";
 import type { Settlement } from "@/workspace/payouts/queries";
 import { statementLines } from "@/workspace/payouts/statement";
 
 const { settlement } = defineProps<{ settlement: Settlement }>();
 
-/** Formats an amount with all its decimals, so that the column lines up. */
-function format(amount: number): string {
-  const { currency } = settlement;
-  const minimumFractionDigits = currencyDigits(currency);
-  return amount.toLocaleString(locale.value, {
-    style: "currency",
-    currency,
-    minimumFractionDigits,
-    maximumFractionDigits: 3,
-  });
-}
+const format = (amount: number) => formatStatementAmount(amount, settlement.currency);
 </script>
 
 <template>

@@ -60,7 +60,7 @@ async function remove(promoterId: string): Promise<void> {
     <QueryResult v-slot="{ data }" :query="query">
       <p v-if="!data.items.length" class="quiet">{{ t("promoters.empty") }}</p>
       <div v-else class="scroll" tabindex="0" role="group" :aria-label="t('promoters.sales')">
-        <table class="number">
+        <table class="number" :class="{ crowded: showsCommission }">
           <thead>
             <tr>
               <th scope="col">{{ t("promoters.promoter") }}</th>
@@ -146,6 +146,11 @@ th:first-child {
   th,
   td {
     padding-inline: 0.25rem;
+  }
+
+  /* The commission takes the place of the number of orders. */
+  .crowded tr > :nth-child(2) {
+    display: none;
   }
 }
 </style>
