@@ -20,6 +20,8 @@ from services.ticketing.core.domain.orders import MAX_TICKETS, SOLD, Order
 from services.ticketing.core.storage import events, guest_links, orders
 
 MAX_EVENTS = 5_000
+# Years of weekly events would exceed the database timeout in one query.
+EVENTS_PER_QUERY = 10
 HAS_TICKET: Document = {"$or": [{"status": {"$in": list(SOLD)}}, orders.IS_LISTED]}
 WAS_CHECKED_IN: Document = {"usedAt": {"$type": "date"}}
 # The ID of an account or of a guest link, or the address of a guest buyer.
@@ -88,18 +90,20 @@ class MongoVisitors:
     async def _holders(self, condition: Condition) -> set[str]:
         """Return the account IDs and the mailbox keys of the holders of a condition's tickets."""
         ticket = WAS_CHECKED_IN if condition.needs_check_in else HAS_TICKET
-        of_events = {"eventId": {"$in": list(condition.event_ids)}}
-        stages: list[Document] = [
-            {"$match": {**of_events, "tickets": {"$elemMatch": ticket}}},
-            {"$unwind": "$tickets"},
-            {"$match": _within_ticket(ticket)},
-            {"$group": {"_id": HOLDER}},
-        ]
         holders: set[str] = set()
-        async with await self._orders.aggregate(stages, batchSize=BATCH) as rows:
-            while batch := await rows.to_list(BATCH):
-                holders |= await self._keys([row["_id"] for row in batch])
-        return holders
+        for event_ids in _batches(list(condition.event_ids), EVENTS_PER_QUERY):
+            stages: list[Document] = [
+                {"$match": {"eventId": {"$in": event_ids}, "tickets": {"$elemMatch": ticket}}},
+                {"$unwind": "$tickets"},
+                {"$match": _within_ticket(ticket)},
+                {"$group": {"_id": HOLDER}},
+            ]
+            rows = await self._orders.aggregate(stages, batchSize=BATCH)
+            holders.update([row["_id"] async for row in rows])
+        keys: set[str] = set()
+        for batch in _batches(list(holders), BATCH):
+            keys |= await self._keys(batch)
+        return keys
 
     async def _keys(self, holders: Collection[str]) -> set[str]:
         emails = [holder for holder in holders if "@" in holder]
@@ -109,6 +113,10 @@ class MongoVisitors:
         emails += await self._guest_links.distinct("email", {"_id": {"$in": link_ids}})
         keys = await self._users.distinct("mailbox_key", {"_id": {"$in": list(account_ids)}})
         return {*account_ids, *keys, *map(mailbox_key, emails)}
+
+
+def _batches(values: list[str], size: int) -> list[list[str]]:
+    return [values[start : start + size] for start in range(0, len(values), size)]
 
 
 def _within_ticket(query: Document) -> Document:

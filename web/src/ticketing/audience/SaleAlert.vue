@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** "Notify me when sales open". A guest confirms the address with a code first. */
 import { useMutation, useQuery } from "@pinia/colada";
-import { computed } from "vue";
+import { computed, useTemplateRef, watch } from "vue";
 import { body, ticketing } from "@/api/client";
 import { ApiError } from "@/api/errors";
 import AppIcon from "@/kit/components/AppIcon.vue";
@@ -50,6 +50,12 @@ const { mutate, error, isLoading } = useMutation({
   },
 });
 
+// The button and the form replace each other, which would lose the focus.
+const root = useTemplateRef("root");
+watch(needsCode, () => root.value?.querySelector<HTMLElement>("input, button")?.focus(), {
+  flush: "post",
+});
+
 function submit(): void {
   if (!isLoading.value) mutate();
 }
@@ -61,7 +67,7 @@ function toggle(): void {
 </script>
 
 <template>
-  <div class="stack small">
+  <div ref="root" class="stack small">
     <EmailConfirmation
       v-if="needsCode"
       v-model="address"

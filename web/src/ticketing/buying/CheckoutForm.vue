@@ -65,6 +65,8 @@ const guestFormId = useId();
 const needsDetails = computed(() => !userId.value && hasTickets.value);
 // A visitor who has chosen on the event page only needs the two fields, so these come first.
 const hasDetailsFirst = items.value.length > 0;
+// The checkboxes follow the address. They do not move after a sign-in, which would untick them.
+const hasConsentFirst = hasDetailsFirst && !userId.value;
 /** The forms for signing in, registering and entering a code have their own button. */
 const hasMainButton = computed(
   () => userId.value !== "" || (mode.value === "guest" && !guest.value.address.confirmationId),
@@ -237,6 +239,7 @@ async function pay(): Promise<void> {
     v-model:address="guest.address"
     v-bind="accountProps"
   />
+  <ConsentBoxes v-if="hasTickets && hasConsentFirst" :event-id="eventId" />
   <form :id="formId" ref="form" class="panel stack" novalidate @submit.prevent="userId && pay()">
     <h2 class="unseen">{{ t("ticketing.title") }}</h2>
     <ul class="offers">
@@ -289,7 +292,7 @@ async function pay(): Promise<void> {
     v-model:address="guest.address"
     v-bind="accountProps"
   />
-  <ConsentBoxes v-if="hasTickets" :event-id="eventId" />
+  <ConsentBoxes v-if="hasTickets && !hasConsentFirst" :event-id="eventId" />
   <div class="stack small" :class="{ 'pay-bar': hasMainButton && hasTickets }">
     <p v-if="isWaiting" class="notice" role="status">{{ t("ticketing.busy") }}</p>
     <VerifyEmail v-else-if="needsVerification(error)" @retry="pay" />

@@ -70,7 +70,7 @@ const isSuspended = useIsOrganizerSuspended();
       </FormField>
       <QueryResult :query="list">
         <template v-if="contacts.length">
-          <ul>
+          <ul class="contacts">
             <li v-for="contact in contacts" :key="contact.id"><ContactRow :contact="contact" /></li>
           </ul>
           <LoadMoreButton :list="list" />
@@ -87,3 +87,9 @@ const isSuspended = useIsOrganizerSuspended();
     </ModalDialog>
   </WorkspaceLayout>
 </template>
+
+<style scoped>
+.contacts {
+  border-block-start: 1px solid var(--line);
+}
+</style>
