@@ -14,7 +14,7 @@ const TEAM_PATHS = [
   /^events\/series\/[^/]+$/,
   /^events\/organizations\/[^/]+\/leftovers\b/,
   /^ticketing\/(admission$|receipts\/|ticket-types\/(?!values$)[^/]+$)/,
-  /^ticketing\/events\/(?![^/]+\/guest-messages$)/,
+  /^ticketing\/events\/(?![^/]+\/(guest-messages|consent-requests|sale-alert)$)/,
   /^ticketing\/organizations\/[^/]+\/(?!verification$)/,
   /^ticketing\/orders\/[^/]+(\/(cancellation|refund|refund\/retry|resend))?$/,
   /^ticketing\/orders\/[^/]+\/disputes(\/[^/]+\/response)?$/,
