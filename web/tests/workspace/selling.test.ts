@@ -138,7 +138,7 @@ it.each([
   [409, "capacity", "below-taken", /already sold or reserved/],
   [409, "size", "below-taken", /Guests already have/],
   [409, "eventId", "guests-closed", /has ended/],
-  [409, "code", "promo-code-taken", /already has this code/],
+  [409, "code", "promo-code-taken", /code already exists/],
   [400, "endsAt", "", /must expire after/],
 ])("explains status %i for the field %s", (status, field, code, expected) => {
   expect(errorText(new ApiError(status, "", field, code))).toMatch(expected);
