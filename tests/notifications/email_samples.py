@@ -187,6 +187,7 @@ def sample_emails(language: str, title: str = TITLE) -> dict[str, EmailContent]:
         "team-invitation": templates.team_invitation_email(invitation, APP_URL),
         "notice": templates.notice_email(notice, APP_URL),
         "guest-code": templates.guest_code_email(code),
+        "sale-alert": templates.sale_alert_email(reminder, language, APP_URL),
         "campaign": sample_campaign(language, title),
         "campaign-notice": campaign_emails.notice_email(
             {"campaignId": "c", "subject": title, "reason": "event-changed"}, language, APP_URL

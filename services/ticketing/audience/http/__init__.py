@@ -27,9 +27,9 @@ ROUTES = (
 PARAMETERS: Parameters = {
     "contact_id": described("Contact ID.", "5f" * 20, format="id"),
     "unsubscribe_token": described("The token at the end of an unsubscribe link.", "c2lnbmVk"),
-    "wordingLanguage": described("Language of the wording.", "en", enum=list(LANGUAGES)),
+    "wordingLanguage": described("Language of the wording.", "en", enum=["", *LANGUAGES]),
     "address": described("A part of an email address.", "ada@", maxLength=254, default=""),
-    "activity": described("The `activity` of a segment.", "bought", enum=list(ACTIVITIES)),
+    "activity": described("The `activity` of a segment.", "bought", enum=["", *ACTIVITIES]),
     "city": described("The `city` of a segment.", "Bologna", maxLength=MAX_CITY, default=""),
     "visitedWithinDays": described("The `visitedWithinDays` of a segment.", 90)
     | integer_parameter(1, MAX_DAYS),

@@ -66,7 +66,9 @@ class AudienceController(Controller):
         language: schemas.Language = "en",
     ) -> schemas.AudienceView:
         """Return the number of subscribers, and the values for segments and imports."""
-        subscribers, cities, declaration = await audience.summary(caller, organization_id, language)
+        subscribers, cities, declaration = await audience.summary(
+            caller, organization_id, language or "en"
+        )
         return schemas.AudienceView(subscribers=subscribers, cities=cities, declaration=declaration)
 
     @ExpensiveRead()

@@ -36,7 +36,7 @@ async def list_consent_requests(
         schemas.ConsentRequestView(
             organization_id=request.organization_id, wording=request.wording, token=token
         )
-        for request, token in await opt_ins.list_requests(event_id, language)
+        for request, token in await opt_ins.list_requests(event_id, language or "en")
     ]
     return schemas.ConsentRequestList(items)
 
