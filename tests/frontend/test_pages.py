@@ -56,6 +56,9 @@ class PageData:
             responses={"/api/events/e1": '{"title":"</script><script>alert(1)"}'},
         )
 
+    async def series(self, _: str) -> Head:
+        return Head(title="Fridays")
+
     async def artist(self, _: str) -> Head:
         return Head(title="Mara Volt", kind="profile")
 

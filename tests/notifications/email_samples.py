@@ -110,6 +110,8 @@ def sample_items(title: str = TITLE) -> dict[str, Item]:
     for name in sorted({*EMAILED_KINDS, *outcomes}):
         kind, _, outcome = name.partition(".")
         metadata = common | ({"outcome": outcome} if outcome else {})
+        if outcome == "not-published":
+            metadata |= {"reason": "incomplete"}
         if kind.startswith(("order-", "payment-", "refund-")) or kind == "ticket-reissued":
             metadata |= {"orderId": "o", "orderNumber": "K7QM-4X2P"}
         tickets = sample_tickets(title=title) if name in WITH_TICKETS else None

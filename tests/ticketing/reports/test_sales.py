@@ -147,8 +147,9 @@ async def test_reported_revenue_matches_ledger_balance(database: Mongo, payment:
         revenues = [total.amount for total in totals if total.status in SOLD]
         assert (revenues, [day.amount for day in days]) == ([booked], [booked])
         await reports.summarize()
-    promoter = Mock(event_id="event", ref="bob", created_at=order.created_at)
-    assert (await MongoPromoters(database).totals([promoter]))["bob"].revenue == booked
+    promoter = Mock(id="p1", event_id="event", ref="bob", created_at=order.created_at)
+    by_promoter = await MongoPromoters(database).totals_of_event("event", [promoter])
+    assert by_promoter["p1"].revenue == booked
 
 
 async def test_sales_report_shows_no_free_tickets_for_withdrawn_type(backend: Backend) -> None:
