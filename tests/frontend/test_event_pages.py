@@ -312,6 +312,12 @@ async def test_page_data_is_loaded_without_visitor_credentials(
     assert not any("secret" in str(request.headers.raw) for request in services.requests)
 
 
+async def test_profile_with_a_promoter_ref_has_no_link_without_it(site: httpx.AsyncClient) -> None:
+    link = 'href="/en/events/'
+    assert link in (await site.get("/en/users/@luna")).text
+    assert link not in (await site.get("/en/users/@luna?ref=zoe")).text
+
+
 async def test_member_profile_is_noindex(site: httpx.AsyncClient, services: Services) -> None:
     assert "noindex" not in (await site.get("/en/users/@luna")).text
     services.user.update(role="member", handle="")

@@ -97,11 +97,11 @@ class Forwarded(msgspec.Struct, frozen=True):
 
 @dataclass
 class _CachedPage:
-    """A page's data, which concurrent requests share, and its HTML by language and theme."""
+    """A page's data, which concurrent requests share, and the variants of its HTML."""
 
     expires_at: float
     head: asyncio.Task[Head | None]
-    rendered: dict[tuple[str, str], Page] = field(default_factory=dict)
+    rendered: dict[tuple[str, str, bool], Page] = field(default_factory=dict)
 
 
 @dataclass
@@ -150,7 +150,7 @@ class Pages:
             if not route.is_short_link:
                 return Moved(head.slug)
             route = msgspec.structs.replace(route, path=f"events/{head.slug}")
-        variant = (route.language, theme if theme in THEMES else THEMES[0])
+        variant = (route.language, theme if theme in THEMES else THEMES[0], route.has_promotion)
         if variant not in cached.rendered:
             cached.rendered[variant] = self._render(route, head, theme)
         return cached.rendered[variant]

@@ -163,12 +163,14 @@ class Route(msgspec.Struct, frozen=True):
         path: the path without the language prefix.
         filters: the Explore page's parameters, as a query string.
         is_short_link: whether the URL is ``/e/<slug>``. `path` is then that of the event's page.
+        has_promotion: whether a profile's URL has a promoter's ``ref`` or a promo code.
     """
 
     language: str
     path: str
     filters: str = ""
     is_short_link: bool = False
+    has_promotion: bool = False
 
     @property
     def page(self) -> str:
@@ -217,6 +219,8 @@ def parse_route(path: str, language: str, query: str = "") -> Route:
         case ["explore"]:
             filters = [pair for pair in parse_qsl(query) if pair[0] in EXPLORE_PARAMETERS]
             return Route(language, "explore", urlencode(filters))
+        case ["users", _] if any(name in {"ref", "code"} for name, _ in parse_qsl(query)):
+            return Route(language, "/".join(segments), has_promotion=True)
         case _:
             return Route(language, "/".join(segments))
 
