@@ -130,6 +130,14 @@ async def test_typed_address_neither_revives_nor_ends_the_owners_subscription(cl
     assert await club.emails() == {subscribed}
 
 
+async def test_account_that_an_older_release_erased_gets_no_email(club: Club) -> None:
+    member = await club.member()
+    await club.subscribe(member)
+    contact_id = (await club.recipients())[member.email]["contactId"]
+    await club.backend.databases["ticketing"]["users"].delete_one({"_id": member.id})
+    assert await club.internal(contract.RECIPIENTS_PATH, {"contactIds": [contact_id]}) == []
+
+
 async def test_scanner_changes_nothing_and_tickets_arrive_after_unsubscribing(club: Club) -> None:
     backend = club.backend
     member = await club.member()
@@ -235,7 +243,9 @@ async def test_subscription_follows_an_accounts_address_but_an_import_does_not(c
     old_recipient = (await club.recipients())[member.email]
 
     new_email = address()
-    profile = partial(UserUpdated, id=member.id, username="ada", name="Ada", avatar="", role="member")
+    profile = partial(
+        UserUpdated, id=member.id, username="ada", name="Ada", avatar="", role="member"
+    )
     await backend.publish(member.id, profile(email=new_email), version=9)
     await eventually(lambda: club.contact(new_email), every=0.05)
     await backend.publish(member.id, profile(email=member.email), version=8)

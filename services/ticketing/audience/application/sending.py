@@ -74,7 +74,7 @@ class AudienceSending:
         # An import can insert a contact just after its address was suppressed.
         suppressed = {item.id for item in await self.suppressions.list_by_mailboxes(contact_ids)}
         # Release 0.2.0 deletes an account without erasing its contacts.
-        deleted = await self.users.deleted(*(item.account_id or "" for item in contacts))
+        accounts = await self.users.get_many([item.account_id or "" for item in contacts])
         return [
             Recipient(
                 contact_id=contact.id,
@@ -86,7 +86,7 @@ class AudienceSending:
             if contact.organization_id == organization_id
             and contact.is_subscribed
             and contact.id not in suppressed
-            and contact.account_id not in deleted
+            and (not contact.account_id or contact.account_id in accounts)
         ]
 
     async def suppress(self, organization_id: str, request: SuppressionRequest) -> None:
