@@ -25,6 +25,7 @@ from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile
+from services.events.application.night_edits import NightEdits
 from services.events.application.publication import ScheduledPublication
 from services.events.application.search import SearchEvents
 from services.events.application.series import SERIES_POSTER_INTENT, SeriesUseCases, series_poster
@@ -204,8 +205,8 @@ def build_series(
 ) -> SeriesFeature:
     """Build the series feature on the repositories and gateways of the event use cases."""
     database = context.database
-    series = MongoSeries(database)
-    publications = MongoPublications(database)
+    series = events.night_edits.series
+    publications = events.night_edits.publications
     sale_setups = HttpSaleSetups(ticketing_url, context.tokens, context.client)
     poster = series_poster(series, context.pictures, context.intents, database.transaction)
     revoked_rules = Revocations(database, "series-rule")
@@ -228,6 +229,7 @@ def build_series(
         series=series,
         publications=publications,
         nights=nights,
+        night_edits=events.night_edits,
         canceller=events.canceller,
         poster_access=events.poster_access,
         delegations=delegations,
@@ -241,6 +243,7 @@ def build_series(
             events=events.events,
             publications=publications,
             nights=nights,
+            night_edits=events.night_edits,
             sale_setups=sale_setups,
             poster=poster,
             poster_access=events.poster_access,
@@ -331,6 +334,9 @@ def build(settings: Settings) -> Service:
         relations=relations,
         canceller=canceller,
         co_hosts=co_hosts,
+        night_edits=NightEdits(
+            series=MongoSeries(database), events=events, publications=MongoPublications(database)
+        ),
         orders=orders,
         artist_links=artists.links,
         posters=context.pictures,

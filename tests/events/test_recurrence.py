@@ -130,7 +130,26 @@ def test_feed_has_only_the_best_night_of_a_series() -> None:
     assert [entry.event_id for entry in entries] == [events[0].id]
 
 
-def test_series_with_a_scheduled_first_night_publishes_nothing_earlier() -> None:
-    series = replace(SERIES, announced_at=NOW + timedelta(days=2))
-    times = [series.publication(series.hours.on(slot)[0]).at for slot in series.free_slots(NOW)]
-    assert times[:5] == [series.announced_at] * 4 + [datetime(2031, 3, 7, 11, tzinfo=UTC)]
+def test_old_rule_continues_until_a_later_rule_starts() -> None:
+    saturday = FRIDAY + timedelta(weeks=12, days=1)
+    new = replace(SERIES, rule=replace(WEEKLY, starts_on=saturday))
+
+    new, _ = series_changes.plan(SERIES, new, [], spread=None, committed_ids=(), now=NOW)
+
+    fridays = [FRIDAY + timedelta(weeks=weeks) for weeks in range(12)]
+    assert new.free_slots(NOW, saturday) == [*fridays, saturday]
+    ended = replace(new, rule=replace(new.rule, until=fridays[1]))
+    assert ended.free_slots(NOW, saturday) == fridays[:2]
+
+
+def test_changed_rule_moves_no_night_to_the_date_of_another() -> None:
+    slots = SERIES.free_slots(NOW)[:2]
+    first, second = (SERIES.new_night(slot, NOW) for slot in slots)
+    saturday = FRIDAY + timedelta(days=1)
+    moved = replace(second, date=SERIES.hours.on(saturday)[0], end_date=None)
+    old = SERIES.with_slots(NOW, slots)
+    new = replace(old, rule=replace(WEEKLY, starts_on=saturday))
+
+    _, plans = series_changes.plan(old, new, [first, moved], spread=None, committed_ids=(), now=NOW)
+
+    assert plans[0].values is None

@@ -196,6 +196,66 @@ async def test_night_moved_by_hand_keeps_its_time_and_leaves_no_gap_to_fill(
     assert events[3]["publishAt"].startswith(f"{club.day(8)}T12:00")
 
 
+async def test_moved_night_takes_its_new_date_and_gets_a_possible_publication(
+    backend: Backend,
+) -> None:
+    club = await Club.open(backend)
+    _, _, third, fourth = await club.events()
+    body = {"status": "DRAFT", "date": third["date"]}
+    response = await backend.events(
+        "PUT", f"/{fourth['eventId']}", json=body, headers=club.owner.auth
+    )
+    assert response.json()["code"] == "date-taken"
+
+    await club.edit(fourth, date=f"{club.day(28)}T22:00:00")
+
+    schedule = (await club.send("GET", "/schedule")).json()
+    assert schedule["laterDates"][0] == club.day(35)
+    assert schedule["nights"][-1]["event"]["publishAt"].startswith(f"{club.day(14)}T12:00")
+
+
+async def test_first_night_published_by_hand_releases_the_others(backend: Backend) -> None:
+    owner = await backend.register("organization")
+    day = datetime.now(UTC).date() + timedelta(days=3)
+    times: dict[str, Any] = {"date": f"{day}T22:00:00", "timeZone": "UTC"}
+    event_id = await backend.create_event(owner, status="DRAFT", poster=picture(), **times)
+    (await schedule(backend, event_id, owner.auth, days=2)).raise_for_status()
+    rule = {"frequency": "weekly", "startsOn": str(day)}
+    body = {"eventId": event_id, "rule": rule, "weeksAhead": 2}
+    response = await backend.events("POST", "/series", json=body, headers=owner.auth)
+    club = Club(backend, owner, response.json()["seriesId"], rule)
+    first, *others = await club.events()
+    assert [event["publicationHeld"] for event in others] == [True] * 3
+    body = {"status": "DRAFT", "date": local_date(days=1)}
+    response = await backend.events("PUT", f"/{event_id}", json=body, headers=owner.auth)
+    assert (response.status_code, "publishAt: " in response.text) == (400, True)
+
+    await club.edit(first, status="PUBLISHED")
+
+    async def is_released() -> bool:
+        return await club.public_ids() == [event_id, others[0]["eventId"]]
+
+    await eventually(is_released, every=0.05)
+
+
+async def test_id_of_an_unlisted_series_opens_its_nights_until_one_is_listed(
+    backend: Backend,
+) -> None:
+    club = await Club.open(backend, unlisted=True)
+    first, second, *_ = await club.events()
+    assert await club.public_ids() == [first["eventId"], second["eventId"]]
+    page = (await backend.events("GET", f"/series/{club.id}")).json()
+    assert (page["slug"], page["unlisted"]) == (club.id, True)
+    stored = await backend.databases["events"]["series"].find_one({"_id": club.id})
+    assert stored is not None
+    assert (await backend.events("GET", f"/series/a-{stored['slugCode']}")).status_code == 404
+
+    await club.edit(second, unlisted=False)
+    assert await club.public_ids() == [second["eventId"]]
+    await club.edit(second, unlisted=True)
+    assert await club.public_ids() is None
+
+
 async def test_resumed_series_publishes_the_nights_that_failed(backend: Backend) -> None:
     club = await Club.open(backend)
     left = {"$set": {"managedBy": str(uuid.uuid4())}}
@@ -242,6 +302,8 @@ async def test_co_host_is_invited_to_new_nights_until_removed(backend: Backend) 
         return len(response.json()["items"])
 
     assert await invitations() == 4
+    response = await backend.notifications("GET", "/v2/notifications", headers=co_host.auth)
+    assert len(response.json()["items"]) == 1
     await club.edit(first, collaboratorIds=[])
     await club.send("PATCH", fromEventId=first["eventId"])
     (await club.send("POST", "/nights", date=club.day(30))).raise_for_status()

@@ -16,12 +16,13 @@ from events.test_recurrence import NOW, SERIES
 from services.contracts.errors import ConflictError, UnavailableError
 from services.contracts.messages import EventCreated, EventPublished, PublicationFailed
 from services.events.application.cancellation import EventCanceller
+from services.events.application.night_edits import NightEdits
 from services.events.application.ports import PosterAccess, SaleSetups, UserRelations
-from services.events.application.publication import MAX_DELAY, ScheduledPublication
+from services.events.application.publication import HOLD_INTERVAL, MAX_DELAY, ScheduledPublication
 from services.events.application.series_data import SeriesRecovery
 from services.events.application.series_nights import CLAIM, SeriesNights
 from services.events.domain.event import Event, Location, Status
-from services.events.domain.publication import Failure
+from services.events.domain.publication import Failure, Publication
 from services.events.domain.series import Template
 from services.events.storage.events import MongoEvents
 from services.events.storage.series import MongoPublications, MongoSeries
@@ -82,11 +83,15 @@ class Replica:
             transaction=database.transaction,
             clock=clock,
         )
+        self.edits = NightEdits(
+            series=self.series, events=self.events, publications=publications, clock=clock
+        )
         self.publication = ScheduledPublication(
             events=self.events,
             series=self.series,
             publications=publications,
             nights=self.nights,
+            night_edits=self.edits,
             canceller=self.canceller,
             poster_access=AsyncMock(PosterAccess),
             delegations=delegations,
@@ -257,3 +262,53 @@ async def test_series_that_ended_after_the_target_is_paused(
 
     assert (await replica.count(EventCreated), await replica.count(EventPublished)) == (NIGHTS, 4)
     assert await replica.count(PublicationFailed) == 2
+
+
+@pytest.mark.parametrize("fate", ["postponed", "unscheduled", "failed", "deleted", "old release"])
+async def test_nights_wait_until_the_first_one_is_published(
+    clock: fakes.Clock, replica: Replica, fate: str
+) -> None:
+    first_id = FRIDAYS.night_id(FRIDAYS.rule.starts_on)
+    await replica.series.save(replace(FRIDAYS, awaited_id=first_id))
+    await replica.nights.create_due(FRIDAYS.id)
+    first, second, *_ = await replica.upcoming()
+    later = NOW + timedelta(days=1)
+    scheduled = Publication(at=later, due_at=later, scheduled_by=FRIDAYS.creator_id)
+    failed = replace(scheduled, due_at=None, failure=Failure.RESTORED)
+    publication = {"postponed": scheduled, "failed": failed}.get(fate)
+    await replica.events.save(replace(first, publication=publication))
+    if fate == "deleted":
+        await replica.events.remove(first.id)
+
+    for _ in range(2):
+        await replica.work()
+        clock.now += HOLD_INTERVAL
+    assert (await replica.count(EventPublished), await replica.count(PublicationFailed)) == (0, 0)
+
+    opener = second if fate == "deleted" else first
+    if fate == "old release":
+        await replica.events.save(replace(first, status=Status.PUBLISHED, publication=None))
+    else:
+        await replica.events.save(replace(opener, publication=scheduled))
+    clock.now = later
+    await replica.work()
+
+    statuses = [night.status for night in await replica.upcoming() if night.id != first_id]
+    assert statuses == [Status.PUBLISHED] * 3 + [Status.DRAFT] * 2
+
+
+async def test_date_gets_no_night_while_another_one_is_moved_there(
+    clock: fakes.Clock, replica: Replica
+) -> None:
+    await replica.work()
+    last = (await replica.upcoming())[-1]
+    assert last.date is not None
+    await replica.events.save(replace(last, date=last.date + timedelta(weeks=1), end_date=None))
+    clock.advance(weeks=1)
+
+    await replica.nights.create_due(FRIDAYS.id)
+    assert await replica.count(EventCreated) == NIGHTS
+
+    await replica.events.save(last)
+    await replica.nights.create_due(FRIDAYS.id)
+    assert await replica.count(EventCreated) == NIGHTS + 1

@@ -77,6 +77,7 @@ from services.events.application.enforcement import Enforcement
 from services.events.application.events import POSTER_INTENT, EventUseCases
 from services.events.application.feed import FeedUseCases
 from services.events.application.models import Privacy, Profile
+from services.events.application.night_edits import NightEdits
 from services.events.application.ports import RevocationLog
 from services.events.application.search import SearchEvents
 from services.events.application.user_data import UserData
@@ -144,6 +145,7 @@ class Context:
             transaction=self.database.transaction,
             clock=self.clock,
             profiles=self.profiles,
+            night_edits=AsyncMock(NightEdits),
             artist_links=ArtistLinks(artists=AsyncMock(Artists), restrictions=self.restrictions),
             posters=self.posters,
             intents=self.intents,

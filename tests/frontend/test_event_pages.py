@@ -77,7 +77,12 @@ class Services:
         bodies = {
             "/sitemap": {"items": [{**event, "organizerId": organizer_id}]},
             "/search": {"items": [event] if is_listed else []},
-            "/series/s1": {"title": "Fridays", "poster": event["poster"], "nights": self.nights},
+            "/series/s1": {
+                "title": "Fridays",
+                "poster": event["poster"],
+                "nights": self.nights,
+                "unlisted": event.get("unlisted", False),
+            },
             "/events/e1": self.terms,
             "/artists/old-name": self.artist,
             "/artists/mara-volt": self.artist,
@@ -394,6 +399,12 @@ async def test_series_without_a_next_night_has_a_page_with_a_link_preview(
 
     assert '<meta property="og:title" content="Fridays">' in html
     assert f'content="{ORIGIN}/api/media/events/e1/poster.jpg?wide=true"' in html
+
+
+async def test_unlisted_series_is_not_indexed(site: httpx.AsyncClient, services: Services) -> None:
+    services.event["unlisted"] = True
+
+    assert '<meta name="robots" content="noindex">' in (await site.get("/series/s1/dates")).text
 
 
 def test_home_page_rows_have_one_card_for_a_series() -> None:

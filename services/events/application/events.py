@@ -34,6 +34,7 @@ from services.events.application.artists import ArtistLinks
 from services.events.application.cancellation import EventCanceller
 from services.events.application.co_hosts import CoHosts
 from services.events.application.models import KeyedRequest, Profile
+from services.events.application.night_edits import NightEdits
 from services.events.application.ports import EventRepository, Orders, PosterAccess, UserRelations
 from services.events.domain import rescheduling, series, slugs, times
 from services.events.domain.event import Event, EventValues, Status, first_popularity, with_slug
@@ -95,6 +96,7 @@ class EventUseCases:
     relations: UserRelations
     canceller: EventCanceller
     co_hosts: CoHosts
+    night_edits: NightEdits
     artist_links: ArtistLinks
     restrictions: Restrictions
     clock: Clock = utc_now
@@ -332,7 +334,8 @@ class EventUseCases:
             ForbiddenError: the event does not exist, the caller may not make this change, or the
                 change needs step-up and `may_delay` is false.
             InvalidError: the change violates a business rule.
-            ConflictError: the event is hidden, and its title or location would change.
+            ConflictError: the event is hidden, and its title or location would change, or its
+                series has another night on the new date.
             UnavailableError: the change depends on the event's orders, and ticketing is down.
         """
         current = await self._get_editable(caller, event_id)
@@ -365,7 +368,10 @@ class EventUseCases:
             if violation and not is_known_unsold:
                 raise violation
             event = replace(event, invitations_held_until=held_until or old.invitations_held_until)
-            await self.save_edit(caller, old, series.track_edit(old, event))
+            event = series.track_edit(old, event)
+            if event.occurrence is not None:
+                event = await self.night_edits.track(old, event)
+            await self.save_edit(caller, old, event)
 
         await self.transaction(work)
         if current.status is Status.DRAFT and values.status is Status.PUBLISHED:
@@ -416,6 +422,7 @@ class EventUseCases:
             # Collaborators cannot see pending invitations, so their requests leave them out.
             event = replace(event, invited_ids=old.invited_ids)
         old.check_permission(caller.user_id, event)
+        series.check_publication_time(old, event)
         if old.is_hidden and old.status is not Status.DRAFT:
             # Buyers still see these fields, and are notified when they change.
             for name in ("title", "location"):

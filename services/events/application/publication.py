@@ -18,6 +18,7 @@ from services.contracts.messages import ActionAudited, PublicationFailed
 from services.contracts.teams import Permission
 from services.events.application import outgoing_messages
 from services.events.application.cancellation import EventCanceller
+from services.events.application.night_edits import NightEdits
 from services.events.application.ports import (
     EventRepository,
     PosterAccess,
@@ -39,6 +40,8 @@ from services.kit.storage.ports import Outbox, Restrictions, Transaction
 RETRY_DELAY = timedelta(seconds=30)
 # An outage that lasts longer than this is reported to the organizer.
 MAX_DELAY = timedelta(hours=1)
+# Release 0.2.0 publishes a first night without releasing the others, so they check it themselves.
+HOLD_INTERVAL = timedelta(hours=1)
 
 PUBLICATIONS = Counter(
     "eventonight_scheduled_publications_total",
@@ -57,6 +60,7 @@ class ScheduledPublication:
     series: SeriesRepository
     publications: Publications
     nights: SeriesNights
+    night_edits: NightEdits
     canceller: EventCanceller
     poster_access: PosterAccess
     delegations: Delegations
@@ -123,6 +127,8 @@ class ScheduledPublication:
         event = await self.events.get(event_id) if event_id else None
         if event is None or event.publication is None:
             return event_id is not None
+        if event.publication.is_held and await self.transaction(partial(self._hold, event.id)):
+            return True
         try:
             failure = await self._prepare(event, event.publication)
         except UnavailableError as error:
@@ -139,6 +145,25 @@ class ScheduledPublication:
         if outcome == "published":
             with suppress(UnavailableError):  # Media also does this on `event.published`.
                 await self.poster_access.make_public(event.id)
+        return True
+
+    async def _hold(self, event_id: str) -> bool:
+        """Postpone or release a waiting night. Return False if the attempt has to go on."""
+        now = self.clock()
+        event = await self.events.get(event_id)
+        publication = event.publication if event else None
+        if not (event and publication and publication.is_held and publication.due_at):
+            return True
+        series = await self.series.get(event.series_id or "")
+        has_started = event.date is not None and event.date <= naive(now)
+        if series is None or has_started or event.status is not Status.DRAFT:
+            return False
+        first = await self.events.get(series.awaited_id) if series.awaited_id else None
+        if series.awaited_id is None or (first and first.status is not Status.DRAFT):
+            await self.night_edits.release(series)
+        else:
+            postponed = replace(publication, due_at=now + HOLD_INTERVAL)
+            await self.events.save(replace(event, publication=postponed))
         return True
 
     async def _prepare(self, event: Event, publication: Publication) -> Failure | None:
@@ -204,6 +229,8 @@ class ScheduledPublication:
 
     async def _publish(self, draft: Event) -> None:
         event = with_slug(draft.next(publication=None).with_status(Status.PUBLISHED, self.clock()))
+        if event.occurrence is not None:
+            event = await self.night_edits.track(draft, event)
         await self.events.save(event)
         await self.outbox.append(
             outgoing_messages.updated(event),

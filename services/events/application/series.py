@@ -21,6 +21,7 @@ from services.contracts.roles import ORGANIZATION
 from services.contracts.teams import Permission
 from services.events.application import outgoing_messages
 from services.events.application.co_hosts import CoHosts
+from services.events.application.night_edits import NightEdits
 from services.events.application.ports import (
     EventRepository,
     PosterAccess,
@@ -65,6 +66,7 @@ class Schedule(msgspec.Struct, frozen=True):
     nights: Sequence[Event]
     later_dates: Sequence[date]
     needs_confirmation: bool
+    has_lost_first_night: bool
 
 
 def series_poster(
@@ -109,6 +111,7 @@ class SeriesUseCases:
     events: EventRepository
     publications: Publications
     nights: SeriesNights
+    night_edits: NightEdits
     sale_setups: SaleSetups
     poster: OwnedPicture[Series]
     poster_access: PosterAccess
@@ -136,7 +139,6 @@ class SeriesUseCases:
 
         async def build() -> tuple[Series, Event]:
             event = await self._get_repeatable(caller, event_id, rule)
-            scheduled = event.publication if event.status is Status.DRAFT else None
             series = Series(
                 id=series_id,
                 creator_id=event.creator_id,
@@ -148,7 +150,8 @@ class SeriesUseCases:
                 hours=domain.hours_of(event),
                 template=Template().with_fields_of(event, list(Field)),
                 weeks_ahead=weeks_ahead,
-                announced_at=scheduled.at if scheduled and scheduled.due_at else None,
+                awaited_id=event.id if event.status is Status.DRAFT else None,
+                is_private=event.is_unlisted and event.slug_code is None,
                 used_slots=(rule.starts_on,),
             )
             return series, replace(
@@ -201,7 +204,7 @@ class SeriesUseCases:
     async def _insert(self, caller: Identity, series: Series, event: Event) -> None:
         is_scheduled = event.publication is not None and event.publication.due_at is not None
         if event.status is Status.DRAFT and event.date and not is_scheduled:
-            event = replace(event, publication=series.publication(event.date))
+            event = replace(event, publication=series.publication(event.id, event.date))
         await self.series.save(series, due_at=self.clock())
         await self.co_hosts.save(event)
         self.publications.wake_after_commit(event)
@@ -246,13 +249,7 @@ class SeriesUseCases:
         if len(upcoming) >= MAX_UPCOMING:
             message = f"a series can have at most {MAX_UPCOMING} upcoming nights"
             raise ConflictError(message, code="series-limit")
-        if day in {
-            nights.night_of(night.date, night.time_zone)
-            for night in upcoming
-            if night.date and night.status is not Status.CANCELLED
-        }:
-            message = "date: the series already has a night on this date"
-            raise ConflictError(message, code="date-taken", field="date")
+        domain.check_vacant([day], upcoming)
 
     async def list_own(self, caller: Identity, window: Window) -> Page[Series]:
         """Return the caller's series, newest first. Raises `ForbiddenError` for other roles."""
@@ -269,16 +266,21 @@ class SeriesUseCases:
         is_lapsed = await self.delegations.is_lapsed(
             series.creator_id, series.managed_by, Permission.EDIT_EVENTS, series.id
         )
-        later_dates = series.free_slots(now, series.tonight(now) + timedelta(days=366))
+        later_dates = series.free_slots(
+            now, series.tonight(now) + timedelta(days=366), events=upcoming
+        )
         return Schedule(
             series,
             [visibility.redact(night).with_current_status(now) for night in upcoming],
             later_dates[:LATER_DATES],
             needs_confirmation=series.is_paused or is_lapsed,
+            has_lost_first_night=await self.night_edits.has_lost_first_night(series),
         )
 
     async def public(self, id_or_slug: str) -> PublicSeries:
         """Return a series' published nights, without those that are unlisted or hidden.
+
+        The ID of a private series is a secret like that of an unlisted event, and opens its nights.
 
         Raises:
             NotFoundError: the series does not exist, or has never had such a night.
@@ -288,14 +290,18 @@ class SeriesUseCases:
             raise NotFoundError("no such series")
         now = self.clock()
         visibility = Visibility(self.restrictions.active)
+        latest = await self.series.latest_published_night(series.id, visibility)
+        # Release 0.2.0 can list a night without recording that in the series.
+        is_secret = series.is_private and id_or_slug == series.id and latest is None
+        if is_secret:
+            latest = await self.series.latest_published_night(series.id, visibility, unlisted=True)
         upcoming = [
             visibility.redact(night).with_current_status(now)
             for night in await self.series.upcoming_nights(series.id, now)
             if night.status in {Status.PUBLISHED, Status.COMPLETED}
-            if not night.is_unlisted and not visibility.is_hidden(night)
+            if (is_secret or not night.is_unlisted) and not visibility.is_hidden(night)
         ]
-        cover = next(iter(upcoming), None)
-        cover = cover or await self.series.latest_public_night(series.id, visibility)
+        cover = next(iter(upcoming), latest)
         if cover is None:
             raise NotFoundError("no such series")
         return PublicSeries(series, cover, upcoming)

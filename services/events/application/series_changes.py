@@ -224,6 +224,7 @@ class SeriesChanges:
             selected = fields if change.fields is None else change.fields
             spread = Spread(source=source, fields=frozenset(selected))
             new = series_changes.with_spread(new, spread)
+            new = replace(new, is_private=new.is_private and new.template.is_unlisted)
         upcoming = await self.series.upcoming_nights(old.id, now)
         committed_ids = [night.id for night in upcoming if sales.has_orders(night)]
         new, plans = series_changes.plan(
@@ -234,10 +235,11 @@ class SeriesChanges:
             committed_ids={*committed_ids, *sales.with_waiting_lists},
             now=now,
         )
+        effects = [self._effect(caller, new, plan, change, sales) for plan in plans]
         return Effects(
             series=new,
-            nights=[self._effect(caller, new, plan, change, sales) for plan in plans],
-            new_dates=new.free_slots(now),
+            nights=effects,
+            new_dates=new.free_slots(now, events=[item.after for item in effects if item.after]),
             source=source,
             fields=[field for field in Field if spread and field in spread.fields],
         )
@@ -337,7 +339,7 @@ class SeriesChanges:
 
         Raises:
             ForbiddenError: the series is not the caller's.
-            ConflictError: the night awaits no such decision.
+            ConflictError: the night awaits no such decision, or another night is on its new date.
             InvalidError: the move violates a limit of events with orders.
         """
 
@@ -368,6 +370,8 @@ class SeriesChanges:
         moved = self.event_use_cases.edited(caller, night, values)
         if violation := rescheduling.find_violation(night, moved, self.clock()):
             raise violation
+        upcoming = await self.series.upcoming_nights(series.id, self.clock())
+        domain.check_vacant([slot], [other for other in upcoming if other.id != night.id])
         moved = domain.with_pending(_rescheduled(series, night, moved, Change()), [Field.TICKETS])
         await self._save(caller, night, moved)
         await self.series.save(series, due_at=self.clock())
@@ -383,4 +387,4 @@ def _rescheduled(series: Series, before: Event, after: Event, change: Change) ->
     else:
         is_affected = after.date != before.date or change.weeks_ahead is not None
         is_due = is_affected and publication.scheduled_by is None
-    return replace(after, publication=series.publication(after.date)) if is_due else after
+    return replace(after, publication=series.publication(after.id, after.date)) if is_due else after

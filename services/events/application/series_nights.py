@@ -37,6 +37,8 @@ from services.kit.storage.ports import Outbox, Replica, Restrictions, Transactio
 # If a replica dies during a visit, another one takes over after this time.
 CLAIM = timedelta(minutes=1)
 VISIT_INTERVAL = timedelta(hours=1)
+# A co-host gets one notification for nights that are created this close together.
+BURST = timedelta(minutes=15)
 
 NIGHTS = Counter("eventonight_series_nights_created_total", "Nights that series have created.")
 
@@ -106,7 +108,8 @@ class SeriesNights:
 
     async def _create(self, series_id: str, slot: date, co_host_ids: Sequence[str]) -> bool:
         series = await self.series.get(series_id)
-        if series is None or slot not in series.free_slots(self.clock()):
+        upcoming = await self.series.upcoming_nights(series_id, self.clock())
+        if series is None or slot not in series.free_slots(self.clock(), events=upcoming):
             return False
         await self.insert(series.new_night(slot, self.clock()), co_host_ids)
         # Replicas that race for a slot conflict on this write.
@@ -134,7 +137,13 @@ class SeriesNights:
         """Store a new night and invite its co-hosts, in the caller's transaction."""
         creator = await self.profiles.get(night.creator_id)
         night = replace(night, creator_name=creator.name if creator else None)
-        night = await self._with_invitees(night, co_host_ids)
+        notified_ids: Sequence[str] = ()
+        if co_host_ids and (
+            latest := await self.series.latest_regular_night(night.series_id or "")
+        ):
+            night = await self._with_invitees(night, latest, co_host_ids)
+            if night.created_at - latest.created_at < BURST:
+                notified_ids = latest.invited_ids
         await self.events.insert(night, first_popularity(night.created_at))
         invitations: list[Message] = [
             CollaboratorInvited(
@@ -145,6 +154,7 @@ class SeriesNights:
                 invitee_id=invitee_id,
             )
             for invitee_id in night.invited_ids
+            if invitee_id not in notified_ids
         ]
         await self.outbox.append(
             outgoing_messages.created(night),
@@ -155,10 +165,9 @@ class SeriesNights:
         )
         self.publications.wake_after_commit(night)
 
-    async def _with_invitees(self, night: Event, co_host_ids: Sequence[str]) -> Event:
-        latest = co_host_ids and await self.series.latest_regular_night(night.series_id or "")
-        if not latest:
-            return night
+    async def _with_invitees(
+        self, night: Event, latest: Event, co_host_ids: Sequence[str]
+    ) -> Event:
         visible_ids = Visibility(self.restrictions.active).visible_users(co_host_ids)
         profiles = await self.profiles.get_many(visible_ids)
         blocked_ids = await self.relations.blocked_ids(night.creator_id)

@@ -26,12 +26,14 @@ class Publication(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         due_at: the time of the next attempt, or None after a failure.
         scheduled_by: the user who scheduled it, or None if the event's series did.
         failure: why the draft was not published.
+        is_held: the night also waits for the publication of its series' first night.
     """
 
     at: datetime
     due_at: datetime | None
     scheduled_by: str | None = None
     failure: Failure | None = None
+    is_held: bool = False
 
 
 class Field(StrEnum):

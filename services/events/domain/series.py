@@ -1,7 +1,7 @@
 """A series: the template and the rule from which its nights are created (ADR 119)."""
 
 import uuid
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Final
 
@@ -9,7 +9,7 @@ import msgspec
 from msgspec.structs import asdict, replace
 
 from services.contracts import nights
-from services.contracts.errors import InvalidError
+from services.contracts.errors import ConflictError, InvalidError
 from services.events.domain.event import Event, Location, Status, naive
 from services.events.domain.lineup import Act
 from services.events.domain.publication import Field, Occurrence, Publication
@@ -70,7 +70,9 @@ class Series(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         managed_by: the user who last changed the series. Nights publish themselves only while
             this user may edit the organization's events.
         weeks_ahead: how long before its date a night is published.
-        announced_at: the scheduled publication of the first night. No night is published earlier.
+        earlier_dates: the dates that previous rules still have before this one starts.
+        awaited_id: the first night, until it is published. No night publishes itself earlier.
+        is_private: no night was ever listed, so the series' ID is a secret that opens its nights.
         rule_version: increases with every change of the rule.
         used_slots: the upcoming dates that have or had a night, and therefore get no other.
         poster: the URL of the series' own copy of the poster, which is never public.
@@ -87,7 +89,9 @@ class Series(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     hours: Hours
     template: Template
     weeks_ahead: int = DEFAULT_WEEKS_AHEAD
-    announced_at: datetime | None = None
+    earlier_dates: tuple[date, ...] = ()
+    awaited_id: str | None = None
+    is_private: bool = False
     version: int = 1
     rule_version: int = 1
     used_slots: tuple[date, ...] = ()
@@ -102,14 +106,26 @@ class Series(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         """Return whether the rule has no more dates."""
         return self.rule.until is not None and self.rule.until < self.tonight(now)
 
-    def free_slots(self, now: datetime, last: date | None = None) -> list[date]:
-        """Return the rule's future dates without a night, by default those that are due for one."""
+    def dates(self, first: date, last: date) -> list[date]:
+        """Return the regular dates in an inclusive range."""
+        last = min(last, self.rule.until or last)
+        earlier = [day for day in self.earlier_dates if first <= day <= last]
+        return earlier + self.rule.dates(first, last)
+
+    def free_slots(
+        self, now: datetime, last: date | None = None, *, events: Iterable[Event] = ()
+    ) -> list[date]:
+        """Return the future dates without a night, by default those that are due for one.
+
+        A date is not free while one of `events` has been moved to it.
+        """
+        taken = {*self.used_slots, *occupied_dates(events)}
         tonight = self.tonight(now)
         last = last or tonight + timedelta(weeks=self.weeks_ahead) + DRAFT_PERIOD
         return [
             slot
-            for slot in self.rule.dates(tonight, last)
-            if slot not in self.used_slots and self.hours.on(slot)[0] > naive(now)
+            for slot in self.dates(tonight, last)
+            if slot not in taken and self.hours.on(slot)[0] > naive(now)
         ]
 
     def with_slots(
@@ -137,14 +153,12 @@ class Series(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     def _derived(self, name: str) -> str:
         return str(uuid.uuid5(uuid.UUID(self.secret), name))
 
-    def publication(self, start: datetime) -> Publication:
+    def publication(self, event_id: str, start: datetime) -> Publication:
         """Return the publication of a night: at noon, `weeks_ahead` before its night-of date."""
         day = nights.night_of(start, self.hours.time_zone) - timedelta(weeks=self.weeks_ahead)
         at = nights.instant(datetime.combine(day, PUBLICATION_TIME), self.hours.time_zone)
         at = at.replace(tzinfo=UTC)
-        if self.announced_at and naive(self.announced_at) < start:
-            at = max(at, self.announced_at)
-        return Publication(at=at, due_at=at)
+        return Publication(at=at, due_at=at, is_held=self.awaited_id not in {None, event_id})
 
     def new_night(self, slot: date, now: datetime, *, is_extra: bool = False) -> Event:
         """Return a scheduled draft that still needs its poster and tickets."""
@@ -159,7 +173,7 @@ class Series(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
             end_date=end,
             time_zone=self.hours.time_zone,
             preview_token=self.preview_token(event_id),
-            publication=self.publication(start),
+            publication=self.publication(event_id, start),
             occurrence=Occurrence(
                 series_id=self.id, slot=slot, is_extra=is_extra, pending=COPIED_LATER
             ),
@@ -171,6 +185,32 @@ def check_weeks_ahead(weeks: int) -> None:
     """Raise `InvalidError` unless nights may be published this many weeks ahead."""
     if not 1 <= weeks <= MAX_WEEKS_AHEAD:
         raise InvalidError(f"weeksAhead: expected 1 to {MAX_WEEKS_AHEAD}", field="weeksAhead")
+
+
+def occupied_dates(events: Iterable[Event]) -> set[date]:
+    """Return the night-of dates on which these events take place."""
+    return {
+        nights.night_of(event.date, event.time_zone)
+        for event in events
+        if event.date and event.status is not Status.CANCELLED
+    }
+
+
+def check_vacant(days: Collection[date], events: Iterable[Event]) -> None:
+    """Raise `ConflictError` if one of a series' nights is on one of these dates."""
+    if not occupied_dates(events).isdisjoint(days):
+        message = "date: the series already has a night on this date"
+        raise ConflictError(message, code="date-taken", field="date")
+
+
+def check_publication_time(old: Event, new: Event) -> None:
+    """Raise `InvalidError` if a draft moves to before the publication that a user scheduled."""
+    publication = new.publication if new.status is Status.DRAFT else None
+    if not (publication and publication.scheduled_by and publication.due_at):
+        return
+    if new.date and new.date != old.date and new.date <= naive(publication.at):
+        message = "publishAt: must be before the new date. Change or cancel the publication first"
+        raise InvalidError(message, field="publishAt")
 
 
 def hours_of(event: Event) -> Hours:
@@ -204,15 +244,9 @@ def with_edited(event: Event, fields: Collection[Field]) -> Event:
 
 
 def track_edit(old: Event, new: Event) -> Event:
-    """Record an edit of a single event, and keep its scheduled publication consistent."""
+    """Record an edit of a single event, and drop the schedule of one that is published."""
     new = with_edited(new, changed_fields(old, new))
-    publication = new.publication
-    if publication is None or new.status is not Status.DRAFT:
-        return replace(new, publication=None)
-    if publication.scheduled_by is None and publication.due_at and old.date and new.date:
-        at = publication.at + (new.date - old.date)
-        return replace(new, publication=replace(publication, at=at, due_at=at))
-    return new
+    return new if new.status is Status.DRAFT else replace(new, publication=None)
 
 
 def without_edited(event: Event, fields: Collection[Field]) -> Event:

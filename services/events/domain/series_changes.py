@@ -83,6 +83,7 @@ def plan(
 
     A night that the rule no longer includes takes the rule's nearest free date. Without one, a
     draft is deleted. A published night is never removed, because an order can arrive at any time.
+    The old rule continues until the week in which the new one starts.
 
     Args:
         old: the series before the change.
@@ -92,6 +93,9 @@ def plan(
         committed_ids: the nights that have orders or a waiting list. They are never moved.
         now: the current time.
     """
+    if new.rule.starts_on != old.rule.starts_on:
+        last = new.rule.starts_on - MAX_SHIFT - timedelta(days=1)
+        new = replace(new, earlier_dates=tuple(old.dates(old.tonight(now), last)))
     plans = []
     for event in events:
         occurrence = event.occurrence
@@ -99,7 +103,10 @@ def plan(
         if occurrence is None or has_started or event.status is Status.CANCELLED:
             continue
         is_committed = event.has_orders or event.id in committed_ids
-        slot = occurrence.slot if new.rule == old.rule else _slot_under(old, new, occurrence, now)
+        slot: date | None = occurrence.slot
+        if new.rule != old.rule:
+            others = [other for other in events if other is not event]
+            slot = _slot_under(old, new, occurrence, others, now)
         if slot is None and event.status is Status.DRAFT and not is_committed:
             new = new.with_slots(now, (), freed=[occurrence.slot])
             plans.append(NightPlan(event=event, occurrence=occurrence, values=None))
@@ -121,7 +128,9 @@ def plan(
     return new, plans
 
 
-def _slot_under(old: Series, new: Series, occurrence: Occurrence, now: datetime) -> date | None:
+def _slot_under(
+    old: Series, new: Series, occurrence: Occurrence, others: Sequence[Event], now: datetime
+) -> date | None:
     """Return a night's slot under a new rule, or None if it has none."""
     slot = occurrence.slot
     until = new.rule.until
@@ -131,7 +140,7 @@ def _slot_under(old: Series, new: Series, occurrence: Occurrence, now: datetime)
     is_earlier = slot < new.rule.starts_on - MAX_SHIFT and not is_cut_off
     if is_earlier or new.rule.includes(slot):
         return slot
-    free = new.free_slots(now, slot + MAX_SHIFT)
+    free = new.free_slots(now, slot + MAX_SHIFT, events=others)
     return next((day for day in free if day >= slot - MAX_SHIFT), None)
 
 

@@ -183,7 +183,11 @@ class EventController(Controller):
         responses=documented(
             401,
             503,
-            codes={400: ["event-has-orders"], 403: ["step-up-required"], 409: ["event-hidden"]},
+            codes={
+                400: ["event-has-orders"],
+                403: ["step-up-required"],
+                409: ["date-taken", "event-hidden"],
+            },
         ),
         summary="Update an event",
         opt=team_permission(Permission.EDIT_EVENTS, Permission.REFUND),

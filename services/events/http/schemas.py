@@ -252,6 +252,9 @@ class EventView(View, frozen=True, kw_only=True):
     publish_at: Annotated[
         Timestamp | None, about("When the draft publishes itself, or should have.")
     ] = None
+    publication_held: Annotated[
+        bool | None, about("True while the draft also waits for the first night of its series.")
+    ] = None
     publication_failure: Annotated[
         Failure | None, about("Why the draft was not published at `publishAt`.")
     ] = None
@@ -467,6 +470,7 @@ def view(event: Event, media: str) -> EventView:
         accessibility=event.accessibility,
         series_id=event.series_id,
         publish_at=instant_text(publication.at) if publication else None,
+        publication_held=True if publication and publication.is_held else None,
         publication_failure=publication.failure if publication else None,
     )
 

@@ -114,7 +114,7 @@ class SeriesController(Controller):
 
         Each night is an ordinary event. It is published `weeksAhead` weeks before its date, and is
         a draft for the two weeks before that. If the first event is a draft without a scheduled
-        publication, it is published in the same way.
+        publication, it is published in the same way. No night publishes itself before the first.
         """
         rule = schemas.rule(data.rule)
         return schemas.series_view(
@@ -155,7 +155,8 @@ class SeriesController(Controller):
         """Return the published nights of a series that have not ended, earliest first.
 
         Unlisted, hidden and cancelled nights are left out. A series that has never had a public
-        night is not found.
+        night is not found, unless all its nights have always been unlisted. Its ID is then a
+        secret that opens those nights, and its slug does not.
         """
         return schemas.public_view(await series.public(series_id), media.url)
 
@@ -234,7 +235,9 @@ class SeriesController(Controller):
         "/{series_id:str}/decisions",
         status_code=204,
         security=BEARER,
-        responses=documented(401, 403, 409, 503, codes={400: ["event-has-orders"]}),
+        responses=documented(
+            401, 403, 503, codes={400: ["event-has-orders"], 409: ["conflict", "date-taken"]}
+        ),
         summary="Keep or move a night",
         opt=MANAGES_EVENTS,
         operation_id="decideSeriesNight",

@@ -61,7 +61,7 @@ class SeriesChangeInput(Input, frozen=True, kw_only=True):
 
     rule: Annotated[
         RuleInput | None,
-        about("The new rule. Nights of the weeks before its start stay as they are.", EXAMPLE_RULE),
+        about("The new rule. The weeks before its start keep the old rule.", EXAMPLE_RULE),
     ] = None
     weeks_ahead: Annotated[int | None, WEEKS_AHEAD] = None
     from_event_id: Annotated[
@@ -110,7 +110,10 @@ class SeriesView(View, frozen=True, kw_only=True):
     rule: Annotated[RuleView, about("The dates.")]
     start_time: Annotated[str, about("Start of new nights as `HH:MM` at the venue.")]
     weeks_ahead: Annotated[int, WEEKS_AHEAD]
-    unlisted: Annotated[bool, about("Whether new nights are unlisted, and so not at the URL.")]
+    unlisted: Annotated[bool, about("Whether new nights are unlisted.")]
+    is_private: Annotated[
+        bool, about("Whether no night was ever listed. Only then does the URL open unlisted ones.")
+    ]
 
 
 class SeriesPage(CursorPage[SeriesView], frozen=True, kw_only=True):
@@ -154,6 +157,13 @@ class ScheduleView(View, frozen=True, kw_only=True):
             "changed it has lost that permission, or because a restore lost a change."
         ),
     ]
+    has_lost_first_night: Annotated[
+        bool,
+        about(
+            "Whether the first night was deleted or passed as a draft. The others then wait until "
+            "a user publishes or schedules one of them."
+        ),
+    ]
 
 
 class PublicSeriesView(View, frozen=True, kw_only=True):
@@ -164,6 +174,7 @@ class PublicSeriesView(View, frozen=True, kw_only=True):
     title: Annotated[str, about("Title of the series.")]
     poster: Annotated[str, about("URL of the poster, or of the default poster.")]
     nights: Annotated[list[EventView], about("The nights that have not ended, earliest first.")]
+    unlisted: Annotated[bool, about("Whether the URL is a secret that must not be indexed.")]
     organizer: Annotated[NamedView | None, about("The organization that runs the series.")] = None
 
 
@@ -233,7 +244,7 @@ def series_view(series: Series) -> SeriesView:
     until = series.rule.until
     return SeriesView(
         series_id=series.id,
-        slug=slugs.build(series.template.title, series.slug_code, slugs.SHORT_TITLE_PART),
+        slug=_slug(series, series.template.title),
         title=series.template.title or "",
         rule=RuleView(
             frequency=series.rule.frequency,
@@ -245,7 +256,14 @@ def series_view(series: Series) -> SeriesView:
         start_time=f"{series.hours.start:%H:%M}",
         weeks_ahead=series.weeks_ahead,
         unlisted=series.template.is_unlisted,
+        is_private=series.is_private,
     )
+
+
+def _slug(series: Series, title: str | None) -> str:
+    if series.is_private:
+        return series.id  # The code of a slug is too short to be a secret.
+    return slugs.build(title, series.slug_code, slugs.SHORT_TITLE_PART)
 
 
 def schedule_view(schedule: Schedule, media: str) -> ScheduleView:
@@ -266,6 +284,7 @@ def schedule_view(schedule: Schedule, media: str) -> ScheduleView:
         ],
         later_dates=[str(day) for day in schedule.later_dates],
         needs_confirmation=schedule.needs_confirmation,
+        has_lost_first_night=schedule.has_lost_first_night,
     )
 
 
@@ -274,10 +293,11 @@ def public_view(public: PublicSeries, media: str) -> PublicSeriesView:
     cover = schemas.view(public.cover, media)
     return PublicSeriesView(
         series_id=public.series.id,
-        slug=slugs.build(cover.title, public.series.slug_code, slugs.SHORT_TITLE_PART),
+        slug=_slug(public.series, cover.title),
         title=cover.title or "",
         poster=cover.poster or "",
         nights=[schemas.view(night, media) for night in public.nights],
+        unlisted=public.cover.is_unlisted,
         organizer=cover.organizer,
     )
 

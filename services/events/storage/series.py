@@ -8,7 +8,7 @@ from pymongo import DESCENDING, IndexModel
 
 from services.contracts.messages import DELETED_USER_ID
 from services.events.domain import slugs
-from services.events.domain.event import Event
+from services.events.domain.event import Event, Status
 from services.events.domain.publication import Field
 from services.events.domain.series import MAX_UPCOMING, Series
 from services.events.domain.visibility import Visibility
@@ -108,11 +108,12 @@ class MongoSeries:
         # The rule can add nights after dates that were added by hand have reached the limit.
         return await self._nights(series_id, query, [("date", 1)], 2 * MAX_UPCOMING)
 
-    async def latest_public_night(self, series_id: str, visibility: Visibility) -> Event | None:
-        """Return the last night that everybody may see."""
-        query = filters.all_of(
-            [filters.PUBLIC, filters.NOT_ARCHIVED, filters.not_hidden(visibility)]
-        )
+    async def latest_published_night(
+        self, series_id: str, visibility: Visibility, *, unlisted: bool = False
+    ) -> Event | None:
+        """Return the last night that everybody may see. With `unlisted`, it can be unlisted."""
+        published = {"status": {"$ne": Status.DRAFT.value}} if unlisted else filters.PUBLIC
+        query = filters.all_of([published, filters.NOT_ARCHIVED, filters.not_hidden(visibility)])
         return next(iter(await self._nights(series_id, query, [("endsAt", -1)], 1)), None)
 
     async def latest_regular_night(self, series_id: str) -> Event | None:

@@ -74,6 +74,7 @@ class Series(msgspec.Struct, frozen=True, kw_only=True):
     title: str
     poster: str
     nights: list[Event]
+    unlisted: bool = False
 
 
 class SitemapEvent(msgspec.Struct, frozen=True, rename="camel"):
@@ -146,6 +147,7 @@ class HttpPageData:
             title=series.title,
             picture=f"{self._origin}{poster_path}?wide=true" if poster_path else series.poster,
             is_picture_wide=poster_path is not None,
+            is_unlisted=series.unlisted,
             next_path=night.path if night else "",
         )
 

@@ -89,6 +89,8 @@ function showFailure(): void {
     const isEntryRule = ["minimumAge", "lastEntry"].includes(failure.value.field ?? "");
     return showToast(t(isEntryRule ? "editor.hasOrdersEntry" : "editor.hasOrders"), "bad");
   }
+  if (failure.value?.code === "date-taken") return showToast(t("series.error.date-taken"), "bad");
+  if (failure.value?.field === "publishAt") return showToast(t("publication.afterStart"), "bad");
   if (needsPayoutAccount.value) return showToast(t("editor.payoutRequired"), "bad");
   const restriction = moderationError(failure.value);
   if (restriction) return showToast(restriction, "bad");

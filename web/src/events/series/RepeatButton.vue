@@ -3,12 +3,14 @@
 import { ref } from "vue";
 import { useRouter } from "vue-router";
 import { body, events } from "@/api/client";
+import OwnToolsNotice from "@/events/series/OwnToolsNotice.vue";
 import { errorText, useSeriesMutation, type Rule } from "@/events/series/queries";
 import { DEFAULT_WEEKS_AHEAD } from "@/events/series/rule";
 import RuleFields from "@/events/series/RuleFields.vue";
 import ModalDialog from "@/kit/components/ModalDialog.vue";
 import { t } from "@/kit/language";
 import { showToast } from "@/kit/toasts";
+import { canForAllEvents } from "@/teams/acting";
 
 const { id, nightOf, prepare } = defineProps<{
   id: string;
@@ -50,6 +52,11 @@ async function start(): Promise<void> {
   <ModalDialog v-model="isOpen" :title="t('series.repeatTitle')">
     <form class="stack" @submit.prevent="start">
       <p>{{ t("series.repeatHint") }}</p>
+      <OwnToolsNotice
+        v-if="isOpen && canForAllEvents('read-sales')"
+        :event-id="id"
+        :text="t('series.ownTools.repeat')"
+      />
       <RuleFields v-model:rule="rule" v-model:weeks-ahead="weeksAhead" />
       <p class="notice small">{{ t("series.publishesNow", { weeks: weeksAhead }) }}</p>
       <p v-if="error" class="notice bad" role="alert">{{ errorText(error) }}</p>

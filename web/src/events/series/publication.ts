@@ -4,15 +4,20 @@ import { serverNow } from "@/kit/clock";
 import { locale, t, tOr } from "@/kit/language";
 import { formatTimeRange, parseUtc } from "@/kit/time";
 
-export type Publication = Pick<Event, "publishAt" | "publicationFailure" | "timeZone">;
+export type Publication = Pick<
+  Event,
+  "publishAt" | "publicationFailure" | "publicationHeld" | "timeZone"
+>;
 
 /** Returns when a draft is published, on the venue's clock, or why it was not. */
-export function publicationText({ publishAt, publicationFailure, timeZone }: Publication): string {
+export function publicationText(publication: Publication): string {
+  const { publishAt, publicationFailure, publicationHeld, timeZone } = publication;
   if (publicationFailure) {
     const reason = tOr(`publication.reason.${publicationFailure}`, "");
     return t("publication.failed", { reason });
   }
   if (!publishAt) return "";
+  if (publicationHeld) return t("publication.held");
   if (parseUtc(publishAt).getTime() <= serverNow()) return t("publication.due");
   const day = parseUtc(publishAt).toLocaleDateString(locale.value, {
     weekday: "short",

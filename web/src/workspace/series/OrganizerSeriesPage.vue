@@ -2,6 +2,7 @@
 /** A series for its organizer: its link, its rule and its upcoming nights. */
 import { computed, onUnmounted, watch } from "vue";
 import { useRoute } from "vue-router";
+import OwnToolsNotice from "@/events/series/OwnToolsNotice.vue";
 import {
   changeSeries,
   errorText,
@@ -42,8 +43,9 @@ const {
 
 const urlOf = (slug: string) => new URL(`/series/${slug}`, location.origin).href;
 
-function isDue({ event: { publishAt, publicationFailure } }: Night): boolean {
-  return Boolean(publishAt && !publicationFailure && parseUtc(publishAt).getTime() <= serverNow());
+function isDue({ event: { publishAt, publicationFailure, publicationHeld } }: Night): boolean {
+  if (!publishAt || publicationFailure || publicationHeld) return false;
+  return parseUtc(publishAt).getTime() <= serverNow();
 }
 
 // New nights publish themselves within seconds.
@@ -87,12 +89,21 @@ onUnmounted(() => clearTimeout(timer));
             </p>
             <p v-if="error" role="alert">{{ errorText(error) }}</p>
           </div>
-          <p v-if="data.series.unlisted" class="quiet">{{ t("series.unlisted") }}</p>
+          <p v-if="data.hasLostFirstNight" class="notice">{{ t("series.firstNightLost") }}</p>
+          <p v-if="data.series.unlisted && !data.series.isPrivate" class="quiet">
+            {{ t("series.unlisted") }}
+          </p>
           <LinkField
             v-else
             :label="t('series.link')"
-            :hint="t('series.linkHint')"
+            :hint="t(data.series.isPrivate ? 'series.privateLinkHint' : 'series.linkHint')"
             :url="urlOf(data.series.slug)"
+          />
+          <OwnToolsNotice
+            v-if="data.nights[0] && canForAllEvents('read-sales')"
+            :key="data.nights[0].event.eventId"
+            :event-id="data.nights[0].event.eventId"
+            :text="t('series.ownTools.night', { day: formatDay(data.nights[0].event) })"
           />
           <p v-if="canForAllEvents('read-sales')" class="row small">
             <RouterLink
