@@ -43,6 +43,14 @@ Setting = Literal[
 Result = Literal["added", "changed", "removed", "kept", "blocked"]
 
 
+class ValueChange(msgspec.Struct, frozen=True):
+    """A price in major units or, without a currency, a quantity. None means no limit."""
+
+    before: float | None
+    after: float | None
+    currency: str | None = None
+
+
 class SettingChange(msgspec.Struct, frozen=True, rename="camel"):
     """What happens to a setting in which a night differs from its series.
 
@@ -50,11 +58,13 @@ class SettingChange(msgspec.Struct, frozen=True, rename="camel"):
 
     Args:
         name: the name of the ticket type. It is empty for the other settings.
+        values: the prices and quantities that change.
     """
 
     setting: Setting
     result: Result
     name: str = ""
+    values: tuple[ValueChange, ...] = ()
 
 
 class NightChanges(msgspec.Struct, frozen=True, rename="camel"):

@@ -138,8 +138,10 @@ async def test_edit_of_later_nights_has_a_preview_and_skips_edited_fields(backen
         (["title", "location", "minimumAge"], []),
     ]
     assert [night["notifiesBuyers"] for night in preview["nights"]] == [True, False, False]
-    added_type = {"setting": "ticket-type", "result": "added", "name": "VIP"}
+    added_type = {"setting": "ticket-type", "result": "added", "name": "VIP", "values": []}
     assert [added_type in night["tickets"] for night in preview["nights"]] == [True] * 3
+    (price,) = preview["nights"][0]["tickets"][0]["values"]
+    assert (price["before"], price["after"], "currency" in price) == (15, 18, True)
     assert (await club.events())[1]["title"] == second["title"]
 
     assert (await club.send("PATCH", fromEventId=first["eventId"])).json() == preview

@@ -178,6 +178,14 @@ class PublicSeriesView(View, frozen=True, kw_only=True):
     organizer: Annotated[NamedView | None, about("The organization that runs the series.")] = None
 
 
+class ValueChangeView(View, frozen=True, kw_only=True):
+    """A price or a quantity that changes."""
+
+    before: Annotated[float | None, about("The old value. Absent if there was no limit.")] = None
+    after: Annotated[float | None, about("The new value. Absent if there is no limit.")] = None
+    currency: Annotated[str | None, about("Currency of a price. Absent for a quantity.")] = None
+
+
 class TicketChangeView(View, frozen=True, kw_only=True):
     """What happens to a ticket type or sale setting of a night."""
 
@@ -187,6 +195,7 @@ class TicketChangeView(View, frozen=True, kw_only=True):
         about("`kept` if the night has its own value, `blocked` if its sales forbid the change."),
     ]
     name: Annotated[str, about("Name of the ticket type. Empty for the other settings.")]
+    values: Annotated[list[ValueChangeView], about("The prices and quantities that change.")]
 
 
 class NightEffectView(View, frozen=True, kw_only=True):
@@ -322,7 +331,15 @@ def _effect(series: Series, effect: NightEffect) -> NightEffectView:
         changed=list(effect.changed),
         kept=list(effect.kept),
         tickets=[
-            TicketChangeView(setting=item.setting, result=item.result, name=item.name)
+            TicketChangeView(
+                setting=item.setting,
+                result=item.result,
+                name=item.name,
+                values=[
+                    ValueChangeView(before=value.before, after=value.after, currency=value.currency)
+                    for value in item.values
+                ],
+            )
             for item in effect.tickets
         ],
         has_orders=effect.has_orders,

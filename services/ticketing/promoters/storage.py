@@ -16,7 +16,7 @@ from services.ticketing.core.domain import money
 from services.ticketing.core.domain.commissions import EarnedCommission, Referral
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import SOLD
-from services.ticketing.core.domain.scopes import Scope, key_of, standing_scopes
+from services.ticketing.core.domain.scopes import Scope, from_key, key_of, standing_scopes
 from services.ticketing.core.storage import orders
 from services.ticketing.promoters.domain import MAX_PROMOTERS, Promoter, PromoterTotals
 
@@ -84,6 +84,12 @@ class MongoPromoters:
         rows = self._rows.find(query, session=mongo.session())
         rows = rows.sort(["createdAt", "_id"]).limit(MAX_PROMOTERS * len(scopes))
         return [from_document(row, Promoter) async for row in rows]
+
+    async def scopes_with_ref(self, organization_id: str, ref: str) -> Sequence[Scope]:
+        """Return the scopes in which an organization has a promoter with this `ref`."""
+        query = {"organizationId": organization_id, "ref": ref}
+        keys = await self._rows.distinct("eventId", query, session=mongo.session())
+        return [from_key(key) for key in keys]
 
     async def iter_by_organization(self, organization_id: str) -> AsyncIterator[Promoter]:
         """Yield the promoters of all events of an organization."""

@@ -47,6 +47,9 @@ class CopyOptionsView(View, frozen=True, kw_only=True):
     promo_codes: Annotated[int, about("Number of codes that can be copied.")]
     promoters: Annotated[int, about("Number of the event's own promoters.")]
     has_door_settings: Annotated[bool, about("Whether the door rules differ from the defaults.")]
+    has_series_items: Annotated[
+        bool, about("Whether its series has promoters or codes. A duplicate does not get them.")
+    ]
 
 
 class DuplicateController(Controller):

@@ -1,7 +1,9 @@
 """Promoters of a series or an organization, and commissions."""
 
+import asyncio
 import csv
 import io
+from itertools import permutations
 from typing import Any
 from unittest.mock import AsyncMock
 
@@ -70,18 +72,30 @@ async def test_series_promoter_counts_on_every_night_and_on_no_other_event(
     assert (await open_link(first, ada)).status_code == 404
 
 
-async def test_older_promoter_of_an_event_keeps_the_ref_and_a_newer_one_cannot_take_it(
-    backend: Backend,
-) -> None:
-    sale = await LiveSale.open(backend)
-    own = await hire(sale, "promoters", commission=TWO_DOLLARS)
-    wide = await hire(sale, standing(sale), commission=TEN_PERCENT)
-    await sale.buy(await backend.register(), ref="ada")
-    assert await earned(sale, own) == {"USD": 2}
-    await sale.call("DELETE", f"promoters/{own['id']}")
-    assert (await open_link(sale, wide)).json()["promoter"]["sold"] == 0
-    taken = await sale.send("POST", "promoters", name="Thief", ref="ada")
-    assert taken.json()["code"] == "ref-taken"
+async def test_ref_is_taken_in_overlapping_scopes_in_either_order(backend: Backend) -> None:
+    series = await Series.open(backend)
+    sale = series.first
+    paths = ["promoters", f"{standing(sale)}?seriesId={series.id}", standing(sale)]
+    for index, (first, second) in enumerate(permutations(paths, 2)):
+        await hire(sale, first, f"g{index}")
+        taken = await sale.send("POST", second, name="Thief", ref=f"g{index}")
+        assert (taken.status_code, taken.json()["code"]) == (409, "ref-taken")
+    for ref in ("a", "b", "c"):
+        requests = (sale.send("POST", path, name="Ada", ref=ref) for path in paths)
+        statuses = [response.status_code for response in await asyncio.gather(*requests)]
+        assert sorted(statuses) == [201, 409, 409]
+
+
+async def test_ref_is_free_outside_a_series_and_after_the_event(backend: Backend) -> None:
+    series = await Series.open(backend)
+    single = await other_event(series.first)
+    await backend.sell(single.club, single.event_id)
+    for ref in ("ada", "bea"):
+        await hire(single, "promoters", ref)
+    await hire(single, f"{standing(single)}?seriesId={series.id}", "ada")
+    await single.edit(status="CANCELLED")
+    await backend.drain()
+    await hire(single, standing(single), "bea")
 
 
 async def test_changed_rate_applies_to_new_orders_and_currencies_stay_apart(

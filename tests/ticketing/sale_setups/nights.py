@@ -55,7 +55,7 @@ class Series:
 
 
 def described(night_changes: Any) -> set[str]:
-    return {" ".join(change.values()).strip() for change in night_changes["changes"]}
+    return {"{setting} {result} {name}".format(**item).strip() for item in night_changes["changes"]}
 
 
 async def other_event(sale: LiveSale, weeks: int = 1, **fields: Any) -> LiveSale:

@@ -9,7 +9,7 @@ import httpx
 from client import Person
 from in_process.backend import Backend
 from ticketing.live_sale import LiveSale
-from ticketing.sale_setups.nights import other_event, types_of
+from ticketing.sale_setups.nights import Series, other_event, types_of
 
 EVERYTHING = {"includesPromoCodes": True, "includesPromoters": True, "includesDoorSettings": True}
 DEVICE: dict[str, Any] = {"name": "Phone", "kind": "scanner", "gateId": "main"}
@@ -55,7 +55,12 @@ async def test_duplicate_gets_extras_once_and_without_secrets_vouchers_or_device
     sale = await equipped(backend)
     await sale.buy(await backend.register(), code="crew", ref="ada")
     options = await sale.call("GET", "copy-options")
-    assert options == {"promoCodes": 1, "promoters": 1, "hasDoorSettings": True}
+    assert options == {
+        "promoCodes": 1,
+        "promoters": 1,
+        "hasDoorSettings": True,
+        "hasSeriesItems": False,
+    }
     draft = await other_event(sale, status="DRAFT")
     responses = await asyncio.gather(*(copy(sale, draft, **EVERYTHING) for _ in range(2)))
     assert [response.status_code for response in responses] == [204, 204]
@@ -100,3 +105,17 @@ async def test_co_host_copies_no_extras_and_a_stranger_nothing(backend: Backend)
         assert (await copy(sale, draft, **{name: True})).status_code == 403
     assert await types_of(draft) == {}
     assert (await copy(sale, draft)).status_code == 204
+
+
+async def test_options_tell_of_the_promoters_and_codes_of_a_series(backend: Backend) -> None:
+    series = await Series.open(backend)
+    sale = series.first
+    for kind, body in (
+        ("promoters", {"name": "Ada", "ref": "ada"}),
+        ("promo-codes", {"code": "club", "percentOff": 5}),
+    ):
+        assert not (await sale.call("GET", "copy-options"))["hasSeriesItems"]
+        path = f"/organizations/{sale.club.id}/{kind}"
+        item = (await sale.send("POST", f"{path}?seriesId={series.id}", None, **body)).json()
+        assert (await sale.call("GET", "copy-options"))["hasSeriesItems"]
+        await sale.call("DELETE", f"{path}/{item['id']}")

@@ -82,6 +82,7 @@ async def test_night_keeps_its_own_edits_and_gets_the_other_changes(backend: Bac
     request = {"sourceId": first.event_id, "eventIds": [night.event_id]}
     (preview,) = (await series.internal("POST", sale_setup.PREVIEW_PATH, request)).json()
     assert (await types_of(night))["STANDARD"]["totalQuantity"] == 100
+    assert preview["changes"][0]["values"] == [{"before": 100, "after": 300, "currency": None}]
     await series.take(first)
     kept = {"ticket-type kept STANDARD", "ticket-type kept Table", "buyer-limit kept"}
     assert (

@@ -74,8 +74,8 @@ class PromoterUseCases:
 
         Raises:
             InvalidError: the name, the `ref` or the commission is invalid.
-            ConflictError: the `ref` is taken in this scope or in a wider one, or the scope has too
-                many promoters.
+            ConflictError: the `ref` is taken in a scope that overlaps this one, or the scope has
+                too many promoters.
         """
         await self.scopes.check(caller, scope)
         token = _new_token()
@@ -93,9 +93,10 @@ class PromoterUseCases:
 
         async def work() -> None:
             event = await self.scopes.lock(scope)
-            others = await self._list_with_wider(scope, event)
-            # Otherwise the manager of one night could take over the link of a standing promoter.
-            if any(other.ref == promoter.ref for other in others):
+            others = await self._lock_and_list_with_wider(scope, event)
+            # Otherwise one of the two promoters would get the other's sales.
+            is_taken = any(other.ref == promoter.ref for other in others)
+            if is_taken or await self._is_taken_within(scope, promoter.ref):
                 message = f"ref: another promoter of this {kind_of(scope)} has it"
                 raise ConflictError(message, code="ref-taken", field="ref")
             _check_limit(scope, others, added=1)
@@ -172,9 +173,9 @@ class PromoterUseCases:
 
         await self.transaction(work)
 
-    async def count(self, event_id: str) -> int:
-        """Count an event's own promoters. The caller checks the permissions."""
-        return len(await self.promoters.list_by_event(event_id))
+    async def count(self, scope: Scope) -> int:
+        """Count a scope's own promoters. The caller checks the permissions."""
+        return len(await self.promoters.list_by_scopes([scope]))
 
     async def copy(self, caller: Identity, source_id: str, event_id: str, event: Event) -> None:
         """Add an event's promoters to its duplicate, unless their `ref` already counts there.
@@ -182,7 +183,7 @@ class PromoterUseCases:
         The copies have no secret. Call this in a transaction that has locked the duplicate and
         checked the permissions.
         """
-        others = await self._list_with_wider(event_id, event)
+        others = await self._lock_and_list_with_wider(event_id, event)
         taken = {other.ref for other in others}
         originals = await self.promoters.list_by_event(source_id)
         copies = [
@@ -201,7 +202,23 @@ class PromoterUseCases:
         for promoter in copies:
             await self.promoters.save(promoter)
 
-    async def _list_with_wider(self, scope: Scope, event: Event | None) -> Sequence[Promoter]:
+    async def _is_taken_within(self, scope: Scope, ref: str) -> bool:
+        """Return whether a narrower scope that can still sell tickets has a `ref`."""
+        if not isinstance(scope, Standing):
+            return False
+        scopes = await self.promoters.scopes_with_ref(scope.organization_id, ref)
+        # A series can always get another night.
+        if not scope.series_id and any(isinstance(item, Standing) for item in scopes):
+            return True
+        events = await self.scopes.events.get_many([key for key in scopes if isinstance(key, str)])
+        return any(not item.is_over and scope in standing_scopes(item) for item in events.values())
+
+    async def _lock_and_list_with_wider(
+        self, scope: Scope, event: Event | None
+    ) -> Sequence[Promoter]:
+        if event:
+            # This makes the concurrent addition of a standing promoter conflict.
+            await self.scopes.lock(Standing(event.creator_id))
         wider = standing_scopes(event) if event else []
         if isinstance(scope, Standing) and scope.series_id:
             wider = [Standing(scope.organization_id)]

@@ -15,6 +15,7 @@ from services.ticketing.core.application.event_replica import get_event, lock_ow
 from services.ticketing.core.application.ports import Events
 from services.ticketing.core.domain.event_changes import EventChange
 from services.ticketing.core.domain.events import Event
+from services.ticketing.core.domain.scopes import Standing, key_of
 from services.ticketing.promo_codes.application.management import PromoCodeManagement
 from services.ticketing.promoters.application.management import PromoterUseCases
 from services.ticketing.sale_setups.application.merger import SetupMerger
@@ -35,6 +36,7 @@ class CopyOptions(NamedTuple):
     promo_codes: int = 0
     promoters: int = 0
     has_door_settings: bool = False
+    has_series_items: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -68,7 +70,15 @@ class Duplicates:
             promo_codes=len(await self.promo_codes.list_reusable(event_id)),
             promoters=await self.promoters.count(event_id) if may_add_promoters else 0,
             has_door_settings=caller.can(Permission.MANAGE_DOOR) and setup.door != DoorSetup(),
+            has_series_items=await self._has_series_items(event),
         )
+
+    async def _has_series_items(self, event: Event) -> bool:
+        if not event.series_id:
+            return False
+        series = Standing(event.creator_id, event.series_id)
+        codes = await self.promo_codes.list_reusable(key_of(series))
+        return bool(codes or await self.promoters.count(series))
 
     async def copy(self, caller: Identity, source_id: str, event_id: str, extras: Extras) -> None:
         """Copy everything or nothing to a draft. A repeated call adds nothing.

@@ -9,11 +9,11 @@ from msgspec.structs import replace
 
 from services.contracts import texts
 from services.contracts.errors import ConflictError, InvalidError
-from services.contracts.sale_setup import Result, Setting, SettingChange
+from services.contracts.sale_setup import Result, Setting, SettingChange, ValueChange
 from services.kit.runtime.clock import Clock, utc_now
 from services.ticketing.catalog.application.ticket_type_writer import TicketTypeWriter
 from services.ticketing.core.application.ports import Events, Orders, TicketTypes
-from services.ticketing.core.domain import ticket_types
+from services.ticketing.core.domain import money, ticket_types
 from services.ticketing.core.domain.events import Event, start_time
 from services.ticketing.core.domain.fees import PaymentSettings
 from services.ticketing.core.domain.ticket_types import MAX_TYPES, TicketType
@@ -57,9 +57,11 @@ class Plan:
     changes: list[SettingChange] = field(default_factory=list)
     starts_charging: bool = False
 
-    def note(self, setting: Setting, result: Result, name: str = "") -> None:
+    def note(
+        self, setting: Setting, result: Result, name: str = "", values: Sequence[ValueChange] = ()
+    ) -> None:
         """Record what happens to a setting."""
-        self.changes.append(SettingChange(setting, result, name))
+        self.changes.append(SettingChange(setting, result, name, tuple(values)))
 
     def set_base(self, key: str, type_setup: TypeSetup | None) -> None:
         """Replace or remove a ticket type in `base`."""
@@ -164,7 +166,7 @@ class SetupMerger:
             after = ticket_types.with_first_chance(before, after, others, self.clock())
             plan.updated.append(after)
             plan.starts_charging |= after.is_paid and not before.is_paid
-            plan.note("ticket-type", "changed", before.name)
+            plan.note("ticket-type", "changed", before.name, _changed_values(before, after))
         if keeps_edits:
             plan.note("ticket-type", "kept", before.name)
         if blocked := {name: getattr(current, name) for name in updates.keys() - allowed.keys()}:
@@ -287,8 +289,25 @@ def _plan_settings(plan: Plan, base: SaleSetup, wanted: SaleSetup, *, taken: int
             plan.base = replace(plan.base, capacity=plan.event.capacity)
             plan.note(setting, "blocked")
         elif updates:
+            is_quantity = setting in {"capacity", "buyer-limit"}
+            values = [ValueChange(getattr(plan.event, name), updates[name])] if is_quantity else []
             plan.event = replace(plan.event, **updates)
-            plan.note(setting, "changed")
+            plan.note(setting, "changed", values=values)
+
+
+def _changed_values(before: TicketType, after: TicketType) -> list[ValueChange]:
+    """Return the prices and the quantity that differ. Phases are compared only if none is added."""
+    prices = [(before.price, after.price)]
+    if len(before.phases) == len(after.phases):
+        phases = zip(before.phases, after.phases, strict=True)
+        prices = [*((old.price, new.price) for old, new in phases), *prices]
+    currency = before.currency
+    values = [
+        ValueChange(money.major(old, currency), money.major(new, currency), currency)
+        for old, new in dict.fromkeys(prices)
+    ]
+    values.append(ValueChange(before.capacity, after.capacity))
+    return [value for value in values if value.before != value.after]
 
 
 def _is_valid(ticket_type: TicketType) -> bool:
