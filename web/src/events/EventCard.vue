@@ -10,7 +10,7 @@ import LikeButton from "@/interactions/LikeButton.vue";
 import { t } from "@/kit/language";
 import type { LinkSource } from "@/kit/saleSource";
 import { formatDay, formatTimeRange } from "@/kit/time";
-import { usePassedOnPromotion } from "@/ticketing/buying/promotion";
+import { usePassedOnCode } from "@/ticketing/buying/promotion";
 
 const {
   event,
@@ -29,7 +29,7 @@ const {
   /** The `sizes` attribute of the poster image. */
   sizes?: string;
 }>();
-const promotion = usePassedOnPromotion();
+const code = usePassedOnCode();
 const title = computed(() => event.title || t("event.untitled"));
 const price = computed(() => priceLabel(event));
 const { genres } = useGenres();
@@ -47,7 +47,7 @@ const genre = computed(() => {
       <h3>
         <RouterLink
           :id="`${list}-${event.eventId}`"
-          :to="{ ...eventRoute(event), query: { ...promotion, source } }"
+          :to="{ ...eventRoute(event), query: { code, source } }"
         >
           {{ title }}
         </RouterLink>

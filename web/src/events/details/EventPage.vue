@@ -6,12 +6,14 @@ import HiddenEvent from "@/events/details/HiddenEvent.vue";
 import { eventKey, useEvent } from "@/events/queries";
 import { eventRoute } from "@/events/routes";
 import QueryResult from "@/kit/components/QueryResult.vue";
+import { useRememberedRef } from "@/kit/promoterRef";
 import { useReadableUrl } from "@/kit/readableUrl";
 import { userId } from "@/users/session";
 
 const idOrSlug = String(useRoute().params.id);
 const event = useEvent(() => idOrSlug);
 const isRedirecting = useReadableUrl(event.data, eventRoute, eventKey);
+useRememberedRef(() => (isRedirecting.value ? undefined : event.data.value?.creatorId));
 </script>
 
 <template>

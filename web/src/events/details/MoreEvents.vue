@@ -5,7 +5,6 @@ import EventCard from "@/events/EventCard.vue";
 import { useSearch, type Event } from "@/events/queries";
 import { t } from "@/kit/language";
 import { useHasBeenVisible } from "@/kit/viewport";
-import { usePassedOnPromotion } from "@/ticketing/buying/promotion";
 
 const COUNT = 4;
 
@@ -14,7 +13,6 @@ const { event, organizer } = defineProps<{
   organizer: NonNullable<Event["organizer"]>;
 }>();
 
-const promotion = usePassedOnPromotion();
 const isNear = useHasBeenVisible(useTemplateRef("anchor"), "50%");
 const { data, isLoading } = useSearch(
   () => ({
@@ -38,7 +36,7 @@ const title = computed(() => t("event.moreFrom", { name: organizer.name }));
   <section v-if="others?.length" class="stack" :aria-label="title">
     <header class="row apart">
       <h2>{{ title }}</h2>
-      <RouterLink :to="{ name: 'user', params: { id: organizer.userId }, query: promotion }">
+      <RouterLink :to="{ name: 'user', params: { id: organizer.userId } }">
         {{ t("all") }}<span class="unseen"> – {{ title }}</span>
       </RouterLink>
     </header>

@@ -9,6 +9,7 @@ import {
   type Effects,
   type Field,
 } from "@/events/series/queries";
+import { describeTicketChange } from "@/events/series/ticketChanges";
 import { t } from "@/kit/language";
 import { formatDay, formatTimeRange } from "@/kit/time";
 import { showToast } from "@/kit/toasts";
@@ -36,9 +37,7 @@ function lines(night: NightEffect): string[] {
     night.changed.includes("time") && t("series.effect.moved", { to }),
     changed.length > 0 && t("series.effect.changed", { fields: names(changed) }),
     night.kept.length > 0 && t("series.effect.kept", { fields: names(night.kept) }),
-    ...night.tickets.map(({ setting, result, name }) =>
-      t(`series.result.${result}`, { name: name || t(`series.setting.${setting}`) }),
-    ),
+    ...night.tickets.map(describeTicketChange),
   ].filter((line) => line !== false);
 }
 

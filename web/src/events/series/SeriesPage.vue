@@ -10,6 +10,7 @@ import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useRememberedRef } from "@/kit/promoterRef";
 import { formatDay, formatTimeRange } from "@/kit/time";
 
 const route = useRoute();
@@ -21,6 +22,7 @@ const next = computed(() => {
   // A night without an end time is completed from its start, and sells no more tickets.
   return nights.find(({ status }) => status === "PUBLISHED") ?? nights[0];
 });
+useRememberedRef(() => (next.value ? undefined : series.data.value?.organizer?.userId));
 
 // The query holds the promoter, the promo code and the source of the visit.
 watchEffect(() => {

@@ -8,6 +8,7 @@ import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useRememberedRef } from "@/kit/promoterRef";
 import SellerDetails from "@/moderation/verification/SellerDetails.vue";
 import CheckoutForm from "@/ticketing/buying/CheckoutForm.vue";
 import OtherHolds from "@/ticketing/buying/OtherHolds.vue";
@@ -26,6 +27,7 @@ import { restoreSession, userId } from "@/users/session";
 const id = String(useRoute().params.id);
 const eventQuery = useEvent(() => id);
 const { query, promo, publicTypes, types, refetch } = useBuyerTicketTypes(() => id);
+useRememberedRef(() => eventQuery.data.value?.creatorId);
 const promotion = usePromotion();
 const { data: terms } = useSaleTerms(() => id);
 const offered = computed(() => {

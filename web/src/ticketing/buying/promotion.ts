@@ -1,6 +1,7 @@
-/** The promo code, the promoter's `ref` and the source. Only the URL carries them between pages. */
+/** The promo code, the promoter's `ref` and the source. The URL carries them through a purchase. */
 import { computed } from "vue";
 import { useRoute, type LocationQuery } from "vue-router";
+import { promoterRefOf } from "@/kit/promoterRef";
 import { saleSourceOf, type SaleSource } from "@/kit/saleSource";
 import type { Order } from "@/ticketing/types";
 
@@ -12,10 +13,10 @@ export const MAX_CODE_LENGTH = 40;
 export function promotionOf(query: LocationQuery): Promotion {
   const first = (name: string) => [query[name]].flat()[0]?.trim() ?? "";
   const code = first("code").toUpperCase().slice(0, MAX_CODE_LENGTH);
-  const ref = first("ref");
+  const ref = promoterRefOf(query);
   return {
     ...(code ? { code } : {}),
-    ...(/^[\w-]{1,40}$/.test(ref) ? { ref } : {}),
+    ...(ref ? { ref } : {}),
     ...saleSourceOf(query),
   };
 }
@@ -31,13 +32,10 @@ export function usePromotion() {
   return computed(() => promotionOf(route.query));
 }
 
-/** Returns what a page passes on to the events that it lists. An event's code may be only its own. */
-export function usePassedOnPromotion() {
+/** Returns the code that a page passes on to its events. An event's code may be only its own. */
+export function usePassedOnCode() {
   const route = useRoute();
-  return computed(() => {
-    const { ref, code } = promotionOf(route.query);
-    return { ref, code: route.name === "event" ? undefined : code };
-  });
+  return computed(() => (route.name === "event" ? undefined : promotionOf(route.query).code));
 }
 
 /** Returns the URL of an event's checkout. `site` is the origin with the language prefix. */

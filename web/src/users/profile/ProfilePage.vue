@@ -5,6 +5,7 @@ import { useRoute } from "vue-router";
 import ReviewSummary from "@/interactions/reviews/ReviewSummary.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
+import { useRememberedRef } from "@/kit/promoterRef";
 import { useReadableUrl } from "@/kit/readableUrl";
 import DeletionReceipt from "@/users/profile/DeletionReceipt.vue";
 import MemberEvents from "@/users/profile/MemberEvents.vue";
@@ -18,6 +19,7 @@ const idOrHandle = String(route.params.id);
 const receipt = computed(() => String(route.query.receipt ?? ""));
 const user = useUser(() => (receipt.value ? "" : idOrHandle));
 const isRedirecting = useReadableUrl(user.data, userRoute, userKey);
+useRememberedRef(() => (isRedirecting.value ? undefined : user.data.value?.id));
 </script>
 
 <template>

@@ -19,11 +19,11 @@ const {
   isLoading,
 } = useMutation({
   mutation: fetchCopyOptions,
-  onSuccess: ({ promoCodes, promoters, hasDoorSettings }) => {
+  onSuccess: ({ promoCodes, promoters, hasDoorSettings, hasSeriesItems }) => {
     extras.includesPromoCodes = promoCodes > 0;
     extras.includesPromoters = promoters > 0;
     extras.includesDoorSettings = hasDoorSettings;
-    if (Object.values(extras).some(Boolean)) isOpen.value = true;
+    if (hasSeriesItems || Object.values(extras).some(Boolean)) isOpen.value = true;
     else submit();
   },
   onError: (error) => showSaveError(error),
@@ -45,7 +45,10 @@ function submit(): void {
   <slot :start="start" :is-busy="isBusy" />
   <!-- A list of events has many of these components. -->
   <ModalDialog v-if="options" v-model="isOpen" :title="t('editor.duplicate')">
-    <p class="quiet">{{ t("duplicate.intro") }}</p>
+    <p v-if="options.hasSeriesItems" class="notice">{{ t("duplicate.seriesItems") }}</p>
+    <p v-if="options.promoCodes || options.promoters || options.hasDoorSettings" class="quiet">
+      {{ t("duplicate.intro") }}
+    </p>
     <label v-if="options.promoCodes" class="row">
       <input v-model="extras.includesPromoCodes" type="checkbox" />
       <span>

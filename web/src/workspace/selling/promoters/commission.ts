@@ -48,5 +48,7 @@ export function hasCommission({ commission, totals }: Promoter): boolean {
 /** Returns a promoter's revenue or commission, with one amount for each currency. */
 export function formatTotals(promoter: Promoter, figure: "revenue" | "earned"): string[] {
   const amounts = promoter.totals?.map((totals) => totals[figure]) ?? [promoter.revenue];
+  // Without a sale, the API's currency is only a default.
+  if (!promoter.orders && amounts.every(({ amount }) => !amount)) return ["0"];
   return amounts.map(({ amount, currency }) => formatMoney(amount, currency));
 }

@@ -1,0 +1,60 @@
+/** A promoter's ref survives a detour, and stays with its organizer. */
+import { beforeEach, expect, it, vi } from "vitest";
+import { effectScope, nextTick, reactive } from "vue";
+
+const route = reactive({ name: "event", params: { id: "" }, query: {}, hash: "" });
+vi.mock("vue-router", () => ({
+  useRoute: () => route,
+  useRouter: () => ({ replace: (to: object) => Object.assign(route, to) }),
+}));
+
+let app: typeof import("@/kit/promoterRef");
+let page = effectScope();
+
+async function reload(): Promise<void> {
+  page.stop();
+  vi.resetModules();
+  app = await import("@/kit/promoterRef");
+}
+
+/** Opens an event of an organizer, and returns the query that it ends up with. */
+async function open(id: string, organizerId: string, query = {}) {
+  Object.assign(route, { params: { id }, query });
+  await nextTick();
+  page.stop();
+  page = effectScope();
+  page.run(() => app.useRememberedRef(() => organizerId));
+  vi.runAllTimers();
+  return route.query;
+}
+
+beforeEach(async () => {
+  const items = new Map<string, string>();
+  vi.stubGlobal("sessionStorage", {
+    getItem: (key: string) => items.get(key) ?? null,
+    setItem: (key: string, value: string) => items.set(key, value),
+    removeItem: (key: string) => items.delete(key),
+  });
+  vi.useFakeTimers();
+  await reload();
+});
+
+it("restores the ref on the pages of its organizer, and on no others", async () => {
+  await open("friday", "club", { ref: "gianni" });
+  expect(await open("gig", "rival")).toEqual({});
+  await open("rave", "other", { ref: "zoe" });
+  expect(await open("gig", "rival")).toEqual({});
+  expect(await open("friday", "club", { source: "feed" })).toEqual({
+    source: "feed",
+    ref: "gianni",
+  });
+});
+
+it("keeps the ref across a sign-in, but not for a later visit", async () => {
+  await open("friday", "club", { ref: "gianni" });
+  app.keepRefsDuringSignIn();
+  await reload();
+  expect(await open("friday", "club")).toEqual({ ref: "gianni" });
+  await reload();
+  expect(await open("friday", "club")).toEqual({});
+});
