@@ -142,13 +142,14 @@ def build_artists(
     database = context.database
     artists = MongoArtists(database)
     follows = MongoArtistFollows(database)
-    artist_events = MongoArtistEvents(database)
+    artist_events = MongoArtistEvents(database, events)
     mover = ArtistMover(artists=artists, artist_events=artist_events, follows=follows)
     moving = context.chunked_job("artist merge", mover.move)
     return ArtistFeature(
         pages=ArtistUseCases(
             artists=artists,
             artist_events=artist_events,
+            renaming=context.chunked_job("artist rename", mover.rename_for_creator),
             follows=follows,
             feeds=feeds,
             profiles=profiles,

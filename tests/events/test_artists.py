@@ -22,6 +22,7 @@ from services.events.storage import artists as storage
 from services.kit.chunked_job import ChunkedJob
 from services.kit.runtime import write_budget
 from services.kit.runtime.clock import utc_now
+from ticketing.live_sale import wait_for
 
 
 class Site:
@@ -403,3 +404,49 @@ async def test_deleted_event_leaves_page_and_loses_its_announcement(site: Site) 
     await site.backend.drain()
     assert await site.event_ids(artist_id) == []
     assert not await announcements.find_one({"_id": event_id})
+
+
+@pytest.mark.parametrize("action", ["hide", "unlist", "delete"])
+async def test_notification_of_a_burst_outlives_its_first_event(site: Site, action: str) -> None:
+    backend = site.backend
+    artist_id = await site.artist()
+    fan = await site.fan(artist_id, registered=True)
+    event_ids = []
+    for _ in range(3):
+        event_ids.append(await site.event(artist_id))
+        await site.notified(fan)
+    for event_id in event_ids[:2]:
+        if action == "hide":
+            await backend.restrict("event", event_id, "hide")
+        elif action == "unlist":
+            date = (await site.get(f"/{event_id}"))["date"]
+            body = {"status": "PUBLISHED", "date": date, "title": "Secret", "unlisted": True}
+            body_of(await site.call(f"PUT /{event_id}", site.club, **body))
+        else:
+            for _ in ("cancel", "delete"):
+                (await site.call(f"DELETE /{event_id}", site.club)).raise_for_status()
+        (metadata,) = await site.notified(fan)
+        following = event_ids[event_ids.index(event_id) + 1 :]
+        assert metadata["eventId"] == following[0]
+        assert metadata.get("moreEvents", 0) == len(following) - 1
+
+
+async def test_new_name_reaches_linked_acts_but_only_an_administrator_changes_anothers_draft(
+    site: Site,
+) -> None:
+    name, own_name, corrected_name = (unique_word() for _ in range(3))
+    artist_id = await site.artist(name)
+    rival = await site.backend.register("organization")
+    event_id = await site.event(artist_id)
+    draft_id = await site.event(artist_id, by=rival, status="DRAFT")
+
+    async def shown() -> list[str]:
+        events = [await site.get(f"/{event_id}"), await site.get(f"/{draft_id}", rival)]
+        return [event["lineup"][0]["name"] for event in events]
+
+    (await site.call(f"PUT /artists/{artist_id}", site.club, name=own_name)).raise_for_status()
+    await wait_for(shown, [own_name, name])
+    response = await site.call(f"PUT /admin/artists/{artist_id}", site.admin, name=corrected_name)
+    response.raise_for_status()
+    await wait_for(shown, [corrected_name] * 2)
+    assert await site.database["events"].count_documents({"terms": f"p:{corrected_name}"}) == 2

@@ -21,19 +21,25 @@ from services.kit.storage.ports import Outbox, Restrictions, Transaction
 
 @dataclass(frozen=True, kw_only=True)
 class ArtistMover:
-    """Moves the line-ups and follows of a merged artist to the artist that replaced it."""
+    """Updates line-ups after a rename or a merge, and moves the follows of a merged artist."""
 
     artists: Artists
     artist_events: ArtistEvents
     follows: ArtistFollows
 
-    async def move(self, duplicate_id: str) -> None:
+    async def move(self, artist_id: str) -> None:
         """Move as much as the write budget allows. No message is published."""
         # The target is read in every pass, because it can itself have been merged since.
-        target = await self.artists.find(duplicate_id)
-        if target is not None and target.id != duplicate_id:
-            await self.artist_events.relink(duplicate_id, target.id)
-            await self.follows.move(duplicate_id, target.id)
+        if target := await self.artists.find(artist_id):
+            await self.artist_events.relink(artist_id, target)
+            if target.id != artist_id:
+                await self.follows.move(artist_id, target.id)
+
+    async def rename_for_creator(self, artist_id: str) -> None:
+        """Update only the creator's line-ups, so that it cannot write into another's draft."""
+        artist = await self.artists.find(artist_id)
+        if artist and artist.creator_id:
+            await self.artist_events.relink(artist_id, artist, artist.creator_id)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,7 +68,7 @@ class ArtistAdministration:
         return Page(items, window, page.has_more)
 
     async def update(self, caller: Identity, artist_id: str, name: str, description: str) -> None:
-        """Correct an artist's texts.
+        """Correct an artist's texts, and the name in all linked line-ups.
 
         Raises:
             InvalidError: a text is invalid.
@@ -73,6 +79,7 @@ class ArtistAdministration:
         async def work() -> None:
             artist = await self._get(artist_id)
             await self.artists.save(replace(artist, name=name, description=description))
+            await self.moving.run_pass(artist.id)
             await audit.record_admin_action(self.outbox, caller, "artist.update", artist.id)
 
         await self.transaction(work)

@@ -92,8 +92,11 @@ class ArtistEvents(Protocol):
         """Return whether another organization has published an event with the artist."""
         ...
 
-    async def relink(self, duplicate_id: str, target_id: str) -> None:
-        """Replace an artist in as many line-ups as the write budget allows."""
+    async def relink(self, linked_id: str, artist: Artist, creator_id: str | None = None) -> None:
+        """Give linked acts an artist's ID and name, in events and series, within the write budget.
+
+        With `creator_id`, only that organization's line-ups change.
+        """
         ...
 
 

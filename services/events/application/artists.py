@@ -28,6 +28,7 @@ from services.events.domain.event import Event, EventValues
 from services.events.domain.lineup import MAX_ACT_NAME, Act
 from services.events.domain.visibility import Visibility
 from services.kit import audit
+from services.kit.chunked_job import ChunkedJob
 from services.kit.http.paging import Page, Window, page_from_lookahead
 from services.kit.identity.verifier import Identity
 from services.kit.runtime import write_budget
@@ -63,6 +64,7 @@ class ArtistUseCases:
 
     artists: Artists
     artist_events: ArtistEvents
+    renaming: ChunkedJob
     follows: ArtistFollows
     feeds: Feeds
     profiles: Replica[Profile]
@@ -109,7 +111,7 @@ class ArtistUseCases:
     async def update(
         self, caller: Identity, id_or_slug: str, name: str, description: str
     ) -> Artist:
-        """Change an artist's texts. Existing line-ups keep the name that they show.
+        """Change an artist's texts. The caller's linked line-ups get the new name.
 
         Raises:
             NotFoundError: the artist does not exist or is hidden.
@@ -126,6 +128,7 @@ class ArtistUseCases:
             new_name, new_description = domain.valid_texts(name, description)
             artist = replace(artist, name=new_name, description=new_description)
             await self.artists.save(artist)
+            await self.renaming.run_pass(artist.id)
             await audit.record_team_action(self.outbox, caller, "artist.update", artist.id)
             return artist
 

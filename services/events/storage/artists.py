@@ -8,6 +8,7 @@ from typing import Final
 import msgspec
 import pymongo
 from bson import Regex
+from msgspec.structs import replace
 from pymongo import ASCENDING, DESCENDING, IndexModel, ReturnDocument, UpdateOne
 
 from services.events.application.artist_ports import Period
@@ -17,8 +18,8 @@ from services.events.domain.artists import Artist, ArtistFollow, LineupAnnouncem
 from services.events.domain.event import Event, Status
 from services.events.domain.search import tokenizer
 from services.events.domain.visibility import Visibility
-from services.events.storage import documents
-from services.events.storage.events import COLLECTION, SEARCH_SECONDS
+from services.events.storage import documents, series
+from services.events.storage.events import COLLECTION, SEARCH_SECONDS, MongoEvents
 from services.events.storage.search import filters
 from services.events.storage.search.index_scan import EVENT_PROJECTION
 from services.events.storage.user_relations import MUTED, RELATIONS
@@ -193,8 +194,10 @@ class MongoArtistFollows:
 class MongoArtistEvents:
     """Finds and updates events by the artists in their line-ups."""
 
-    def __init__(self, database: Mongo) -> None:
+    def __init__(self, database: Mongo, repository: MongoEvents) -> None:
         self._events = database[COLLECTION]
+        self._series = database[series.COLLECTION]
+        self._repository = repository
 
     async def page(
         self, artist_id: str, period: Period, window: Window, visibility: Visibility, now: datetime
@@ -233,13 +236,31 @@ class MongoArtistEvents:
         query = {"lineup.artistId": artist_id, "creatorId": {"$ne": creator_id}, **filters.PUBLIC}
         return await self._events.find_one(query, {"_id": 1}, session=mongo.session()) is not None
 
-    async def relink(self, duplicate_id: str, target_id: str) -> None:
-        """Replace an artist in as many line-ups as the write budget allows."""
-        query = {"lineup.artistId": duplicate_id}
-        await self._events.update_many(
-            await mongo.within_budget(self._events, query, write_budget.LARGE_ROW),
-            {"$set": {"lineup.$[act].artistId": target_id}},
-            array_filters=[{"act.artistId": duplicate_id}],
+    async def relink(self, linked_id: str, artist: Artist, creator_id: str | None = None) -> None:
+        """Give linked acts an artist's ID and name, in events and series, within the write budget.
+
+        With `creator_id`, only that organization's line-ups change.
+        """
+        current = {"artistId": artist.id, "name": artist.name}
+        outdated = {"$elemMatch": {"artistId": linked_id, "$nor": [current]}}
+        owned = {"creatorId": creator_id} if creator_id else {}
+
+        def change(event: Event) -> Event:
+            lineup = tuple(
+                replace(act, artist_id=artist.id, name=artist.name)
+                if act.artist_id == linked_id
+                else act
+                for act in event.lineup
+            )
+            return replace(event, lineup=lineup)
+
+        query = {"lineup.artistId": linked_id, "lineup": outdated, **owned}
+        await self._repository.rename(query, change)
+        query = {"template.lineup.artistId": linked_id, "template.lineup": outdated, **owned}
+        await self._series.update_many(
+            await mongo.within_budget(self._series, query, write_budget.LARGE_ROW),
+            {"$set": {f"template.lineup.$[act].{key}": value for key, value in current.items()}},
+            array_filters=[{"act.artistId": linked_id}],
             session=mongo.session(),
         )
 

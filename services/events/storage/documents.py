@@ -59,9 +59,13 @@ def search_terms(event: Event) -> list[tuple[str, str]]:
         "c": None if place is None else place.city,
     }
     words = [(field, word) for field, text in texts.items() for word in _words(text)]
-    names = [event.creator_name, *(act.name for act in event.lineup)]
-    people = dict.fromkeys(("p", word) for name in names for word in name_words(name))
-    return [*words, *people, *(("g", tag) for tag in event.tags)]
+    names = dict.fromkeys(("p", word) for name in people(event) for word in name_words(name))
+    return [*words, *names, *(("g", tag) for tag in event.tags)]
+
+
+def people(event: Event) -> list[str | None]:
+    """Return the names of an event's organizer and acts."""
+    return [event.creator_name, *(act.name for act in event.lineup)]
 
 
 def name_words(name: str | None) -> list[str]:

@@ -1,6 +1,6 @@
 """The MongoDB repository of events, including search."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any
@@ -172,19 +172,28 @@ class MongoEvents:
     async def set_creator_name(self, creator_id: str, name: str | None) -> None:
         """Store a creator's name on as many of their events as the write budget allows."""
         outdated = {"creatorId": creator_id, "creatorName": {"$ne": name}}
+        await self.rename(outdated, lambda event: replace(event, creator_name=name))
+
+    async def rename(self, outdated: Document, change: Callable[[Event], Event]) -> None:
+        """Change the names of people in events and in the search index, within the write budget."""
         batch = await mongo.within_budget(self._rows, outdated, write_budget.LARGE_ROW)
         cursor = self._rows.find(batch, EVENT_PROJECTION, session=mongo.session())
         events = [documents.event(row) async for row in cursor]
         if not events:
             return
-        renamed = [documents.document(replace(event, creator_name=name)) for event in events]
+        renamed = [documents.document(change(event)) for event in events]
         await self.index_maintenance.index(renamed)
         updates = [
             UpdateOne({"_id": event.id}, merge_update(event, row))
             for event, row in zip(events, renamed, strict=True)
         ]
         await self._rows.bulk_write(updates, session=mongo.session())
-        for old_name in {event.creator_name for event in events}:
+        old_names = {
+            name
+            for event in events
+            for name in set(documents.people(event)).difference(documents.people(change(event)))
+        }
+        for old_name in old_names:
             await self._term_index.remove_unused_names(documents.name_words(old_name))
 
     async def list_published(self, limit: int, visibility: Visibility) -> Page[Event]:

@@ -31,6 +31,7 @@ SERIES_INDEXES: Indexes = {
         IndexModel(["creatorId", "createdAt"]),
         IndexModel("slugCode", unique=True),
         IndexModel("managedBy"),
+        IndexModel("template.lineup.artistId", sparse=True),
         IndexModel("dueAt", sparse=True),
     ]
 }

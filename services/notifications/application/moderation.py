@@ -47,6 +47,8 @@ class ModerationUseCases:
         await self.restrictions.apply(message, version)
         if await is_hidden(self.restrictions, *target) != was_hidden:
             events = await self._affected_events(*target)
+            if message.target_type == TargetType.EVENT and not was_hidden:
+                await self.notifications.pass_on_bursts(message.target_id)
             outcome = RESTORED if was_hidden else HIDDEN
             await self.announcements.visibility_changed(events, outcome, version)
 

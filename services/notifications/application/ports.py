@@ -131,6 +131,10 @@ class Notifications(Protocol):
         """Save the metadata and further events of notifications, without delivering them again."""
         ...
 
+    async def pass_on_bursts(self, event_id: str) -> None:
+        """Make the notifications of bursts that start with an event show their next event."""
+        ...
+
     async def update_metadata(self, about: str, metadata: Mapping[str, str]) -> None:
         """Update the metadata of all notifications that refer to the given ID."""
         ...

@@ -34,6 +34,7 @@ from services.notifications.domain import (
     PushedKind,
 )
 from services.notifications.storage import delivery_schedule
+from services.notifications.storage.bursts import Bursts
 from services.notifications.storage.current_names import CurrentNames
 from services.notifications.storage.delivery_schedule import RECIPIENTS, MongoRecipients
 from services.notifications.storage.hidden_notifications import HiddenNotifications
@@ -53,6 +54,8 @@ BOOKMARK_TTL = timedelta(seconds=30)
 # Ended sessions are stored until all of their access tokens have expired.
 MAX_TOKEN_LIFETIME = timedelta(hours=12)
 BATCH = 1_000
+# Marks a deletion filter that only removes an event from the notifications of bursts.
+ONLY_BURSTS = "onlyBursts"
 MAX_ENDED = 100_000
 # Query limit. Each user in a batch of 500 normally has at most two matching notifications.
 MAX_NEW_EVENTS = 10_000
@@ -99,6 +102,7 @@ class MongoNotifications:
     ) -> None:
         self._channels = channels
         self._restrictions = restrictions
+        self._bursts = Bursts(database, database[COLLECTION], restrictions)
         self._hidden = HiddenNotifications(database, database[COLLECTION], restrictions)
         self._rows = database[COLLECTION]
         self._recipients = database[RECIPIENTS]
@@ -448,7 +452,7 @@ class MongoNotifications:
         """Delete the notifications that refer to an ID or match a filter.
 
         Only the first batch is deleted in the caller's transaction. `run_pending_deletions` deletes
-        the rest.
+        the rest. The notification of a burst stays for its remaining events.
         """
         if await self._delete_batch(about) == BATCH:
             rest = {"_id": about}
@@ -474,6 +478,12 @@ class MongoNotifications:
             query["userId"] = user_id
         await self.remove(query)
 
+    async def pass_on_bursts(self, event_id: str) -> None:
+        """Make the notifications of bursts that start with an event show their next event."""
+        await self.remove(
+            {"about": [event_id], "anyOf": [], "type": "new_event", ONLY_BURSTS: True}
+        )
+
     async def run_pending_deletions(self) -> None:
         """Finish deletions that were too large for one transaction. Runs until cancelled."""
         await self._deletion_poller.run(self._finish_next_deletion)
@@ -489,12 +499,15 @@ class MongoNotifications:
 
     async def _delete_batch(self, about: str | Document) -> int:
         session = mongo.session()
-        rows = self._rows.find(_deletion_query(about), {"_id": 1}, session=session).limit(BATCH)
-        ids = [row["_id"] async for row in rows]
-        if not ids:
-            return 0
-        result = await self._rows.delete_many({"_id": {"$in": ids}}, session=session)
-        return result.deleted_count
+        fields = ["moreEventIds", "metadata"]
+        cursor = self._rows.find(_deletion_query(about), fields, session=session)
+        rows = await cursor.limit(BATCH).to_list()
+        gone_ids = [about] if isinstance(about, str) else about["about"]
+        keeps_last = not isinstance(about, str) and ONLY_BURSTS in about
+        kept_ids = await self._bursts.pass_on(rows, gone_ids, keeps_last=keeps_last)
+        if ids := [row["_id"] for row in rows if row["_id"] not in kept_ids]:
+            await self._rows.delete_many({"_id": {"$in": ids}}, session=session)
+        return len(rows)
 
 
 def _none_of(conditions: Sequence[Document]) -> Document:
@@ -510,6 +523,8 @@ def _deletion_query(about: str | Document) -> Document:
     if isinstance(about, str):
         return {"$or": [{"about": about}, {"userId": about}]}
     query = {**about, "about": {"$all": about["about"]}}
+    if query.pop(ONLY_BURSTS, False):
+        query["moreEventIds.0"] = {"$exists": True}
     if any_of := query.pop("anyOf"):
         query["about"]["$in"] = any_of
     return query
