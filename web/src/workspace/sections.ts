@@ -30,6 +30,12 @@ export const SECTIONS: Section[] = [
     group: "before",
   },
   { routes: ["organizerMessages"], icon: "chat", label: "workspace.messages", group: "before" },
+  {
+    routes: ["organizerAudience", "organizerCampaigns", "newCampaign", "organizerCampaign"],
+    icon: "heart",
+    label: "audience.title",
+    group: "before",
+  },
   { routes: ["organizerDoor"], icon: "door", label: "door.title", group: "during" },
   { routes: ["organizerAttendees"], icon: "person", label: "workspace.attendees", group: "during" },
   {
@@ -38,12 +44,6 @@ export const SECTIONS: Section[] = [
     label: "payouts.title",
     group: "after",
     needsPayments: true,
-  },
-  {
-    routes: ["organizerAudience", "organizerCampaigns", "newCampaign", "organizerCampaign"],
-    icon: "heart",
-    label: "audience.title",
-    group: "after",
   },
   { routes: ["organizerReviews"], icon: "star", label: "interactions.reviewTitle", group: "after" },
   {

@@ -12,6 +12,7 @@ import { useInfiniteQuery } from "@pinia/colada";
 import { useTemplateRef, watch } from "vue";
 import { ApiError } from "@/api/errors";
 import { body } from "@/api/request";
+import EventDay from "@/events/EventDay.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import PageTitle from "@/kit/components/PageTitle.vue";
@@ -78,6 +79,7 @@ useFocusFallback(useTemplateRef("content"));
               >
                 {{ order.eventTitle ?? t("event.untitled") }}
               </RouterLink>
+              <EventDay :event-id="order.eventId" />
               <p class="quiet small">
                 {{ t("ticketing.order", { number: order.orderNumber }) }} ·
                 {{ formatDateTime(order.createdAt) }} · {{ t(STATUS_LABELS[order.status]) }}

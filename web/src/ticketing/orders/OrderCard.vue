@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** An order in the buyer's order list. The whole card links to the order. */
 import { computed } from "vue";
+import EventDay from "@/events/EventDay.vue";
 import { useEvent } from "@/events/queries";
 import { t } from "@/kit/language";
 import { formatPrice } from "@/kit/money";
@@ -23,6 +24,7 @@ const statusClass = computed(() => {
     <div><img v-if="event?.poster" :src="imageUrl(event.poster, 320)" alt="" loading="lazy" /></div>
     <div class="stack small">
       <h2>{{ order.eventTitle ?? t("event.untitled") }}</h2>
+      <EventDay :event-id="order.eventId" />
       <p class="quiet">
         {{ t("ticketing.order", { number: order.orderNumber }) }}<br />
         {{ formatDateTime(order.createdAt) }}

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The user's offers and waiting lists for all events. Hidden if there are none. */
 import { computed } from "vue";
+import EventDay from "@/events/EventDay.vue";
 import { t } from "@/kit/language";
 import { useActiveEntries } from "@/ticketing/waiting-list/queries";
 import WaitingListEntry from "@/ticketing/waiting-list/WaitingListEntry.vue";
@@ -31,6 +32,7 @@ function focusPageTitle(): void {
           {{ entry.eventTitle ?? t("event.untitled") }}
         </RouterLink>
       </h3>
+      <EventDay :event-id="entry.eventId" />
     </WaitingListEntry>
   </section>
 </template>

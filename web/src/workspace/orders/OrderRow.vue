@@ -1,5 +1,6 @@
 <script setup lang="ts">
 /** A search result that links to its order. `ticketId` is the ticket that was searched for. */
+import EventDay from "@/events/EventDay.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
 import { formatDateTime } from "@/kit/time";
@@ -39,7 +40,7 @@ const isSuspended = useIsOrganizerSuspended();
       </p>
     </div>
     <div class="event">
-      <p>{{ order.eventTitle }}</p>
+      <p>{{ order.eventTitle }} <EventDay :event-id="order.eventId" /></p>
       <p class="quiet small">
         {{ t("orders.ticketCount", { count: order.tickets.length }) }} ·
         {{ formatDateTime(order.createdAt) }}

@@ -2,6 +2,7 @@
 /** One order, with the actions of the event's creator. */
 import { computed } from "vue";
 import { useRoute } from "vue-router";
+import EventDay from "@/events/EventDay.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
 import { t } from "@/kit/language";
 import { formatMoney } from "@/kit/money";
@@ -93,7 +94,8 @@ const isSuspended = useIsOrganizerSuspended();
           <dd>
             <RouterLink :to="{ name: 'sales', params: { id: data.eventId } }">{{
               data.eventTitle ?? t("event.untitled")
-            }}</RouterLink>
+            }}</RouterLink>{{ " " }}
+            <EventDay :event-id="data.eventId" />
           </dd>
         </div>
         <div>

@@ -2,6 +2,7 @@
 /** One settlement per event, the latest due date first. */
 import { computed } from "vue";
 import { uniqueItems } from "@/api/pagination";
+import EventDay from "@/events/EventDay.vue";
 import EmptyNotice from "@/kit/components/EmptyNotice.vue";
 import LoadMoreButton from "@/kit/components/LoadMoreButton.vue";
 import QueryResult from "@/kit/components/QueryResult.vue";
@@ -38,6 +39,7 @@ const settlements = computed(() => uniqueItems(list.data.value, ({ eventId }) =>
               }}</span>
             </p>
             <p class="row">
+              <EventDay :event-id="settlement.eventId" />
               <PayoutStatus :state="settlement.state" />
               <StatusBadge v-if="settlement.isOnHold || settlement.isHeldForDebt" tone="bad">{{
                 t("payouts.onHold")
