@@ -40,7 +40,8 @@ class Segment(
         Literal["any", "bought", "attended"],
         Meta(
             description="`bought`: has a ticket that was not refunded or passed on. `attended`: "
-            "was checked in. With `eventIds` or `city`, `any` means `bought`."
+            "was checked in. With `eventIds` or `city`, `any` means `bought`.",
+            examples=["any"],
         ),
     ] = "any"
     event_ids: Annotated[
@@ -60,10 +61,12 @@ class Segment(
         ),
     ] = ""
     visited_within_days: Annotated[
-        Days | None, Meta(description="The last check-in was at most this many days ago.")
+        Days | None,
+        Meta(description="The last check-in was at most this many days ago.", examples=[None]),
     ] = None
     not_visited_for_days: Annotated[
-        Days | None, Meta(description="The last check-in was more than this many days ago.")
+        Days | None,
+        Meta(description="The last check-in was more than this many days ago.", examples=[None]),
     ] = None
 
 

@@ -26,6 +26,7 @@ IMPERSONAL = (
     "event.completed",
     "event.hidden-pictures.",
     "payments.guest-code.requested",  # Contains only the random ID of a confirmation.
+    "payments.sale-alert.released",  # Contains only the IDs of an alert and its event.
 )
 # These contain only IDs and codes, and must take effect after a restore even for a deleted account.
 OUTLIVE_ACCOUNTS = ("moderation.", "audit.")

@@ -26,7 +26,9 @@ ROUTES = (
 )
 PARAMETERS: Parameters = {
     "contact_id": described("Contact ID.", "5f" * 20, format="id"),
-    "unsubscribe_token": described("The token at the end of an unsubscribe link.", "c2lnbmVk"),
+    "unsubscribe_token": described(
+        "The token at the end of an unsubscribe link.", "c2lnbmVk", format="opaque"
+    ),
     "wordingLanguage": described("Language of the wording.", "en", enum=["", *LANGUAGES]),
     "address": described("A part of an email address.", "ada@", maxLength=254, default=""),
     "activity": described("The `activity` of a segment.", "bought", enum=["", *ACTIVITIES]),
