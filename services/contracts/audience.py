@@ -103,12 +103,14 @@ class Recipient(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     Args:
         unsubscribe_url: the URL for `List-Unsubscribe` and for the footer. POST unsubscribes
             (RFC 8058), and GET shows a form.
+        account_ids: the accounts with this address. A block by any of them stops the email.
     """
 
     contact_id: str
     email: str
     language: str
     unsubscribe_url: str
+    account_ids: list[str] = []
 
 
 class SuppressionRequest(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

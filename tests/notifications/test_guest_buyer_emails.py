@@ -13,7 +13,7 @@ from services.contracts.languages import LANGUAGES
 from services.kit.http.paging import Window
 from services.kit.storage.mongo import Mongo
 from services.notifications.application import templates
-from services.notifications.domain import Interest, guest_subject_id
+from services.notifications.domain import Event, Interest, guest_subject_id
 from services.notifications.storage.audience import MongoInterests
 
 IDS: dict[str, Any] = {"order_id": "o", "user_id": "guest_o", "event_id": "e"}
@@ -131,6 +131,26 @@ async def test_sale_alert_is_one_email_with_a_link_to_the_event(
     ((address, text, _),) = await mailroom.flush()
     assert (address, "http://app/it/events/e" in text) == (expected, True)
     assert await inbox(mailroom, "anna") == []
+
+
+async def test_sale_alert_of_a_blocked_organizer_is_not_sent(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    mailroom = Mailroom()
+    await mailroom.stores.events.put("e", Event(status="PUBLISHED", creator_id="club"), 1)
+    await mailroom.stores.blocks.set_block("anna", "club", 1, active=True)
+    recipient = GuestBuyerContact(account_id="anna", language="it")
+    monkeypatch.setattr(mailroom, "sale_alert_recipient", AsyncMock(return_value=recipient))
+    await mailroom.consume(messages.SaleAlertReleased(alert_id="a", event_id="e"))
+    assert await mailroom.flush() == []
+
+
+def test_sale_alert_names_the_night_and_the_venue() -> None:
+    event = Event(date="2100-01-09T00:00:00", time_zone="Europe/Rome", location_name="Cantina")
+    item = templates.Item("id", "sale-alert", {"eventId": "e"}, event)
+    text = templates.sale_alert_email(item, "it", "http://app/").text
+    assert "venerdì 8 gennaio 2100 · sab 01:00 CET" in text
+    assert "Cantina" in text
 
 
 def test_code_email_is_translated() -> None:

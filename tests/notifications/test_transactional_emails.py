@@ -142,6 +142,7 @@ class Mailroom(Context):
                 invitations=self,
                 notices=self,
                 restrictions=self.stores.restrictions,
+                blocks=self.stores.blocks,
                 tickets=self,
                 mailer=self,
                 app_url="http://app/",

@@ -1,8 +1,13 @@
 """Small HTML pages that links in emails open. They work without JavaScript and without the app."""
 
+from collections.abc import Callable
 from html import escape
 
 from litestar import MediaType, Response
+
+from services.contracts.errors import NotFoundError
+from services.contracts.languages import first_language
+from services.kit.http.app import AnyRequest
 
 # A page loads no external resources and may post only to this server.
 HEADERS = {
@@ -12,7 +17,8 @@ HEADERS = {
 STYLE = (
     ":root{color-scheme:light dark;font:1.1rem/1.5 system-ui}"
     "body{max-width:30rem;margin:20vh auto;padding:0 1rem;text-align:center}"
-    "button{font:inherit;padding:.7rem 1.4rem}"
+    "button{font:inherit;font-weight:600;padding:.7rem 1.4rem;border:1px solid transparent;"
+    "border-radius:.5rem;background:CanvasText;color:Canvas;cursor:pointer}"
 )
 
 
@@ -26,3 +32,15 @@ def plain_page(language: str, *, text: str = "", button: str = "") -> Response[s
         f"<style>{STYLE}</style><body><h1>EvenToNight</h1>{paragraph}{form}</body></html>"
     )
     return Response(page, headers=HEADERS, media_type=MediaType.HTML)
+
+
+def broken_link_page(
+    request: AnyRequest, error: NotFoundError, text: Callable[[str], str]
+) -> Response[str]:
+    """Return a 404 page with `text(language)` for a browser. Raise the error for other clients."""
+    if MediaType.HTML not in request.headers.get("accept", ""):
+        raise error
+    language = first_language(request.headers.get("accept-language", ""))
+    page = plain_page(language, text=text(language))
+    page.status_code = 404
+    return page

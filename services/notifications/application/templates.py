@@ -354,14 +354,13 @@ def sale_alert_email(item: Item, language: str, app_url: str) -> EmailContent:
     event = item.event or Event()
     heading = translate(locale, "sale-alert.heading")
     name = without_links(event.name or "")
-    start = format_time(event.date, event.time_zone, locale)
     url = f"{app_url}{locale}/events/{item.metadata['eventId']}"
     email = Email(
         language=locale,
         heading=heading,
         subject=translate(locale, "email.subject", heading=heading, name=name) if name else heading,
         blocks=[
-            *(Paragraph(text) for text in (name, start) if text),
+            *(Paragraph(text) for text in (name, *event_lines(event, locale)) if text),
             Button(translate(locale, "sale-alert.button"), url),
         ],
         footer=[Paragraph(translate(locale, "sale-alert.footer"))],
@@ -523,6 +522,23 @@ def _page_path(item: Item) -> str:
     if item.kind == "event-changed" and item.withdrawal_deadline:
         return "orders"
     return f"events/{item.metadata['eventId']}"
+
+
+def event_lines(event: Event, language: str) -> list[str]:
+    """Return an event's night and place as the site shows them, if they are known.
+
+    A start after midnight has its own weekday: ``Friday, 1 May 2026 · Sat 01:00 CEST``.
+    """
+    place = without_links(", ".join(filter(None, [event.location_name, event.location_address])))
+    lines = [place] if place else []
+    if not event.date:
+        return lines
+    locale = date_locale(supported_language(language))
+    start = datetime.fromisoformat(event.date)
+    night = nights.night_of(start, event.time_zone)
+    local_start = start.replace(tzinfo=UTC).astimezone(ZoneInfo(event.time_zone or "UTC"))
+    weekday = "" if local_start.date() == night else format_date(local_start, "EEE ", locale)
+    return [f"{format_date(night, 'full', locale)} · {weekday}{local_start:%H:%M %Z}", *lines]
 
 
 def format_time(date: str | None, zone: str | None, language: str) -> str:

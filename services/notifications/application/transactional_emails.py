@@ -17,7 +17,7 @@ from services.contracts.orders import EmailedTickets
 from services.contracts.phishing import without_links
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
-from services.kit.storage.ports import Restrictions
+from services.kit.storage.ports import Blocks, Restrictions
 from services.notifications.application import templates
 from services.notifications.application.calendar_file import calendar_file
 from services.notifications.application.campaigns import emails as campaign_emails
@@ -69,6 +69,7 @@ class TransactionalEmails:
     invitations: TeamInvitations
     notices: ModerationNotices
     restrictions: Restrictions
+    blocks: Blocks
     tickets: TicketDocuments
     mailer: Mailer | None
     app_url: str
@@ -172,6 +173,10 @@ class TransactionalEmails:
         recipient = await self.tickets.sale_alert_recipient(notification.metadata["alertId"])
         email = recipient.email
         if recipient.account_id is not None:
+            if event and event.creator_id:
+                blocks = await self.blocks.between(recipient.account_id, event.creator_id)
+                if any(block.blocker_id == recipient.account_id for block in blocks):
+                    raise NotFoundError("the recipient blocks the organizer")
             email = (await self.contacts.get(recipient.account_id)).email
         item = self._item(notification, event, None)
         content = templates.sale_alert_email(item, recipient.language, self.app_url)

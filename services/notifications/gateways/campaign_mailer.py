@@ -2,6 +2,7 @@
 
 import smtplib
 
+from services.contracts.addresses import with_ascii_domain
 from services.contracts.errors import UnavailableError
 from services.notifications.application.campaigns.ports import Submission
 from services.notifications.domain import EmailContent
@@ -37,7 +38,7 @@ class SmtpCampaignMailer:
             content,
             sender=self._sender,
             sender_name=sender_name,
-            recipient=mime.with_ascii_domain(address),
+            recipient=with_ascii_domain(address),
             unsubscribe_url=unsubscribe_url,
             # The token is not in the Message-ID, because replies would show it to the organizer.
             headers=[("Precedence", "bulk"), ("X-Delivery-Token", token)] if token else [],

@@ -8,9 +8,8 @@ from email.message import EmailMessage
 from email.utils import formataddr, formatdate, make_msgid
 from typing import cast
 
-import idna
-
 from services.contracts import texts
+from services.contracts.addresses import with_ascii_domain
 from services.notifications.domain import EmailContent
 
 POLICY = policy.SMTP.clone(refold_source="none", cte_type="7bit")
@@ -48,15 +47,6 @@ def encode(
         message[header] = value
     _set_body(message, content, domain)
     return message.as_bytes()
-
-
-def with_ascii_domain(address: str) -> str:
-    """IDNA-encode the domain of an email address, for servers without SMTPUTF8."""
-    name, _, domain = address.rpartition("@")
-    try:
-        return f"{name}@{idna.encode(domain, uts46=True).decode()}"
-    except idna.IDNAError:
-        return address
 
 
 def _mailbox(name: str, address: str) -> str:

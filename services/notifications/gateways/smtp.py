@@ -9,6 +9,7 @@ from typing import Annotated, Literal
 
 import msgspec
 
+from services.contracts.addresses import with_ascii_domain
 from services.contracts.errors import UnavailableError
 from services.kit.database_context import DatabaseSettings
 from services.kit.runtime import logs
@@ -106,7 +107,7 @@ class SmtpMailer:
             content,
             sender=self._settings.mail_sender,
             sender_name=self._settings.mail_sender_name,
-            recipient=mime.with_ascii_domain(address),
+            recipient=with_ascii_domain(address),
             unsubscribe_url=unsubscribe_url,
         )
 
@@ -116,7 +117,7 @@ class SmtpMailer:
 
     async def submit(self, return_path: str, address: str, message: bytes) -> None:
         """Send a MIME message, and raise `OSError` unless the server confirms it."""
-        recipient = mime.with_ascii_domain(address)
+        recipient = with_ascii_domain(address)
         loop = asyncio.get_running_loop()
         async with self._slots:
             connection = self._take_idle() or _Connection(self._settings, self._tls_context)

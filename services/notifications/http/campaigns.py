@@ -352,6 +352,7 @@ class CampaignController(Controller):
                     "campaign-status",
                     "campaign-edited",
                     "sender-paused",
+                    "no-recipients",
                     "email-disabled",
                 ],
             },

@@ -8,8 +8,9 @@ from litestar.params import FromPath
 
 from services.contracts.errors import InvalidError, NotFoundError
 from services.kit.http.api_docs.openapi import documented
+from services.kit.http.app import AnyRequest
 from services.kit.http.cursors import Cursors
-from services.kit.http.plain_pages import plain_page
+from services.kit.http.plain_pages import broken_link_page, plain_page
 from services.notifications.application.mails import MailUseCases
 from services.notifications.application.translations import translate
 
@@ -61,10 +62,13 @@ class MailController(Controller):
         sync_to_thread=False,
     )
     def confirmation_page(
-        self, token: FromPath[str], mails: NamedDependency[MailUseCases]
+        self, request: AnyRequest, token: FromPath[str], mails: NamedDependency[MailUseCases]
     ) -> Response[str]:
         """Return a confirmation form. GET does not unsubscribe, as email scanners open links."""
-        _, language = mails.unsubscribe_links.open(token)
+        try:
+            _, language = mails.unsubscribe_links.open(token)
+        except NotFoundError as error:
+            return broken_link_page(request, error, _broken_link_text)
         return plain_page(language, button=translate(language, "unsubscribe.label"))
 
     @post(
@@ -76,8 +80,15 @@ class MailController(Controller):
         summary="Unsubscribe from emails",
     )
     async def unsubscribe(
-        self, token: FromPath[str], mails: NamedDependency[MailUseCases]
+        self, request: AnyRequest, token: FromPath[str], mails: NamedDependency[MailUseCases]
     ) -> Response[str]:
         """Turn off optional emails for the token's user. Other channels are not affected."""
-        language = await mails.unsubscribe(token)
+        try:
+            language = await mails.unsubscribe(token)
+        except NotFoundError as error:
+            return broken_link_page(request, error, _broken_link_text)
         return plain_page(language, text=translate(language, "unsubscribe.done"))
+
+
+def _broken_link_text(language: str) -> str:
+    return translate(language, "unsubscribe.broken")

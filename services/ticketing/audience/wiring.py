@@ -83,6 +83,7 @@ def build(core: Core, *, secrets: GuestSecrets, sellers: MongoSellers) -> Audien
     sending = AudienceSending(
         users=core.users,
         sellers=sellers,
+        visitors=visitors,
         contacts=contacts,
         suppressions=suppressions,
         consents=consents,

@@ -15,11 +15,12 @@ import msgspec
 from msgspec.structs import replace
 
 from services.contracts import texts
+from services.contracts.addresses import mailbox
 from services.contracts.errors import ConflictError, TooManyRequestsError
 from services.contracts.languages import DEFAULT_LANGUAGE
 from services.contracts.messages import DELETED_USER_ID
 from services.ticketing.core.domain import order_numbers
-from services.ticketing.core.domain.emails import LIMIT_PERIOD, check_daily_limit, mailbox
+from services.ticketing.core.domain.emails import LIMIT_PERIOD, check_daily_limit
 from services.ticketing.core.domain.events import Event
 from services.ticketing.core.domain.orders import (
     MAX_ATTENDEE_NAME,

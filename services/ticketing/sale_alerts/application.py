@@ -72,7 +72,9 @@ class SaleAlertUseCases:
         now = self.clock()
         ticket_types = await self.ticket_types.list_by_event(event_id)
         has_upcoming_sale = event.is_on_sale_at(now) and domain.upcoming_ids(ticket_types, now)
-        if not (has_upcoming_sale and self.sends_email):
+        if not self.sends_email:
+            raise ConflictError("this site sends no email", code="email-disabled")
+        if not has_upcoming_sale:
             raise ConflictError("eventId: no ticket sale is going to open", field="eventId")
         alert = SaleAlert(
             id=self._alert_id(event_id, email),

@@ -57,7 +57,9 @@ class SaleAlertController(Controller):
 
     @put(
         status_code=204,
-        responses=documented(400, 401, 404, 409, 503, codes={403: ["email-not-verified"]}),
+        responses=documented(
+            400, 401, 404, 409, 503, codes={403: ["email-not-verified"], 409: ["email-disabled"]}
+        ),
         summary="Request a sale alert",
         operation_id="requestSaleAlert",
     )

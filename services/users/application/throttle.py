@@ -14,6 +14,7 @@ from typing import Final, Protocol
 
 import msgspec
 
+from services.contracts.addresses import mailbox
 from services.contracts.errors import TooManyRequestsError, UnauthenticatedError
 from services.kit.runtime import security_log
 from services.users.application.password_check_queue import PasswordCheckQueue
@@ -193,7 +194,7 @@ class Throttle:
             TooManyRequestsError: the organization has sent too many invitations to this address
                 within an hour, or in total within a day.
         """
-        to_mailbox = _key("invitations-to", organization_id, _mailbox(email))
+        to_mailbox = _key("invitations-to", organization_id, mailbox(email))
         await self._consume("mails", {to_mailbox: MAILS_PER_RECIPIENT})
         in_total = _key("invitations-from", organization_id)
         await self._consume("mails", {in_total: INVITATIONS_PER_DAY}, timedelta(days=1))
@@ -213,14 +214,14 @@ class Throttle:
             limits[_key("reports-by", user_id)] = REPORTS_PER_REPORTER
         elif email:
             # Anyone can enter any email address, so it counts only together with the IP address.
-            limits[_key("reports-by", _mailbox(email), ip_address)] = REPORTS_PER_REPORTER
+            limits[_key("reports-by", mailbox(email), ip_address)] = REPORTS_PER_REPORTER
         group = "accounts" if user_id else "visitors"
         limits[_key("reports-from", group, ip_address)] = REPORTS_PER_IP
         await self._consume("reports", limits)
 
     async def consume_receipt_quota(self, email: str) -> bool:
         """Count a report against its address's daily quota. Return whether to send its emails."""
-        key = _key("receipts-to", _mailbox(email))
+        key = _key("receipts-to", mailbox(email))
         count, _time_left = await self._counters.increment(key, timedelta(days=1))
         return count <= RECEIPTS_PER_DAY
 
@@ -258,14 +259,8 @@ def _mail_limits(kind: str, recipient: str) -> dict[str, int]:
     # Resets count only by exact address. Otherwise, requests for a variant that has no account
     # would use up the owner's quota without sending the owner a link.
     if kind != RESET:
-        limits[_key("mails-to-mailbox", kind, _mailbox(recipient))] = MAILS_PER_MAILBOX
+        limits[_key("mails-to-mailbox", kind, mailbox(recipient))] = MAILS_PER_MAILBOX
     return limits
-
-
-def _mailbox(email: str) -> str:
-    """Return an address without the dots and the "+tag" that many mail providers ignore."""
-    local_part, _, host = email.lower().rpartition("@")
-    return f"{local_part.partition('+')[0].replace('.', '')}@{host}"
 
 
 def _limit_error(subject: str, time_left: timedelta) -> TooManyRequestsError:

@@ -76,6 +76,7 @@ class Audiences:
                 email=f"{key}@example.com",
                 language="it",
                 unsubscribe_url=f"https://ticketing.x/unsubscribe/{key}",
+                account_ids=[key],
             )
             for key in self.subscribers[organization_id].intersection(ids)
         ]

@@ -48,7 +48,7 @@ async def test_email_has_cards_address_and_unsubscribe_headers_but_no_tracking(s
     text, html = (part.get_content() for part in message.iter_parts())
     assert f"/it/events/friday?source=campaign&campaign={campaign_id}\r\n" in text
     for body in (text, html):
-        assert "8 gennaio 2100, 23:00" in body
+        assert "venerdì 8 gennaio 2100 · 23:00" in body
         assert "Gatto Srl, Via Po 1, 10124 Torino" in body
         assert unsubscribe_url in body
     assert "<img" not in html
@@ -322,6 +322,7 @@ async def test_obstacle_at_sending_pauses_and_notifies_once(site: Site, case: st
 
 
 async def test_notice_is_in_no_lane_of_the_previous_release(site: Site) -> None:
+    site.subscribe(1)
     await site.start()
     await revoke_verification(site)
     await site.work()
@@ -404,3 +405,26 @@ async def test_campaigns_are_exported_and_erased_with_the_organization(site: Sit
     await erase(site, "club")
     for name in (CAMPAIGNS, DELIVERIES, "campaign_senders"):
         assert await site.database[name].count_documents({}) == 0
+
+
+async def test_subscriber_who_blocks_the_organizer_is_skipped(site: Site) -> None:
+    blocker, other = site.subscribe(2)
+    await site.stores.blocks.set_block(blocker, "club", 1, active=True)
+    await site.stores.blocks.set_block(other, "bar", 1, active=True)
+    await site.start()
+    await site.work()
+    assert site.relay.names == [other]
+
+
+async def test_campaign_without_recipients_can_only_be_scheduled(site: Site) -> None:
+    site.subscribe(0)
+    campaign_id = await site.draft()
+    with pytest.raises(ConflictError, match="no subscriber"):
+        await site.use_cases.send(CLUB, campaign_id, None, None)
+    await site.use_cases.send(CLUB, campaign_id, site.now + timedelta(days=1), None)
+
+
+async def test_card_shows_a_start_after_midnight_with_its_night(site: Site) -> None:
+    await site.change_event(2, date="2100-01-09T00:00:00")
+    preview = await site.use_cases.preview(CLUB, await site.draft(event_ids=["friday"]), "en")
+    assert "8 January 2100 · Sat 01:00 CET" in preview.text

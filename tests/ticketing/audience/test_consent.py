@@ -277,3 +277,47 @@ async def test_erasure_leaves_only_a_suppression_until_the_organizer_is_erased(c
     await backend.delete_account(club.owner)
     await backend.drain()
     assert not any((await club.back_up()).values())
+
+
+async def test_import_respects_other_spellings_and_the_status_column(club: Club) -> None:
+    await club.add("x@example.com", "x@exämple.com")
+    await club.unsubscribe("x@example.com")
+    await club.unsubscribe("x@xn--exmple-cua.com")
+    rows = ("x@\uff45xample.com,", "x@exämple.com,", "y@example.com,cleaned")
+    assert await club.add("email,status", *rows) == {"added": 0, "existing": 0, "suppressed": 3}
+    await club.guest_order("x@\uff45xample.com", is_typed=True)
+    assert await club.emails() == set()
+
+
+async def test_unsubscribing_ends_the_unproven_variants(club: Club) -> None:
+    email = address()
+    proven = email.replace("@", "+own@")
+    await club.guest_order(proven)
+    await club.add(email, email.replace("@", "+x@"), email.replace("a.", "a", 1))
+    await club.unsubscribe(email)
+    assert await club.emails() == {proven}
+
+
+async def test_variants_beyond_the_limit_get_no_email(club: Club) -> None:
+    email = address()
+    variants = [email.replace("@", f"+{n}@") for n in range(contacts.MAX_VARIANTS + 1)]
+    await club.add(email, *variants)
+    ids = [item["contactId"] for item in (await club.recipients()).values()]
+    await club.unsubscribe(email)
+    assert await club.internal(contract.RECIPIENTS_PATH, {"contactIds": ids}) == []
+
+
+async def test_imported_recipient_names_the_account_that_can_block(club: Club) -> None:
+    member = await club.member()
+    await club.backend.drain()
+    await club.add(member.email)
+    assert (await club.recipients())[member.email]["accountIds"] == [member.id]
+
+
+async def test_damaged_unsubscribe_link_shows_a_page(backend: Backend) -> None:
+    headers = {"Accept": "text/html", "Accept-Language": "de"}
+    for service in (backend.ticketing, backend.notifications):
+        for method in ("GET", "POST"):
+            page = await service(method, "/unsubscribe/damaged", headers=headers)
+            assert (page.status_code, "<p>Dieser Link ist" in page.text) == (404, True)
+        assert (await service("GET", "/unsubscribe/damaged")).json()

@@ -5,10 +5,12 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from msgspec.structs import replace
 
+from services.contracts import addresses
 from services.contracts.errors import InvalidError
 from services.contracts.teams import Grant, Permission
 from services.ticketing.audience.domain import address_lists, contacts
 from services.ticketing.audience.domain.contacts import ConsentRecord, Contact, Suppression
+from services.ticketing.guest_checkout.application.secrets import GuestSecrets
 
 NOW = datetime(2026, 5, 1, tzinfo=UTC)
 CONTACT = Contact(id="id", organization_id="club", email="a@b.it", language="en", created_at=NOW)
@@ -24,10 +26,22 @@ CONTACT = Contact(id="id", organization_id="club", email="a@b.it", language="en"
     ],
 )
 def test_parse_reads_one_address_from_each_row(text: str) -> None:
-    assert address_lists.parse(text) == ["ada@example.com", "bob@example.com"]
+    assert address_lists.parse(text) == (["ada@example.com", "bob@example.com"], 0)
 
 
-@pytest.mark.parametrize("row", ["bob", "bob@", "a@example.com,b@example.com", "b\0@example.com"])
+@pytest.mark.parametrize(
+    "row",
+    [
+        "bob",
+        "bob@",
+        "a@example.com,b@example.com",
+        "b\0@example.com",
+        '<"b"@example.com>',
+        "b(c)@example.com",
+        "b@example.com.",
+        "b@\uff45_x.com",
+    ],
+)
 def test_parse_names_the_invalid_line(row: str) -> None:
     with pytest.raises(InvalidError, match="text: line 2:"):
         address_lists.parse(f"ada@example.com\n{row}")
@@ -73,3 +87,37 @@ def test_record_has_a_bound_and_ignores_a_typed_repeat_of_a_proven_address() -> 
     assert not accepts((proven,) * contacts.MAX_CONSENTS, proven)
     assert not accepts((proven,), typed)
     assert not accepts((proven, ended) * (contacts.MAX_RECORDS // 2), proven)
+
+
+@pytest.mark.parametrize(
+    ("spelling", "sent"),
+    [
+        ("a.b+c@example.com", "a.b+c@example.com"),
+        ("X@\uff25xample.COM", "x@example.com"),
+        ("x@exa\u00admple\u3002com\u3002", "x@example.com"),
+        ("x@exämple.com", "x@xn--exmple-cua.com"),
+        ("x@exa\u0308mple.com", "x@xn--exmple-cua.com"),
+    ],
+)
+def test_spellings_of_an_address_share_their_limits(spelling: str, sent: str) -> None:
+    secrets = GuestSecrets(lambda: "key")
+    assert addresses.canonical(spelling) == sent
+    assert secrets.mailbox_id(spelling) == secrets.mailbox_id(sent)
+
+
+@pytest.mark.parametrize(
+    ("header", "staying", "leaving"),
+    [
+        ("Email Address,Status\n", "subscribed", "unsubscribed"),
+        ("Email Address,Status\n", "", "Cleaned"),
+        ("email,Email Marketing Consent\n", "SUBSCRIBED", "NEVER_SUBSCRIBED"),
+        ("email,UNSUB_TIME\n", "", "2026-05-01 10:00"),
+        ("email,EMAIL_BLACKLISTED\n", "No", "Yes"),
+        ("email,Accepts Email Marketing\n", "yes", "no"),
+        ("email,Name,SMS status,Status\n", "Junk,unsubscribed,active", "Bob,,bounced"),
+        ("", "Ada", "bounced"),
+    ],
+)
+def test_parse_skips_rows_marked_as_unsubscribed(header: str, staying: str, leaving: str) -> None:
+    text = f"{header}a@example.com,{staying}\nb@example.com,{leaving}\nB@example.com,{staying}"
+    assert address_lists.parse(text) == (["a@example.com"], 1)

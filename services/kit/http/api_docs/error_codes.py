@@ -71,6 +71,7 @@ MEANINGS: Final = {
     "campaign-status": "The state of the campaign does not allow this.",
     "email-disabled": "The site has no mail server.",
     "event-unavailable": "An event is not the organization's own, is not public, or is over.",
+    "no-recipients": "No subscriber matches the segment of the campaign.",
     "sender-not-verified": "Only a verified organization can send campaigns.",
     "sender-paused": "The organization's emails caused too many bounces or complaints.",
     # Ticketing

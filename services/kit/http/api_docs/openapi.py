@@ -193,6 +193,14 @@ def _describe_responses(
             responses[str(status)] = _error_response(status, codes, error_format)
         elif status != HTTPStatus.MULTI_STATUS:
             _describe_success(responses[str(status)], HTTPStatus(status))
+    _describe_missing_page(responses)
+
+
+def _describe_missing_page(responses: dict[str, Any]) -> None:
+    """Add the 404 that a browser gets from a page's route. See `broken_link_page`."""
+    page = responses.get("200", {}).get("content", {}).get("text/html")
+    if page and "404" in responses:
+        responses["404"]["content"]["text/html"] = page
 
 
 def _moderation_codes(handler: HTTPRouteHandler) -> list[str]:

@@ -150,6 +150,11 @@ class CampaignUseCases:
             message = "sending is paused after too many bounces or complaints: contact support"
             raise ConflictError(message, code="sender-paused")
         events = await self.cards.require(stored.organization_id, stored.content.event_ids)
+        if send_at is None and stored.started_at is None:
+            page = await self.audiences.contact_ids(stored.organization_id, stored.segment, "")
+            if not page.contact_ids:
+                message = "segment: no subscriber matches"
+                raise ConflictError(message, code="no-recipients", field="segment")
 
         def change(campaign: Campaign) -> Campaign:
             campaign.check_version(stored.version)

@@ -18,7 +18,7 @@ from services.notifications.application.layout import (
     Paragraph,
     render,
 )
-from services.notifications.application.templates import format_time, organizer_name
+from services.notifications.application.templates import event_lines, organizer_name
 from services.notifications.application.translations import TEXTS, supported_language, translate
 from services.notifications.domain import EmailContent, Event
 from services.notifications.domain.campaigns import Campaign
@@ -74,10 +74,8 @@ def campaign_email(
 
 
 def _card(event: Event, url: str, language: str) -> Iterator[Block]:
-    place = ", ".join(filter(None, [event.location_name, event.location_address]))
-    lines = [format_time(event.date, event.time_zone, language), without_links(place)]
     yield EventSummary(
-        title=without_links(event.name or ""), lines=[line for line in lines if line], flyer=None
+        title=without_links(event.name or ""), lines=event_lines(event, language), flyer=None
     )
     yield Button(translate(language, "campaign.view-event"), url)
 

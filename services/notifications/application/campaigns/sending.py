@@ -15,7 +15,7 @@ from services.kit.delegations import Delegations
 from services.kit.runtime import logs
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
-from services.kit.storage.ports import Restrictions, Transaction
+from services.kit.storage.ports import Blocks, Restrictions, Transaction
 from services.notifications.application.campaigns import emails
 from services.notifications.application.campaigns.lifecycle import EventCards, Lifecycle
 from services.notifications.application.campaigns.ports import (
@@ -77,6 +77,7 @@ class CampaignSender:
     reputation: Reputation
     delegations: Delegations
     restrictions: Restrictions
+    blocks: Blocks
     transaction: Transaction
     emails_per_minute: int
     app_url: str
@@ -208,8 +209,7 @@ class CampaignSender:
         retry_at = self.clock()
         try:
             contact_ids = [delivery.contact_id for delivery in waiting]
-            subscribed = await self.audiences.recipients(campaign.organization_id, contact_ids)
-            recipients = {recipient.contact_id: recipient for recipient in subscribed}
+            recipients = await self._recipients(campaign.organization_id, contact_ids)
             # One email is sent even after a slow lookup, so that the campaign makes progress.
             while waiting:
                 delivery = waiting.popleft()
@@ -225,6 +225,18 @@ class CampaignSender:
         await self.deliveries.release(ids, retry_at, has_failed=False)
         # Another worker may have found only leased deliveries, and postponed the campaign.
         await self.campaigns.release(campaign.id, self.clock())
+
+    async def _recipients(
+        self, organization_id: str, contact_ids: Sequence[str]
+    ) -> Mapping[str, Recipient]:
+        """Return the contacts that are still subscribed and do not block the organization."""
+        subscribed = await self.audiences.recipients(organization_id, contact_ids)
+        pairs = [(user_id, organization_id) for item in subscribed for user_id in item.account_ids]
+        blocks = await self.blocks.among(pairs) if pairs else ()
+        blocker_ids = {block.blocker_id for block in blocks if block.blocked_id == organization_id}
+        return {
+            item.contact_id: item for item in subscribed if blocker_ids.isdisjoint(item.account_ids)
+        }
 
     async def _attempt(
         self, batch: _Batch, delivery: Delivery, recipient: Recipient | None

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable
 from typing import Final, Literal, get_args
 
 from services.contracts import texts
-from services.ticketing.core.domain.emails import mailbox
+from services.contracts.addresses import mailbox
 
 IdentityKind = Literal["name", "vat-number", "bank-account"]
 # An administrator also sees common mailboxes. They hold no payout, since anyone can enter one.
@@ -33,7 +33,7 @@ def bank_keys(fingerprints: Iterable[str]) -> set[str]:
 
 def mailbox_key(email: str) -> str:
     """Return the key of an email address. Case, dots and a "+tag" do not matter."""
-    return _key("mailbox", mailbox(email.lower()))
+    return _key("mailbox", mailbox(email))
 
 
 def shared_link_kinds(first: Collection[str], second: Collection[str]) -> list[LinkKind]:

@@ -7,6 +7,7 @@ from typing import cast
 
 from msgspec.structs import replace
 
+from services.contracts.addresses import canonical
 from services.kit.restore_hooks import Report, Restore
 from services.kit.runtime.clock import Clock, utc_now
 from services.kit.runtime.metrics import Counter
@@ -56,7 +57,7 @@ class Consents:
         contact = await self.contacts.get(contact_id) or Contact(
             id=contact_id,
             organization_id=organization_id,
-            email=email,
+            email=canonical(email),
             language=consent.language,
             created_at=consent.at,
         )
@@ -87,12 +88,15 @@ class Consents:
         return True
 
     async def unsubscribe(self, contact_id: str, reason: SuppressionReason) -> None:
-        """Suppress a contact, and the other addresses of its account in the same audience.
+        """Suppress a contact, its unproven variants, and its account's other addresses.
 
         The link in an old email must still work after the account has changed its address.
         """
         contact = await self.contacts.get(contact_id)
         await self.suppress(contact_id, reason)
+        for variant in await self.contacts.list_subscribed_variants(contact_id):
+            if not variant.is_proven:
+                await self.suppress(variant.id, reason)
         if contact is not None and contact.account_id is not None:
             for other in await self.contacts.list_by_account(contact.account_id):
                 if other.organization_id == contact.organization_id and other.is_subscribed:

@@ -5,11 +5,11 @@ from functools import partial
 
 import msgspec
 
+from services.contracts.addresses import canonical, mailbox
 from services.contracts.errors import InvalidError, NotFoundError
 from services.kit.http.cursors import Cursors
 from services.ticketing.audience.domain.contacts import ID_LENGTH, MAILBOX_END, ORGANIZATION_END
 from services.ticketing.core.domain.consent import ConsentRequest
-from services.ticketing.core.domain.emails import mailbox
 
 UNSUBSCRIBE = b"unsubscribe"
 CONSENT_REQUEST = b"consent-request"
@@ -33,9 +33,9 @@ class AudienceKeys:
         return self._digest("audience organization", organization_id)[:ORGANIZATION_END]
 
     def contact_id(self, organization_id: str, email: str) -> str:
-        """Return the ID of a lower-case address in an organization's audience."""
+        """Return the ID of an address in an organization's audience, however it is spelled."""
         of_mailbox = self._digest("audience mailbox", f"{organization_id} {mailbox(email)}")
-        of_address = self._digest("audience address", f"{organization_id} {email}")
+        of_address = self._digest("audience address", f"{organization_id} {canonical(email)}")
         return (
             self.id_prefix(organization_id)
             + of_mailbox[ORGANIZATION_END:MAILBOX_END]

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 from services.contracts import texts
+from services.contracts.addresses import with_ascii_domain
 from services.contracts.audience import Segment
 from services.contracts.errors import (
     ConflictError,
@@ -24,7 +25,12 @@ from services.ticketing.audience.application.consents import SUBSCRIPTIONS, Cons
 from services.ticketing.audience.application.keys import AudienceKeys
 from services.ticketing.audience.application.segments import Segments
 from services.ticketing.audience.application.wordings import WORDINGS
-from services.ticketing.audience.domain.contacts import ConsentRecord, Contact, mailbox_of
+from services.ticketing.audience.domain.contacts import (
+    ConsentRecord,
+    Contact,
+    mailbox_of,
+    reachable,
+)
 from services.ticketing.audience.storage.contacts import BATCH, MongoContacts, MongoSuppressions
 from services.ticketing.core.application.ports import HourlyCounters
 from services.ticketing.core.domain.emails import valid_language
@@ -102,6 +108,7 @@ class AudienceUseCases:
         """Return a page of the contacts whose address contains a text, newest first."""
         check_organization(caller, organization_id)
         text = texts.without_controls("query", text).strip().lower()
+        text = with_ascii_domain(text) if "@" in text else text
         await self.read_audit.record_view(caller, "organization.view-audience", organization_id)
         contacts = await self.contacts.search(organization_id, text, window)
         return page_from_lookahead(contacts, window)
@@ -118,9 +125,10 @@ class AudienceUseCases:
 
     async def _iter_subscribers(self, contact_ids: Sequence[str]) -> AsyncIterator[Contact]:
         for start in range(0, len(contact_ids), EXPORT_BATCH):
-            for contact in await self.contacts.get_many(contact_ids[start : start + EXPORT_BATCH]):
-                if contact.is_subscribed:
-                    yield contact
+            batch = contact_ids[start : start + EXPORT_BATCH]
+            contacts = await self.contacts.get_many(batch)
+            for contact in reachable(contacts, await self.suppressions.list_by_mailboxes(batch)):
+                yield contact
 
     async def remove(
         self,
@@ -153,7 +161,7 @@ class AudienceUseCases:
         emails: Sequence[str],
         declaration: Declaration,
     ) -> ImportResult:
-        """Subscribe valid, distinct lower-case addresses on the organizer's word.
+        """Subscribe valid, distinct canonical addresses on the organizer's word.
 
         Existing contacts and suppressed addresses stay unchanged. An interrupted import can
         therefore be repeated.

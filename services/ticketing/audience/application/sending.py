@@ -19,7 +19,9 @@ from services.ticketing.accounting.storage.sellers import MongoSellers
 from services.ticketing.audience.application.consents import Consents
 from services.ticketing.audience.application.keys import AudienceKeys
 from services.ticketing.audience.application.segments import Segments
+from services.ticketing.audience.domain.contacts import reachable
 from services.ticketing.audience.storage.contacts import MongoContacts, MongoSuppressions
+from services.ticketing.audience.storage.visitors import MongoVisitors
 from services.ticketing.core.domain.events import User
 
 
@@ -31,6 +33,7 @@ class AudienceSending:
     sellers: MongoSellers
     contacts: MongoContacts
     suppressions: MongoSuppressions
+    visitors: MongoVisitors
     consents: Consents
     segments: Segments
     keys: AudienceKeys
@@ -71,8 +74,8 @@ class AudienceSending:
     async def recipients(self, organization_id: str, contact_ids: Sequence[str]) -> list[Recipient]:
         """Return the contacts among these that the organization may email now."""
         contacts = await self.contacts.get_many(contact_ids)
-        # An import can insert a contact just after its address was suppressed.
-        suppressed = {item.id for item in await self.suppressions.list_by_mailboxes(contact_ids)}
+        contacts = reachable(contacts, await self.suppressions.list_by_mailboxes(contact_ids))
+        owners = await self.visitors.account_ids(contacts)
         # Release 0.2.0 deletes an account without erasing its contacts.
         accounts = await self.users.get_many([item.account_id or "" for item in contacts])
         return [
@@ -81,11 +84,10 @@ class AudienceSending:
                 email=contact.email,
                 language=contact.language,
                 unsubscribe_url=self.keys.unsubscribe_url(contact.id, contact.language),
+                account_ids=owners[contact.id],
             )
             for contact in contacts
             if contact.organization_id == organization_id
-            and contact.is_subscribed
-            and contact.id not in suppressed
             and (not contact.account_id or contact.account_id in accounts)
         ]
 

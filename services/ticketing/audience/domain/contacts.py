@@ -1,6 +1,6 @@
 """Contacts, the record of their consent, and suppressions (ADRs 125 and 126)."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from datetime import datetime, timedelta
 from typing import Final, Literal
 
@@ -10,6 +10,8 @@ from msgspec.structs import replace
 # These end a subscription and leave a suppression.
 SuppressionReason = Literal["link", "settings", "organizer", "bounce", "complaint", "erasure"]
 Source = Literal["checkout", "import", "address-change", "correction", SuppressionReason]
+# The owner of the address has asked for these, so they also end its unproven variants.
+OWNER_REASONS: Final = frozenset({"link", "settings", "complaint"})
 
 # How long the address and the record prove an earlier consent. The suppression remains afterwards.
 EVIDENCE_RETENTION = timedelta(days=365)
@@ -80,6 +82,11 @@ class Contact(msgspec.Struct, frozen=True, kw_only=True, rename="camel", omit_de
                 consents = []
         return consents
 
+    @property
+    def is_proven(self) -> bool:
+        """Whether a consent in force comes from the proven owner of this exact address."""
+        return any(item.is_confirmed or item.source == "address-change" for item in self.consents)
+
     def has_confirmed_consent_after(self, moment: datetime) -> bool:
         """Return whether the owner of the address has subscribed again since a moment."""
         return any(consent.is_confirmed and consent.at > moment for consent in self.consents)
@@ -130,6 +137,23 @@ def is_blocked(
     if not consent.is_confirmed:
         return bool(suppressions)
     return any(item.id == contact_id and item.at >= consent.at for item in suppressions)
+
+
+def reachable(contacts: Iterable[Contact], suppressions: Collection[Suppression]) -> list[Contact]:
+    """Return the contacts that may be emailed or exported, given their mailboxes' suppressions.
+
+    An import can insert a contact just after its address was suppressed, and can add more variants
+    than one unsubscription ends.
+    """
+    suppressed = {item.id for item in suppressions}
+    left = {mailbox_of(item.id) for item in suppressions if item.reason in OWNER_REASONS}
+    return [
+        contact
+        for contact in contacts
+        if contact.is_subscribed
+        and contact.id not in suppressed
+        and (contact.is_proven or mailbox_of(contact.id) not in left)
+    ]
 
 
 def mailbox_of(contact_id: str) -> str:

@@ -162,14 +162,17 @@ class AudienceController(Controller):
     ) -> schemas.ContactImportView:
         """Subscribe addresses. An unsubscribed or suppressed address stays so.
 
+        A row that the file marks as unsubscribed or bounced is skipped, and counts as `suppressed`.
         If a line is invalid, nothing is imported. Repeating an import changes nothing.
         """
         audience.check_access(caller, organization_id)
-        emails = await asyncio.to_thread(address_lists.parse, data.text)
+        emails, unsubscribed = await asyncio.to_thread(address_lists.parse, data.text)
         declaration = Declaration(data.has_consent, data.origin, data.language)
         result = await audience.import_addresses(caller, organization_id, emails, declaration)
         return schemas.ContactImportView(
-            added=result.added, existing=result.existing, suppressed=result.suppressed
+            added=result.added,
+            existing=result.existing,
+            suppressed=result.suppressed + unsubscribed,
         )
 
     @post(

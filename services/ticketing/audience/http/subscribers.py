@@ -4,9 +4,16 @@ from litestar import Controller, MediaType, Response, delete, get, post
 from litestar.di import NamedDependency
 from litestar.params import FromPath
 
+from services.contracts.errors import NotFoundError
 from services.kit.http.api_docs.openapi import documented
-from services.kit.http.app import ALLOWS_SUSPENDED, BEARER, Caller, reject_unknown_parameters
-from services.kit.http.plain_pages import plain_page
+from services.kit.http.app import (
+    ALLOWS_SUSPENDED,
+    BEARER,
+    AnyRequest,
+    Caller,
+    reject_unknown_parameters,
+)
+from services.kit.http.plain_pages import broken_link_page, plain_page
 from services.ticketing.audience.application.opt_ins import OptInUseCases
 from services.ticketing.audience.application.subscriptions import (
     SubscriptionUseCases,
@@ -100,10 +107,13 @@ class UnsubscribeController(Controller):
         operation_id="getAudienceUnsubscribePage",
     )
     async def confirmation_page(
-        self, unsubscribe_token: FromPath[str], subscriptions: Subscriptions
+        self, request: AnyRequest, unsubscribe_token: FromPath[str], subscriptions: Subscriptions
     ) -> Response[str]:
         """Return a confirmation form. GET does not unsubscribe, as email scanners open links."""
-        page = await subscriptions.page(unsubscribe_token)
+        try:
+            page = await subscriptions.page(unsubscribe_token)
+        except NotFoundError as error:
+            return broken_link_page(request, error, _broken_link_text)
         button = WORDINGS.translate(page.language, "unsubscribe.button")
         return plain_page(page.language, text=_text(page, "question"), button=button)
 
@@ -115,11 +125,18 @@ class UnsubscribeController(Controller):
         operation_id="unsubscribeFromAudience",
     )
     async def unsubscribe(
-        self, unsubscribe_token: FromPath[str], subscriptions: Subscriptions
+        self, request: AnyRequest, unsubscribe_token: FromPath[str], subscriptions: Subscriptions
     ) -> Response[str]:
         """Unsubscribe in one click (RFC 8058). The body is ignored. Tickets are still emailed."""
-        page = await subscriptions.unsubscribe(unsubscribe_token)
-        return plain_page(page.language, text=_text(page, "done"))
+        try:
+            page = await subscriptions.unsubscribe(unsubscribe_token)
+        except NotFoundError as error:
+            return broken_link_page(request, error, _broken_link_text)
+        return plain_page(page.language, text=f"{_text(page, 'done')} {_text(page, 'again')}")
+
+
+def _broken_link_text(language: str) -> str:
+    return WORDINGS.translate(language, "unsubscribe.broken")
 
 
 def _text(page: UnsubscribePage, key: str) -> str:

@@ -18,6 +18,8 @@ SUPPRESSIONS = "audience_suppressions"
 BATCH = 1_000
 # A safety limit, well above the number of organizations that one person subscribes to.
 MAX_PER_PERSON = 500
+# An organizer must not be able to make an unsubscription too large for its transaction.
+MAX_VARIANTS = 20
 DUPLICATE_KEY = 11_000
 NEWEST = [("createdAt", DESCENDING), ("_id", DESCENDING)]
 INDEXES: mongo.Indexes = {
@@ -58,6 +60,11 @@ class MongoContacts:
         """Return the contacts of an account, and those of its verified address if it is given."""
         either = [{"accountId": account_id}, *([{"email": email}] if email else [])]
         return await self._list({"$or": either}, MAX_PER_PERSON)
+
+    async def list_subscribed_variants(self, contact_id: str) -> list[Contact]:
+        """Return up to `MAX_VARIANTS` subscribers that share a contact's mailbox."""
+        query = {"_id": {"$regex": f"^{mailbox_of(contact_id)}"}, "isSubscribed": True}
+        return await self._list(query, MAX_VARIANTS)
 
     async def list_by_order(self, order_id: str) -> list[Contact]:
         """Return the contacts that have a record about an order."""

@@ -12,6 +12,7 @@ from services.kit.storage.documents import from_document
 from services.kit.storage.mongo import Document, Mongo
 from services.kit.storage.replica import USERS_COLLECTION
 from services.ticketing.accounting.domain.identities import mailbox_key
+from services.ticketing.audience.domain.contacts import Contact
 from services.ticketing.audience.domain.segments import Condition
 from services.ticketing.audience.storage import contacts
 from services.ticketing.audience.storage.contacts import BATCH, subscribers_of
@@ -52,6 +53,19 @@ class MongoVisitors:
         rows = self._events.find(query, ["date", "locationAddress"])
         rows = rows.sort("date", DESCENDING).limit(MAX_EVENTS)
         return {row["_id"]: msgspec.convert(row, Event) async for row in rows}
+
+    async def account_ids(self, subscribers: Collection[Contact]) -> Mapping[str, list[str]]:
+        """Return each contact's account and the other accounts of its mailbox, by contact ID."""
+        keys = {contact.id: mailbox_key(contact.email) for contact in subscribers}
+        query = {"mailbox_key": {"$in": list(keys.values())}}
+        rows = await self._users.find(query, ["mailbox_key"]).limit(BATCH).to_list()
+        return {
+            contact.id: sorted(
+                {row["_id"] for row in rows if row["mailbox_key"] == keys[contact.id]}
+                | ({contact.account_id} if contact.account_id else set())
+            )
+            for contact in subscribers
+        }
 
     async def orders_of_guest(self, guest_id: str, event_id: str) -> list[Order]:
         """Return the orders in which a guest buyer's order or link can hold tickets."""

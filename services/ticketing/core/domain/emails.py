@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from services.contracts import texts
+from services.contracts.addresses import canonical
 from services.contracts.errors import InvalidError, TooManyRequestsError
 from services.contracts.languages import LANGUAGES
 
@@ -21,7 +22,8 @@ LIMIT_PERIOD = timedelta(hours=24)
 def email_address(value: str) -> str:
     """Validate an email address and return it in lower case, or raise `InvalidError`."""
     email = texts.line("email", value, MAX_EMAIL).lower()
-    if not _EMAIL.fullmatch(email):
+    # A domain without an ASCII form has no canonical spelling, and receives no email.
+    if not (_EMAIL.fullmatch(email) and canonical(email).isascii()):
         raise InvalidError("email: expected an email address", field="email")
     return email
 
@@ -31,12 +33,6 @@ def valid_language(value: str) -> str:
     if value not in LANGUAGES:
         raise InvalidError(f"language: expected one of {', '.join(LANGUAGES)}", field="language")
     return value
-
-
-def mailbox(email: str) -> str:
-    """Return an address without the dots and the "+tag" that many mail providers ignore."""
-    local_part, _, domain = email.rpartition("@")
-    return f"{local_part.partition('+')[0].replace('.', '')}@{domain}"
 
 
 def limited_until(sent_at: Sequence[datetime], now: datetime) -> datetime | None:

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
+from services.contracts import addresses
 from services.contracts.errors import ConflictError, InvalidError, NotFoundError
 from services.contracts.guest_buyers import CodeEmail
 from services.contracts.messages import GuestCodeRequested
@@ -69,7 +70,7 @@ class GuestConfirmations:
         language = emails.valid_language(language)
         if event_id is not None:
             await self._check_on_sale(event_id)
-        mailbox = emails.mailbox(email)
+        mailbox = addresses.mailbox(email)
         keys: dict[Scope, str] = {
             "mailbox": self.secrets.digest("mailbox", mailbox),
             "sender": self.secrets.digest("sender", f"{mailbox} {client_address}"),

@@ -7,10 +7,10 @@ from datetime import datetime
 
 import msgspec
 
+from services.contracts.addresses import mailbox
 from services.contracts.errors import InvalidError, UnauthenticatedError
 from services.contracts.guest_buyers import ID_PREFIX
 from services.kit.http.cursors import Cursors
-from services.ticketing.core.domain.emails import mailbox
 from services.ticketing.core.domain.guest_links import GuestLink
 from services.ticketing.guest_checkout.domain import (
     CODE_DIGITS,
