@@ -17,6 +17,7 @@ vi.mock("@/ticketing/guest-checkout/api", () => ({
 }));
 
 import { ApiError } from "@/api/errors";
+import { loadTicks, optIns, saveTicks } from "@/ticketing/audience/optIns";
 import { currentCart, fillCart, releaseCart } from "@/ticketing/buying/cart";
 import {
   buy,
@@ -25,6 +26,7 @@ import {
   saveSelection,
   heldItems,
   loadPurchase,
+  resumePayment,
   type Item,
 } from "@/ticketing/buying/purchase";
 
@@ -44,6 +46,32 @@ beforeEach(() => {
 });
 
 describe("a purchase", () => {
+  it("resumes its payment with the consent that the page shows", async () => {
+    optIns.value = [{ organizationId: "club", token: "signed" }];
+    const hold = await buy("night", oneTicket, () => undefined);
+    post.mockClear();
+    expect(await resumePayment("night", hold)).toBe("https://pay.example");
+    expect(post).not.toHaveBeenCalled();
+
+    optIns.value = [];
+    await resumePayment("night", hold);
+    expect(post.mock.calls).toMatchObject([
+      [
+        "/checkout-sessions",
+        { params: { header: { "Idempotency-Key": hold.key } }, body: { optIns: undefined } },
+      ],
+    ]);
+    expect(loadPurchase("night")?.hold?.optInIds).toEqual([]);
+    post.mockClear();
+  });
+
+  it("keeps its ticks only until it is complete", () => {
+    saveTicks("night", ["club"]);
+    expect([loadTicks("night"), loadTicks("other")]).toEqual([["club"], undefined]);
+    clearPurchase("night");
+    expect(loadTicks("night")).toBeUndefined();
+  });
+
   it("cannot be resumed automatically after another tab has ordered the tickets", async () => {
     saveSelection("night", oneTicket);
     expect(isUnordered("night", oneTicket)).toBe(true);

@@ -1,10 +1,11 @@
 <script setup lang="ts">
-/** One unticked checkbox for each host of an event. The server supplies and records the wording. */
+/** One checkbox for each host of an event. The server supplies and records the wording. */
 import { useQuery } from "@pinia/colada";
 import { computed, onUnmounted, ref, watch, watchEffect } from "vue";
 import { body, ticketing } from "@/api/client";
 import { language, t } from "@/kit/language";
-import { optInTokens } from "@/ticketing/audience/optIns";
+import { loadTicks, optIns, saveTicks } from "@/ticketing/audience/optIns";
+import { currentHold } from "@/ticketing/buying/purchase";
 import { hasVerifiedEmail, userId } from "@/users/session";
 
 const { eventId } = defineProps<{ eventId: string }>();
@@ -21,16 +22,17 @@ const { data } = useQuery({
 const requests = computed(() => data.value?.items ?? []);
 // An account's unverified address may be another person's.
 const isUnverified = computed(() => userId.value !== "" && !hasVerifiedEmail.value);
-const tickedIds = ref<string[]>([]);
+const tickedIds = ref(loadTicks(eventId) ?? currentHold(eventId)?.optInIds ?? []);
 
 watchEffect(() => {
-  optInTokens.value = requests.value
-    .filter(({ organizationId }) => !isUnverified.value && tickedIds.value.includes(organizationId))
-    .map(({ token }) => token);
+  optIns.value = requests.value.filter(
+    ({ organizationId }) => !isUnverified.value && tickedIds.value.includes(organizationId),
+  );
 });
 // The device's next user must decide for themselves.
 watch(userId, (id) => id || (tickedIds.value = []));
-onUnmounted(() => (optInTokens.value = []));
+watch([tickedIds, userId], () => saveTicks(eventId, tickedIds.value));
+onUnmounted(() => (optIns.value = []));
 </script>
 
 <template>

@@ -11,6 +11,7 @@ import { showSaveError } from "@/moderation/errors";
 import { bearer } from "@/ticketing/guest-checkout/api";
 import { useConfirmedAddress } from "@/ticketing/guest-checkout/confirmedAddress";
 import EmailConfirmation from "@/ticketing/guest-checkout/EmailConfirmation.vue";
+import { useSendsEmail } from "@/ticketing/guest-checkout/status";
 import { userId } from "@/users/session";
 import { needsVerification } from "@/users/verification";
 import VerifyEmail from "@/users/VerifyEmail.vue";
@@ -20,6 +21,7 @@ const PATH = "/events/{event_id}/sale-alert";
 const { eventId } = defineProps<{ eventId: string }>();
 
 const { address, needsCode, send } = useConfirmedAddress();
+const sendsEmail = useSendsEmail();
 const params = () => ({ path: { event_id: eventId } });
 const query = useQuery({
   key: () => ["sale alert", eventId, userId.value, address.value.token ?? ""],
@@ -44,7 +46,7 @@ const { mutate, error, isLoading } = useMutation({
     ),
   onSuccess: () => (needsCode.value ? undefined : query.refetch()),
   onError: (failure) => {
-    if (failure instanceof ApiError && failure.status === 409)
+    if (failure instanceof ApiError && failure.code === "conflict")
       showToast(t("saleAlert.tooLate"), "bad");
     else if (!needsVerification(failure)) showSaveError(failure);
   },
@@ -67,7 +69,7 @@ function toggle(): void {
 </script>
 
 <template>
-  <div ref="root" class="stack small">
+  <div v-if="sendsEmail" ref="root" class="stack small">
     <EmailConfirmation
       v-if="needsCode"
       v-model="address"

@@ -1,12 +1,10 @@
 <script setup lang="ts">
 /** Asks a visitor for a name and an email address, or lets them create an account or sign in. */
-import { useQuery } from "@pinia/colada";
 import { computed, useTemplateRef, watch } from "vue";
-import { body } from "@/api/request";
 import FormField from "@/kit/components/FormField.vue";
 import { t } from "@/kit/language";
-import { guestApi } from "@/ticketing/guest-checkout/api";
 import EmailConfirmation from "@/ticketing/guest-checkout/EmailConfirmation.vue";
+import { useSendsEmail } from "@/ticketing/guest-checkout/status";
 import type { GuestAddress } from "@/ticketing/guest-checkout/storage";
 import { useFormSubmit } from "@/users/formSubmit";
 import QuickSignUpForm from "@/users/sign-in/QuickSignUpForm.vue";
@@ -33,11 +31,7 @@ const mode = defineModel<Mode>("mode", { required: true });
 const name = defineModel<string>("name", { required: true });
 const address = defineModel<GuestAddress>("address", { required: true });
 
-const { data: status } = useQuery({
-  key: ["ticketing", "guest checkout"],
-  query: () => body(guestApi.GET("/guest-checkout")),
-});
-const allowsGuests = computed(() => status.value?.isAvailable !== false);
+const allowsGuests = useSendsEmail();
 const otherModes = computed(() =>
   (Object.keys(LABELS) as Mode[]).filter(
     (option) => option !== mode.value && (option !== "guest" || allowsGuests.value),

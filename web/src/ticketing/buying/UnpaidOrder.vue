@@ -15,6 +15,8 @@ import {
   clearPurchase,
   releaseHold,
   loadPurchase,
+  resumePayment,
+  type Hold,
 } from "@/ticketing/buying/purchase";
 import { fetchGuestOrder } from "@/ticketing/guest-checkout/api";
 import { fetchOrder } from "@/ticketing/queries";
@@ -55,6 +57,11 @@ const { mutate: release } = useMutation({
   onSuccess: () => notice.value?.focus(),
   onError: (error) => showToast(checkoutErrorMessage(error), "bad"),
   onSettled: () => cache.invalidateQueries({ key: ["ticketing"] }).catch(() => undefined),
+});
+const { mutate: resume } = useMutation({
+  mutation: (unpaid: Hold) => resumePayment(eventId, unpaid),
+  onSuccess: (url) => location.assign(url),
+  onError: (error) => showToast(checkoutErrorMessage(error), "bad"),
 });
 
 const timer = setInterval(() => (now.value = serverNow()), 5_000);
@@ -120,7 +127,9 @@ watch(
       </p>
       <p v-if="data">{{ t("ticketing.amountDue", { money: formatPrice(data.total) }) }}</p>
       <p class="row small">
-        <a :href="hold.url" class="button main">{{ t("ticketing.completePayment") }}</a>
+        <a :href="hold.url" class="button main" @click.prevent="resume(hold)">{{
+          t("ticketing.completePayment")
+        }}</a>
         <button type="button" class="button" @click="release()">
           {{ t("ticketing.cancelReservation") }}
         </button>

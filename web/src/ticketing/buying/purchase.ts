@@ -12,7 +12,7 @@ import { serverNow } from "@/kit/clock";
 import { language } from "@/kit/language";
 import { tabStorage } from "@/kit/storage";
 import { removeUserItem, setUserItem, getUserItem } from "@/kit/userStorage";
-import { optInTokens } from "@/ticketing/audience/optIns";
+import { areTicked, forgetTicks, optIns } from "@/ticketing/audience/optIns";
 import { fillCart, forgetCart, keepCartIfMatching, releaseCart } from "@/ticketing/buying/cart";
 import { checkoutUrl, type Promotion } from "@/ticketing/buying/promotion";
 import { bearer, cancelGuestOrder, guestApi } from "@/ticketing/guest-checkout/api";
@@ -54,6 +54,8 @@ export interface Hold extends Attempt {
   until: number;
   /** What the order costs. Later price changes do not apply to it. */
   prices?: Prices;
+  /** The organizations that the buyer subscribes to by paying. */
+  optInIds?: string[];
 }
 
 interface Purchase extends Selection {
@@ -115,6 +117,7 @@ export function startNewOrder(eventId: string, items: Item[]): Purchase {
 export function clearPurchase(eventId: string): void {
   if (userId.value) removeUserItem(storageKey(eventId));
   else tabStorage.removeItem(storageKey(eventId));
+  forgetTicks(eventId);
   revision.value += 1;
 }
 
@@ -185,6 +188,18 @@ export async function buy(
   }
 }
 
+/**
+ * Returns the payment URL of a hold, once its order has the consent that the page shows.
+ * @throws {ApiError} if the consent could not be changed.
+ */
+export async function resumePayment(eventId: string, hold: Hold): Promise<string> {
+  const stored = loadPurchase(eventId)?.hold;
+  const latest = stored?.orderId === hold.orderId ? stored : hold;
+  return areTicked(latest.optInIds)
+    ? latest.url
+    : (await createCheckoutSession(eventId, latest)).url;
+}
+
 /** Completes a new attempt. A guest buyer without a confirmed address cannot order without a cart. */
 async function withCart(eventId: string, attempt: Attempt): Promise<Attempt> {
   const isUnconfirmed = !userId.value && !guestToken();
@@ -241,6 +256,7 @@ async function createCheckoutSession(
     });
   const isRetry = loadPurchase(eventId)?.unconfirmed?.key === key;
   updatePurchase({ unconfirmed: attempt });
+  const optInIds = optIns.value.map(({ organizationId }) => organizationId);
   const checkout = await sendCheckout(eventId, attempt, shownTerms).catch((error: unknown) => {
     // If a retry fails with a transient error, the first attempt may still hold tickets.
     const wasNotApplied = error instanceof ApiError && !error.isOutcomeUnknown;
@@ -255,6 +271,7 @@ async function createCheckoutSession(
     url: redirectUrl,
     until: expiresAt * 1_000,
     prices: prices ?? undefined,
+    optInIds,
   };
   updatePurchase({ hold });
   if (attempt.cartToken) forgetCart(eventId);
@@ -280,7 +297,7 @@ function sendCheckout(
     ...promotion,
     language,
     cartToken,
-    optIns: optInTokens.value.length ? optInTokens.value : undefined,
+    optIns: optIns.value.length ? optIns.value.map(({ token }) => token) : undefined,
     items: items.map((item) => ({ ...item, attendeeName: item.attendeeName || buyerName() })),
     cancelUrl: checkoutUrl(site, eventId, promotion),
   };
