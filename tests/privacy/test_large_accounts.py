@@ -19,11 +19,12 @@ from services.interactions import domain as interactions
 from services.interactions.domain import ReviewFilter
 from services.kit.chunked_job import ChunkedJob
 from services.kit.database_context import DatabaseContext
-from services.kit.erasure import ERASURE, EVENT_ERASURE, Erased, Erasure
+from services.kit.erasure import ERASURE, EVENT_ERASURE, CombinedData, Erased, Erasure
 from services.kit.runtime import write_budget
 from services.kit.runtime.settings import load
 from services.kit.storage.intents import Sweeper
 from services.kit.storage.mongo import Mongo
+from services.kit.storage.shared_key import SharedKey
 from services.notifications.domain import Interest, notification
 from services.ticketing.core.domain.events import Event
 from ticketing.core.test_orders import order_of
@@ -124,6 +125,12 @@ FILLS: dict[str, Fill] = {
 }
 
 
+def repositories_of(erasure: Erasure) -> Any:
+    """Return the object that has the service's main repositories."""
+    data = erasure.data
+    return data.features[0] if isinstance(data, CombinedData) else data
+
+
 @pytest.fixture
 def wired(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """Capture the erasure and chunked jobs that a service builds, by intent kind."""
@@ -151,6 +158,10 @@ async def erasure(
     service = app.build(
         load(app.Settings, catalogue.EXAMPLE_ENVIRONMENT | {"MONGO_URL": mongo_url})
     )
+    # The other startup steps need the broker and Keycloak.
+    for prepare in service.prepare:
+        if isinstance(getattr(prepare, "__self__", None), SharedKey):
+            await prepare()
     yield wired[ERASURE]
     for close in service.close:
         await close()
@@ -159,7 +170,7 @@ async def erasure(
 async def test_large_account_is_fully_erased_when_every_third_pass_fails(
     erasure: Erasure, database: Mongo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    expected = await FILLS[erasure.service](erasure.data)
+    expected = await FILLS[erasure.service](repositories_of(erasure))
     erase = erasure.data.erase
     passes = 0
 
@@ -197,7 +208,7 @@ async def test_likes_of_deleted_event_are_erased_in_several_passes(
     erasure: Erasure, wired: dict[str, Any], database: Mongo
 ) -> None:
     event_erasure: ChunkedJob = wired[EVENT_ERASURE]
-    data: Any = erasure.data
+    data = repositories_of(erasure)
     like: dict[str, Callable[[str], Awaitable[object]]] = {
         "interactions": lambda other_id: data.likes.add_missing(
             DELETED_ID, [interactions.NewEntry(other_id, NOW)]
